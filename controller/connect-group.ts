@@ -1,17 +1,22 @@
 import type { FailoverGroup, NodeSpec } from '../crd/failover-group.ts';
-import { managedSettings } from '../reconcilers/plan/redis-config.ts';
-import { LocalHost } from './local-host/local-host.ts';
+import { managedSettings } from '../reconcilers/plan/settings/redis-config.ts';
+import { LocalHost } from './hosts/local/local-host.ts';
+import type { SshReach } from './hosts/ssh/transport/connect-ssh.ts';
 import type { ConnectGroup } from './loop/connected-groups.ts';
 import { isOwnMachine } from './loop/own-machine.ts';
 import type { GroupNode } from './ports/group-nodes.ts';
 import type { SecretsPort } from './ports/secrets.ts';
+import { acceptedSpelling } from './redis/accepted-spelling.ts';
 import { directClient } from './redis/direct-client.ts';
 import type { RedisNodeOptions } from './redis/options.ts';
 import { OrdinaryClient } from './redis/ordinary-client.ts';
+import { presenceAt } from './redis/presence.ts';
+import { loadedConfig } from './redis/probe/loaded-config.ts';
 import { openRdbStream } from './redis/rdb-stream.ts';
 import { RedisNode } from './redis/redis-node.ts';
+import { BulkConnection } from './redis/transport/bulk-connection.ts';
 import { readRedisSecrets } from './secrets/redis-secrets.ts';
-import type { SshReach } from './ssh-host/connect-ssh.ts';
+import { spellingsOf } from './secrets/saved-secret.ts';
 
 /** The options that all connections of a group share. */
 type Common = Omit<RedisNodeOptions, 'host' | 'port'>;
@@ -36,6 +41,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
     const common = {
       ...(await commonOptions(group, options)),
       isRotating: status.passwordRotation !== undefined,
+      addedHash: status.newPassword?.step === 'Added' ? status.newPassword.hash : undefined,
     };
     const bySsh = await sshReach(group, common, options);
     return Promise.all(group.spec.nodes.map((node) => connectNode(group, node, common, bySsh)));
@@ -49,7 +55,7 @@ async function sshReach(
   options: ConnectOptions,
 ): Promise<SshReach | undefined> {
   if (group.spec.nodes.every(({ ssh, fence }) => ssh === undefined && fence === undefined)) return undefined;
-  const { reachBySsh } = await import('./ssh-host/connect-ssh.ts');
+  const { reachBySsh } = await import('./hosts/ssh/transport/connect-ssh.ts');
   const login = {
     ...(username === undefined ? {} : { username }),
     ...(password === undefined ? {} : { password }),
@@ -61,8 +67,8 @@ async function sshReach(
 async function commonOptions(group: FailoverGroup, options: ConnectOptions): Promise<Common> {
   const { metadata, spec } = group;
   const { auth, tls } = spec.redis;
-  const { authority, ...passwords } = await readRedisSecrets(group, options.secrets);
-  return {
+  const { authority, source, ...passwords } = await readRedisSecrets(group, options.secrets);
+  const common: Common = {
     connectionName: `${options.connectionPrefix}:${metadata.name}`,
     managedSettings: managedSettings(spec),
     commandTimeoutMs: options.commandTimeoutMs,
@@ -77,6 +83,17 @@ async function commonOptions(group: FailoverGroup, options: ConnectOptions): Pro
           },
         }),
   };
+  const spellings = source === undefined ? [] : spellingsOf(source);
+  if (spellings.length < 2) return common;
+  const password = await acceptedSpelling(
+    spellings,
+    spec.nodes.map(({ redis }) => redis),
+    common,
+  );
+  if (password === undefined) return common;
+  source?.respell?.(password);
+  const formerPasswords = passwords.formerPasswords.filter((one) => one.reveal() !== password.reveal());
+  return { ...common, password, formerPasswords };
 }
 
 async function connectNode(
@@ -95,13 +112,19 @@ async function connectNode(
   const fence = bySsh?.fence(node);
   const hasController =
     (await isOwnMachine(host)) || (node.ssh !== undefined && (await isOwnMachine(node.ssh.host)));
+  const peers = spec.nodes.map((peer) => peer.name).filter((peer) => peer !== name);
+  const redis = new RedisNode({ ...common, member: { node: name, peers }, host, port });
+  const isVouchedFor = spec.redis.configRewrite === 'Always';
   return {
     name,
     endpoint: { host, port },
-    redis: new RedisNode({ ...common, host, port }),
+    redis,
+    presence: presenceAt(redis, { ...common, host, port }),
+    loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
     // Its name is none that a controller has: those are ended when another one takes over.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
     direct: (login) => directClient({ ...common, host, port }, login),
+    bulk: (login) => BulkConnection.open({ ...common, host, port }, login),
     snapshot: () => openRdbStream({ ...common, host, port }),
     ...(machine === undefined ? {} : { host: machine }),
     ...(fence === undefined ? {} : { fence }),

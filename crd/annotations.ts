@@ -1,9 +1,11 @@
-import { parseDrains } from './drains.ts';
-import { parseDrillRequest } from './drill-request.ts';
-import { parseHolds } from './holds.ts';
 import { nearest } from './nearest-name.ts';
 import type { Parsed } from './parsed.ts';
 import type { Fault } from './partial-check.ts';
+import { parseDrains } from './requests/drains.ts';
+import { parseDrillRequest } from './requests/drill-request.ts';
+import { parseHolds } from './requests/holds.ts';
+import { parsePasswordRequest } from './requests/password-request.ts';
+import { parseRestoreRequest } from './requests/restore-request.ts';
 
 /** `"<epoch>"`: move the primary back to the node in spec.primary. Has no effect under another epoch. */
 export const failbackAnnotation = 'understudy.dev/failback';
@@ -17,6 +19,10 @@ export const holdAnnotation = 'understudy.dev/hold';
 export const drainAnnotation = 'understudy.dev/drain';
 /** `"<kind> <time>"`: a drill that an operator asks for. */
 export const drillAnnotation = 'understudy.dev/drill';
+/** JSON: a request to replace all data by that of a backup. */
+export const restoreAnnotation = 'understudy.dev/restore';
+/** `"sha256:<hash> <time>"`: every node is to accept this password too, before the secret changes. */
+export const newPasswordAnnotation = 'understudy.dev/new-password';
 /** `"<time>"`: the change of the password that began then ends now; the former one is no longer accepted. */
 export const endFormerAnnotation = 'understudy.dev/end-former-password';
 /** `"off"`: in Kubernetes, the group gets no Services, and existing ones are deleted. */
@@ -30,9 +36,17 @@ const knownAnnotations: readonly string[] = [
   holdAnnotation,
   drainAnnotation,
   drillAnnotation,
+  restoreAnnotation,
+  newPasswordAnnotation,
   endFormerAnnotation,
   servicesAnnotation,
 ];
+
+const requestParsers: Readonly<Record<string, (value: string) => Parsed<unknown>>> = {
+  [drillAnnotation]: parseDrillRequest,
+  [restoreAnnotation]: parseRestoreRequest,
+  [newPasswordAnnotation]: parsePasswordRequest,
+};
 
 const utcSecond = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
 
@@ -94,8 +108,9 @@ function faultOf(name: string, value: string, nodes: readonly string[]): Fault |
     return message === undefined ? undefined : { path: [name], message };
   }
   if (name === drainAnnotation) return drainFault(value, nodes);
-  if (name === drillAnnotation) {
-    const parsed = parseDrillRequest(value);
+  const parseRequest = requestParsers[name];
+  if (parseRequest !== undefined) {
+    const parsed = parseRequest(value);
     return parsed.ok || value === '' ? undefined : { path: [name], message: parsed.problem };
   }
   if (name === endFormerAnnotation) {

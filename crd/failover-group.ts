@@ -44,9 +44,9 @@ export const failoverGroupSchema = z.strictObject({
 });
 
 export type FailoverGroup = z.infer<typeof failoverGroupSchema>;
-export type { HeartbeatSpec } from './heartbeat-spec.ts';
-export type { NodeSpec } from './node-spec.ts';
-export type { SinkSpec } from './notify-spec.ts';
-export type { SecretSource } from './secret-source.ts';
+export type { HeartbeatSpec } from './spec/heartbeat-spec.ts';
+export type { NodeSpec } from './spec/node-spec.ts';
+export type { SinkSpec } from './spec/notify-spec.ts';
+export type { SecretSource } from './spec/secret-source.ts';
+export type { UnitSpec } from './spec/unit-spec.ts';
 export type { FailoverGroupSpec } from './spec.ts';
-export type { UnitSpec } from './unit-spec.ts';

@@ -101,7 +101,7 @@ spec:
                             minimum: 1
                             maximum: 65535
                       ssh:
-                        description: How to reach the host of the node, to run units there and to ask it about its Redis.
+                        description: SSH access to the node's host, used to manage its units and check its Redis process.
                         type: object
                         required:
                           - host
@@ -120,7 +120,7 @@ spec:
                             minimum: 1
                             maximum: 65535
                           user:
-                            description: Login on that host; it must be able to manage the units without a password prompt.
+                            description: User on that host. On a node, it must be able to manage the units without a password prompt.
                             type: string
                             maxLength: 64
                             pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
@@ -136,7 +136,7 @@ spec:
                             maxLength: 4096
                             pattern: ^\/[^\x00-\x1f\x7f]*$
                       fence:
-                        description: How to switch the node off from another machine when it does not answer itself.
+                        description: "Power fencing (STONITH): how another machine powers the node off when it is unreachable."
                         type: object
                         required:
                           - ssh
@@ -163,12 +163,12 @@ spec:
                                 minimum: 1
                                 maximum: 65535
                               user:
-                                description: Login on that host; it must be able to manage the units without a password prompt.
+                                description: User on that host. On a node, it must be able to manage the units without a password prompt.
                                 type: string
                                 maxLength: 64
                                 pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
                           command:
-                            description: Program and arguments that switch the node off; run without a shell, safe to repeat.
+                            description: Command and arguments that power the node off; run without a shell, and must be idempotent.
                             type: array
                             items:
                               type: string
@@ -184,7 +184,7 @@ spec:
                               - stdout
                             properties:
                               command:
-                                description: Program and arguments that tell whether the node is off; run on the same machine.
+                                description: Command and arguments that report whether the node is off; run on the same machine.
                                 type: array
                                 items:
                                   type: string
@@ -199,7 +199,7 @@ spec:
                                 maxLength: 4096
                                 pattern: ^[^\x00-\x1f\x7f]*$
                           powerOn:
-                            description: Program and arguments that switch the node on again, run after a failover. Without it, you must switch the node on yourself.
+                            description: Command and arguments that power the node on after a failover. Without it, you must power the node on yourself.
                             type: array
                             items:
                               type: string
@@ -208,7 +208,7 @@ spec:
                             minItems: 1
                             maxItems: 64
                       drain:
-                        description: "While this is true, you may switch the node off: the primary and the programs move away from it, and it never takes over. To do so for a while, run understudy drain instead."
+                        description: "Drains the node for maintenance: the primary and the programs move away, and it never takes over. For a temporary drain, run understudy drain instead."
                         type: boolean
                     x-kubernetes-validations:
                       - rule: "!(has(self.ssh) && has(self.local))"
@@ -221,12 +221,12 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 redis:
-                  description: Settings for the Redis of every node.
+                  description: Redis settings for every node.
                   type: object
                   default: {}
                   properties:
                     auth:
-                      description: How to log in to Redis; without it, Redis has no password.
+                      description: Redis credentials; omit them if Redis has no password.
                       type: object
                       required:
                         - passwordFrom
@@ -237,7 +237,7 @@ spec:
                           maxLength: 255
                           pattern: ^[^\s'"\\]+$
                         passwordFrom:
-                          description: Where the password comes from. It is the same on every node. When it changes, the controller sets the new one on the nodes.
+                          description: Source of the password, which is the same on every node. When it changes, the controller sets the new one on the nodes.
                           type: object
                           properties:
                             secret:
@@ -258,7 +258,7 @@ spec:
                                   maxLength: 253
                                   pattern: ^[-._a-zA-Z0-9]+$
                             file:
-                              description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                              description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                               type: string
                               maxLength: 4096
                               pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -292,7 +292,7 @@ spec:
                                   maxLength: 253
                                   pattern: ^[-._a-zA-Z0-9]+$
                             file:
-                              description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                              description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                               type: string
                               maxLength: 4096
                               pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -318,7 +318,7 @@ spec:
                       maxLength: 255
                       pattern: ^[A-Za-z0-9_]([A-Za-z0-9:_.\\@-]*[A-Za-z0-9:_.\\-])?\.service$
                     config:
-                      description: "Redis settings that the controller keeps on every node, by name. Values are texts or whole numbers; quote yes, no and fractions. replica-read-only is always yes, whatever is set here. repl-diskless-sync-delay is 5 unless it is set here: with less, a primary that restarts without its data can wipe its replica before that is promoted."
+                      description: "Redis settings that the controller keeps on every node, by name. Values are strings or integers; quote yes, no and fractions. replica-read-only is always yes, whatever is set here. repl-diskless-sync-delay is 5 unless it is set here: with less, a primary that restarts without its data can wipe its replica before that is promoted."
                       type: object
                       default: {}
                       maxProperties: 64
@@ -331,12 +331,18 @@ spec:
                         x-kubernetes-int-or-string: true
                         maxLength: 4096
                         pattern: ^[^\x00-\x1f\x7f]*$
+                    configRewrite:
+                      description: When the controller runs CONFIG REWRITE. WhenSafe (the default) skips it if an ACL user or a module may be declared outside redis.conf, because Redis 7 and later would not start again. Always confirms that none is, for nodes whose files the controller cannot read; a conflict that it can see still prevents the rewrite.
+                      type: string
+                      enum:
+                        - WhenSafe
+                        - Always
                     tls:
-                      description: Connect to Redis by TLS.
+                      description: Connect to Redis over TLS.
                       type: object
                       properties:
                         caFrom:
-                          description: Where the certificate of the authority comes from (PEM); without it, the authorities of the system.
+                          description: "Source of the CA certificate (PEM). Default: the system's trusted CAs."
                           type: object
                           properties:
                             secret:
@@ -357,7 +363,7 @@ spec:
                                   maxLength: 253
                                   pattern: ^[-._a-zA-Z0-9]+$
                             file:
-                              description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                              description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                               type: string
                               maxLength: 4096
                               pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -375,14 +381,14 @@ spec:
                           maxLength: 253
                           pattern: ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$
                 ssh:
-                  description: How the controller logs in to hosts by SSH; needed as soon as a node has ssh or fence.
+                  description: SSH credentials of the controller; required if a node has ssh or fence.
                   type: object
                   required:
                     - privateKeyFrom
                     - knownHostsFrom
                   properties:
                     privateKeyFrom:
-                      description: Where the private key comes from (OpenSSH or PEM, without a passphrase).
+                      description: Source of the private key (OpenSSH or PEM, without a passphrase).
                       type: object
                       properties:
                         secret:
@@ -403,7 +409,7 @@ spec:
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                         file:
-                          description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                          description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                           type: string
                           maxLength: 4096
                           pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -416,7 +422,7 @@ spec:
                         - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                           message: exactly one of secret, file and env must be given
                     knownHostsFrom:
-                      description: Where the known_hosts lines come from; the controller refuses a host that is not among them.
+                      description: Source of the known_hosts lines. The controller refuses a host that is not listed.
                       type: object
                       properties:
                         secret:
@@ -437,7 +443,7 @@ spec:
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                         file:
-                          description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                          description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                           type: string
                           maxLength: 4096
                           pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -467,12 +473,12 @@ spec:
                         description: While this is true, the unit is kept stopped on every node. To stop one for a while, run understudy hold instead.
                         type: boolean
                       check:
-                        description: "A unit with Type=oneshot that tries whether the program could run: its packages, files, logins. It runs on the standby, and while it fails there, FailoverReady is False."
+                        description: "A Type=oneshot unit that checks whether the program could run: its packages, files and credentials. It runs on the standby; while it fails there, FailoverReady is False."
                         type: string
                         maxLength: 255
                         pattern: ^[A-Za-z0-9_]([A-Za-z0-9:_.\\@-]*[A-Za-z0-9:_.\\-])?\.service$
                       checkEverySeconds:
-                        description: "How often the check runs: every hour without this. It also runs after one of sameFiles has changed on the standby."
+                        description: Interval between runs of the check; one hour by default. It also runs after one of sameFiles has changed on the standby.
                         type: integer
                         format: int32
                         minimum: 60
@@ -486,13 +492,13 @@ spec:
                           pattern: ^\/[A-Za-z0-9_./@+-]*$
                         maxItems: 16
                       standby:
-                        description: "Warm: the program also runs on the standby. It loads everything there, and waits at its gate until that node is primary (docs/programs.md). Cold, as without this: it is stopped there."
+                        description: "Warm: the program also runs on the standby. It loads everything there, and waits at its gate until that node is primary (docs/programs.md). Cold (the default): it is stopped there."
                         type: string
                         enum:
                           - Cold
                           - Warm
                       heartbeat:
-                        description: How the program shows that it works. One that hangs is restarted, twice; then the primary moves once, without loss.
+                        description: Liveness check, with exactly one of postgres, redis, file and http. A hung program is restarted twice; then the group switches over once, without loss.
                         type: object
                         properties:
                           postgres:
@@ -503,7 +509,7 @@ spec:
                               - query
                             properties:
                               connectionFrom:
-                                description: Where the connection string comes from, such as postgres://reader:password@10.92.3.2/quantshift.
+                                description: Source of the connection string, such as postgres://reader:password@10.92.3.2/quantshift.
                                 type: object
                                 properties:
                                   secret:
@@ -524,7 +530,7 @@ spec:
                                         maxLength: 253
                                         pattern: ^[-._a-zA-Z0-9]+$
                                   file:
-                                    description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                    description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                     type: string
                                     maxLength: 4096
                                     pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -537,7 +543,7 @@ spec:
                                   - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                     message: exactly one of secret, file and env must be given
                               query:
-                                description: "Query that gives one row: how many seconds ago the program last wrote, by the database's own clock. A second column may name the node that it runs on."
+                                description: "Query that returns one row: how many seconds ago the program last wrote, by the database's own clock. A second column may name the node that it runs on."
                                 type: string
                                 minLength: 1
                                 maxLength: 4096
@@ -559,30 +565,30 @@ spec:
                               - path
                             properties:
                               path:
-                                description: Absolute path of the file; its time of change counts.
+                                description: Absolute path of the file; its modification time is the heartbeat.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[A-Za-z0-9_./@+-]*$
                           http:
-                            description: A page that the program serves on its own machine.
+                            description: An HTTP health endpoint that the program serves on its own machine.
                             type: object
                             required:
                               - url
                             properties:
                               url:
-                                description: URL on the machine of the program; an answer with status 200 counts.
+                                description: URL on the program's machine; a response with status 200 is a heartbeat.
                                 type: string
                                 maxLength: 512
                                 pattern: ^http:\/\/(localhost|127\.0\.0\.1)(:[1-9][0-9]{0,4})?(\/[A-Za-z0-9_.,/=%+-]*)?$
                           staleAfterSeconds:
-                            description: Without a sign of life for this long, the program counts as hung.
+                            description: Without a heartbeat for this long, the program counts as hung.
                             type: integer
                             format: int32
                             default: 60
                             minimum: 15
                             maximum: 2592000
                           startupSeconds:
-                            description: How long after its start the first sign of life may take.
+                            description: Time allowed from the program's start to its first heartbeat.
                             type: integer
                             format: int32
                             default: 120
@@ -599,19 +605,19 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 address:
-                  description: An address that always leads to the primary, for programs on other machines (docs/clients.md). Only the host of the primary has it. After a change here, run understudy node install for each node.
+                  description: A virtual IP that moves with the primary, for clients on other machines (docs/clients.md). After changing it, run understudy node install for each node.
                   type: object
                   required:
                     - ip
                     - interface
                   properties:
                     ip:
-                      description: "The address and the length of its network. With /32 (IPv6: /128) it brings no route along."
+                      description: "The virtual IP in CIDR notation. With /32 (IPv6: /128), no route is added."
                       type: string
                       maxLength: 43
                       pattern: ^[0-9A-Fa-f.:]+\/[0-9]{1,3}$
                     also:
-                      description: Further addresses that move with it, such as one of IPv6.
+                      description: Additional virtual IPs that move with it, such as an IPv6 address.
                       type: array
                       items:
                         type: string
@@ -619,7 +625,7 @@ spec:
                         pattern: ^[0-9A-Fa-f.:]+\/[0-9]{1,3}$
                       maxItems: 8
                     interface:
-                      description: The network interface that gets it, the same on every node.
+                      description: Network interface for the virtual IP, the same on every node.
                       type: string
                       maxLength: 15
                       pattern: ^[A-Za-z0-9_][A-Za-z0-9_.-]*$
@@ -636,7 +642,7 @@ spec:
                         - Automatic
                         - Manual
                     unreachableAfterSeconds:
-                      description: How long a node must be silent before the controller treats it as unreachable. Silence alone never proves that its units have stopped.
+                      description: How long a node must fail to respond before it counts as unreachable. A timeout alone never proves that its units have stopped.
                       type: number
                       default: 5
                       minimum: 0
@@ -659,15 +665,21 @@ spec:
                       format: int64
                       default: 1000000
                       minimum: 0
+                    waitForReplicaSeconds:
+                      description: "With three or more nodes: how long a failover waits for an unreachable replica, which may have writes that the others lack. Absent or 0: it does not wait. Failovers that you ask for are not delayed."
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2592000
                     cooldownSeconds:
-                      description: After a failover, how long there is no other automatic one. Failovers and switchovers that you ask for are not delayed.
+                      description: Minimum time between a failover and the next automatic one. Requested failovers and switchovers are not delayed.
                       type: integer
                       format: int32
                       default: 300
                       minimum: 0
                       maximum: 2592000
                     fencing:
-                      description: "Required: units start on a node only when they are proved stopped on every other one. BestEffort: a long silence is enough, so units may run on two nodes at once."
+                      description: "Required: units start on a node only when they are proved stopped on every other one. BestEffort: a long timeout is enough, so units may run on two nodes at once."
                       type: string
                       default: Required
                       enum:
@@ -696,14 +708,14 @@ spec:
                       minimum: 0
                       maximum: 2592000
                     trialSeconds:
-                      description: How long the programs must stay up on the new primary before a switchover is complete. If one ends sooner, the switchover is rolled back. With Type=notify, being ready is enough.
+                      description: How long the programs must stay up on the new primary before a switchover is complete. If one exits sooner, the switchover is rolled back. With Type=notify, being ready is enough.
                       type: integer
                       format: int32
                       default: 20
                       minimum: 0
                       maximum: 2592000
                     shutdownHoldSeconds:
-                      description: "When the primary's host shuts down, or its Redis is stopped there, how long that waits at most until another node is primary. 0: it does not wait. After a change, run understudy node install again."
+                      description: Maximum time by which a shutdown of the primary's host or Redis is delayed until another node is primary. 0 disables the delay. After changing it, run understudy node install again.
                       type: integer
                       format: int32
                       default: 30
@@ -729,22 +741,22 @@ spec:
                       minimum: 0
                       maximum: 2592000
                 drill:
-                  description: "Drills by a schedule: they show that a standby can really take over (docs/maintenance.md). One begins only when everything is healthy."
+                  description: Scheduled drills, which verify that a standby can take over (docs/maintenance.md). A drill begins only when the group is healthy.
                   type: object
                   required:
                     - schedule
                   properties:
                     schedule:
-                      description: "When, in the five fields of a crontab: minute, hour, day, month and weekday."
+                      description: "Five-field cron expression: minute, hour, day, month and weekday."
                       type: string
                       maxLength: 100
                     timeZone:
-                      description: The time zone of that time.
+                      description: IANA time zone of the schedule.
                       type: string
                       default: UTC
                       maxLength: 64
                     kind:
-                      description: "What is tried. switchover: the primary moves to a standby and back, without loss. kill-redis, kill-programs and power-off end the Redis, the programs or the machine of the primary without warning."
+                      description: What to test. switchover moves the primary to a standby and back, without loss. kill-redis, kill-programs and power-off kill the primary's Redis, programs or machine without warning.
                       type: string
                       default: switchover
                       enum:
@@ -753,45 +765,45 @@ spec:
                         - kill-programs
                         - power-off
                     maxSeconds:
-                      description: A drill that takes longer has failed. It stops where nothing is in danger.
+                      description: Time limit. A drill that exceeds it fails, and stops at a safe point.
                       type: integer
                       format: int32
                       default: 120
                       minimum: 30
                       maximum: 2592000
                 backup:
-                  description: Backups of the data. Each is loaded again to prove that it is good (docs/maintenance.md).
+                  description: Backups. Each is read back and verified (docs/backups.md).
                   type: object
                   required:
                     - to
                   properties:
                     schedule:
-                      description: When backups are made, in the five fields of a crontab. Without it, only when you ask for one.
+                      description: Five-field cron expression. Without it, backups are made only on request.
                       type: string
                       maxLength: 100
                     timeZone:
-                      description: The time zone of that time.
+                      description: IANA time zone of the schedule.
                       type: string
                       default: UTC
                       maxLength: 64
                     keep:
-                      description: How many good backups are kept. One that could not be loaded again does not count.
+                      description: Number of verified backups to retain. One that failed verification does not count.
                       type: integer
                       format: int32
                       default: 7
                       minimum: 1
                       maximum: 1000
                     to:
-                      description: Where they are kept.
+                      description: "Where backups are stored: exactly one of directory, ssh and s3."
                       type: object
                       properties:
                         directory:
-                          description: A folder on the machine of the controller, such as a mounted share.
+                          description: A directory on the controller's machine, such as a mounted share.
                           type: string
                           maxLength: 4096
                           pattern: ^\/[^\x00-\x1f\x7f]*$
                         ssh:
-                          description: A folder on another machine, written by SFTP with the key of spec.ssh.
+                          description: A directory on another machine, written over SFTP with the key in spec.ssh.
                           type: object
                           required:
                             - host
@@ -811,17 +823,17 @@ spec:
                               minimum: 1
                               maximum: 65535
                             user:
-                              description: Login on that host; it must be able to manage the units without a password prompt.
+                              description: User on that host. On a node, it must be able to manage the units without a password prompt.
                               type: string
                               maxLength: 64
                               pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
                             directory:
-                              description: The folder there.
+                              description: Directory on that machine.
                               type: string
                               maxLength: 4096
                               pattern: ^\/[^\x00-\x1f\x7f]*$
                         s3:
-                          description: A bucket of any store that speaks the S3 protocol.
+                          description: A bucket in any S3-compatible store.
                           type: object
                           required:
                             - endpoint
@@ -840,7 +852,7 @@ spec:
                               maxLength: 64
                               pattern: ^[a-z0-9-]+$
                             accessKeyIdFrom:
-                              description: Where the id of the access key comes from.
+                              description: Source of the access key ID.
                               type: object
                               properties:
                                 secret:
@@ -861,7 +873,7 @@ spec:
                                       maxLength: 253
                                       pattern: ^[-._a-zA-Z0-9]+$
                                 file:
-                                  description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                  description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                   type: string
                                   maxLength: 4096
                                   pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -874,7 +886,7 @@ spec:
                                 - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                   message: exactly one of secret, file and env must be given
                             secretAccessKeyFrom:
-                              description: Where the secret access key comes from.
+                              description: Source of the secret access key.
                               type: object
                               properties:
                                 secret:
@@ -895,7 +907,7 @@ spec:
                                       maxLength: 253
                                       pattern: ^[-._a-zA-Z0-9]+$
                                 file:
-                                  description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                  description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                   type: string
                                   maxLength: 4096
                                   pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -911,18 +923,18 @@ spec:
                         - rule: "(has(self.directory) ? 1 : 0) + (has(self.ssh) ? 1 : 0) + (has(self.s3) ? 1 : 0) == 1"
                           message: exactly one of directory, ssh and s3 must be given
                 notify:
-                  description: "Who is told what happens, and how. Each entry is one sink: a chat, a mailbox, a database (docs/monitoring.md)."
+                  description: Where notifications go. Each entry is one sink, such as a chat, a mailbox or a database (docs/monitoring.md).
                   type: array
                   items:
                     type: object
                     properties:
                       name:
-                        description: "Its name in status: without this, that of its kind, such as slack."
+                        description: "Name of the sink in status. Default: its kind, such as slack."
                         type: string
                         maxLength: 63
                         pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
-                      on:
-                        description: Which messages it gets; without this, all of them.
+                      "on":
+                        description: "Kinds of notification to send. Default: all."
                         type: array
                         items:
                           type: string
@@ -934,7 +946,7 @@ spec:
                         minItems: 1
                         maxItems: 4
                       "true":
-                        description: What kubectl makes of on:, unless that is in quotes.
+                        description: Alias of on, because kubectl reads an unquoted on as true.
                         type: array
                         items:
                           type: string
@@ -946,19 +958,19 @@ spec:
                         minItems: 1
                         maxItems: 4
                       afterSeconds:
-                        description: "How long a failover must have been impossible before ProtectionLost is sent: 60 without this."
+                        description: "How long a failover must have been impossible before ProtectionLost is sent. Default: 60."
                         type: integer
                         format: int32
                         minimum: 0
                         maximum: 2592000
                       webhook:
-                        description: A program of yours.
+                        description: A generic webhook that receives CloudEvents.
                         type: object
                         required:
                           - urlFrom
                         properties:
                           urlFrom:
-                            description: "Where the URL comes from: your own program, which gets each message as JSON (docs/monitoring.md)."
+                            description: "Source of the URL: your own program, which gets each message as JSON (docs/monitoring.md)."
                             type: object
                             properties:
                               secret:
@@ -979,7 +991,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -992,7 +1004,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           secretFrom:
-                            description: Where the secret comes from that each message is signed with (Standard Webhooks).
+                            description: Source of the secret that signs each notification (Standard Webhooks).
                             type: object
                             properties:
                               secret:
@@ -1013,7 +1025,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1032,7 +1044,7 @@ spec:
                           - urlFrom
                         properties:
                           urlFrom:
-                            description: "Where the URL comes from: an incoming webhook of Slack, or of Mattermost."
+                            description: "Source of the URL: a Slack or Mattermost incoming webhook."
                             type: object
                             properties:
                               secret:
@@ -1053,7 +1065,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1072,7 +1084,7 @@ spec:
                           - urlFrom
                         properties:
                           urlFrom:
-                            description: "Where the URL comes from: a webhook of Discord."
+                            description: "Source of the URL: a Discord webhook."
                             type: object
                             properties:
                               secret:
@@ -1093,7 +1105,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1113,7 +1125,7 @@ spec:
                           - chatId
                         properties:
                           tokenFrom:
-                            description: Where the token of the bot comes from.
+                            description: Source of the bot token.
                             type: object
                             properties:
                               secret:
@@ -1134,7 +1146,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1158,13 +1170,13 @@ spec:
                             maxLength: 512
                             pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?$
                       ntfy:
-                        description: "A topic of ntfy: its app is the shortest way to a phone."
+                        description: An ntfy topic, for push notifications to a phone.
                         type: object
                         required:
                           - urlFrom
                         properties:
                           urlFrom:
-                            description: "Where the URL comes from: a topic of ntfy, such as https://ntfy.sh/a-name-that-nobody-guesses."
+                            description: "Source of the URL: an ntfy topic, such as https://ntfy.sh/a-name-that-nobody-guesses."
                             type: object
                             properties:
                               secret:
@@ -1185,7 +1197,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1198,7 +1210,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           tokenFrom:
-                            description: Where the access token comes from, if the topic needs one.
+                            description: Source of the access token, if the topic needs one.
                             type: object
                             properties:
                               secret:
@@ -1219,7 +1231,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1238,7 +1250,7 @@ spec:
                           - routingKeyFrom
                         properties:
                           routingKeyFrom:
-                            description: Where the integration key comes from (Events API v2).
+                            description: Source of the integration key (Events API v2).
                             type: object
                             properties:
                               secret:
@@ -1259,7 +1271,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1284,7 +1296,7 @@ spec:
                           - urlFrom
                         properties:
                           urlFrom:
-                            description: "Where the URL comes from: an Alertmanager, such as http://10.92.3.2:9093."
+                            description: "Source of the URL: an Alertmanager, such as http://10.92.3.2:9093."
                             type: object
                             properties:
                               secret:
@@ -1305,7 +1317,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1325,7 +1337,7 @@ spec:
                           - to
                         properties:
                           smtpFrom:
-                            description: Where the mail server comes from, such as smtps://user:password@mail.example.org.
+                            description: Source of the SMTP URL, such as smtps://user:password@mail.example.org.
                             type: object
                             properties:
                               secret:
@@ -1346,7 +1358,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1359,7 +1371,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           to:
-                            description: Who gets the mails.
+                            description: Recipients.
                             type: array
                             items:
                               type: string
@@ -1368,7 +1380,7 @@ spec:
                             minItems: 1
                             maxItems: 16
                           from:
-                            description: "The sender: without this, the user of the mail server."
+                            description: "Sender address. Default: the SMTP user."
                             type: string
                             maxLength: 254
                             pattern: ^[^\s<>,;:"]+@[^\s<>,;:"]+$
@@ -1380,7 +1392,7 @@ spec:
                           - statement
                         properties:
                           connectionFrom:
-                            description: Where the connection string comes from, such as postgres://writer:password@10.92.3.2/quantshift.
+                            description: Source of the connection string, such as postgres://writer:password@10.92.3.2/quantshift.
                             type: object
                             properties:
                               secret:
@@ -1401,7 +1413,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1425,7 +1437,7 @@ spec:
                           - urlFrom
                         properties:
                           urlFrom:
-                            description: "Where the URL comes from: a dead man's switch that raises the alarm when it hears nothing: healthchecks.io, Uptime Kuma."
+                            description: "Source of the URL: a dead man's switch that alerts when the pings stop, such as healthchecks.io or Uptime Kuma."
                             type: object
                             properties:
                               secret:
@@ -1446,7 +1458,7 @@ spec:
                                     maxLength: 253
                                     pattern: ^[-._a-zA-Z0-9]+$
                               file:
-                                description: Absolute path of a file on the machine of the controller; one trailing newline is cut off.
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
                                 type: string
                                 maxLength: 4096
                                 pattern: ^\/[^\x00-\x1f\x7f]*$
@@ -1473,6 +1485,26 @@ spec:
                       - rule: "(has(self.webhook) ? 1 : 0) + (has(self.slack) ? 1 : 0) + (has(self.discord) ? 1 : 0) + (has(self.telegram) ? 1 : 0) + (has(self.ntfy) ? 1 : 0) + (has(self.pagerduty) ? 1 : 0) + (has(self.alertmanager) ? 1 : 0) + (has(self.email) ? 1 : 0) + (has(self.postgres) ? 1 : 0) + (has(self.ping) ? 1 : 0) == 1"
                         message: exactly one of webhook, slack, discord, telegram, ntfy, pagerduty, alertmanager, email, postgres, ping must be given
                   maxItems: 16
+                acknowledge:
+                  description: Lasting warnings that you accept. They stay listed, but send no notification and do not fail doctor. Critical findings cannot be acknowledged (docs/monitoring.md).
+                  type: array
+                  items:
+                    description: An accepted warning.
+                    type: object
+                    required:
+                      - reason
+                    properties:
+                      reason:
+                        description: Reason of the finding, as status or doctor prints it.
+                        type: string
+                        maxLength: 64
+                        pattern: ^[A-Za-z][A-Za-z0-9-]*$
+                      subject:
+                        description: Limits it to one subject. The name of a node also covers NODE/DETAIL.
+                        type: string
+                        minLength: 1
+                        maxLength: 512
+                  maxItems: 64
                 paused:
                   description: While this is true, the controller watches the group and changes nothing. It does not fail over either.
                   type: boolean
@@ -1519,10 +1551,10 @@ spec:
                   description: Node that is primary now
                   type: string
                 primaryReplicationId:
-                  description: "The history that the current primary writes: a replica that follows it holds its data"
+                  description: Replication ID of the current primary
                   type: string
                 primaryLastSeen:
-                  description: How far the current primary had come when this status was last written. Writes lost in a power cut are counted from here
+                  description: Replication position of the current primary when this status was last written. Writes lost in a power cut are counted from here
                   type: object
                   required:
                     - replicationId
@@ -1530,23 +1562,53 @@ spec:
                     - time
                   properties:
                     replicationId:
-                      description: The history that it wrote
+                      description: Its replication ID
                       type: string
                     offset:
-                      description: How far its replication stream had come
+                      description: Its replication offset
                       type: integer
                       format: int64
                       minimum: 0
                     aofBytes:
-                      description: Size of its append-only file then, when it keeps one
+                      description: Size of its AOF, if it has one
                       type: integer
                       format: int64
                       minimum: 0
+                    replicaFiles:
+                      description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                      type: array
+                      items:
+                        description: The append-only file of a replica
+                        type: object
+                        required:
+                          - runId
+                          - offset
+                          - aofBytes
+                          - aofBaseBytes
+                        properties:
+                          runId:
+                            description: run_id of the replica
+                            type: string
+                          offset:
+                            description: Its replication offset
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF, if it has one
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBaseBytes:
+                            description: Size of that file after its last rewrite
+                            type: integer
+                            format: int64
+                            minimum: 0
                     previousReplicationId:
-                      description: The history that it continued
+                      description: Its previous replication ID
                       type: string
                     previousEndOffset:
-                      description: "Where that history ended: the first offset that is not of it"
+                      description: First offset that does not belong to the previous replication ID
                       type: integer
                       format: int64
                       minimum: 0
@@ -1556,19 +1618,19 @@ spec:
                       format: int64
                       minimum: 0
                     syncedOffset:
-                      description: How far its stream had come when a replica was last in sync
+                      description: Its replication offset when a replica was last in sync
                       type: integer
                       format: int64
                       minimum: 0
                     bytesPerSecond:
-                      description: How fast its replication stream grew, at the fastest in the minute before
+                      description: Peak growth of its replication stream in the preceding minute
                       type: number
                       minimum: 0
                     refusesAlone:
                       description: It refuses writes without a replica that acknowledges
                       type: boolean
                     time:
-                      description: RFC 3339, UTC
+                      description: Timestamp (RFC 3339, UTC)
                       type: string
                 lastRequestedPrimary:
                   description: The last value of spec.primary that was carried out, or overruled by a failover. A different value in spec.primary asks for a switchover
@@ -1631,10 +1693,10 @@ spec:
                       description: The reason that led to it
                       type: string
                     startTime:
-                      description: RFC 3339, UTC
+                      description: Timestamp (RFC 3339, UTC)
                       type: string
                     lastSeen:
-                      description: "The old primary as it was last seen alive: what lost bytes are counted from"
+                      description: Last observation of the old primary; lost bytes are counted from it
                       type: object
                       required:
                         - replicationId
@@ -1642,23 +1704,53 @@ spec:
                         - time
                       properties:
                         replicationId:
-                          description: The history that it wrote
+                          description: Its replication ID
                           type: string
                         offset:
-                          description: How far its replication stream had come
+                          description: Its replication offset
                           type: integer
                           format: int64
                           minimum: 0
                         aofBytes:
-                          description: Size of its append-only file then, when it keeps one
+                          description: Size of its AOF, if it has one
                           type: integer
                           format: int64
                           minimum: 0
+                        replicaFiles:
+                          description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                          type: array
+                          items:
+                            description: The append-only file of a replica
+                            type: object
+                            required:
+                              - runId
+                              - offset
+                              - aofBytes
+                              - aofBaseBytes
+                            properties:
+                              runId:
+                                description: run_id of the replica
+                                type: string
+                              offset:
+                                description: Its replication offset
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBytes:
+                                description: Size of its AOF, if it has one
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBaseBytes:
+                                description: Size of that file after its last rewrite
+                                type: integer
+                                format: int64
+                                minimum: 0
                         previousReplicationId:
-                          description: The history that it continued
+                          description: Its previous replication ID
                           type: string
                         previousEndOffset:
-                          description: "Where that history ended: the first offset that is not of it"
+                          description: First offset that does not belong to the previous replication ID
                           type: integer
                           format: int64
                           minimum: 0
@@ -1668,22 +1760,22 @@ spec:
                           format: int64
                           minimum: 0
                         syncedOffset:
-                          description: How far its stream had come when a replica was last in sync
+                          description: Its replication offset when a replica was last in sync
                           type: integer
                           format: int64
                           minimum: 0
                         bytesPerSecond:
-                          description: How fast its replication stream grew, at the fastest in the minute before
+                          description: Peak growth of its replication stream in the preceding minute
                           type: number
                           minimum: 0
                         refusesAlone:
                           description: It refuses writes without a replica that acknowledges
                           type: boolean
                         time:
-                          description: RFC 3339, UTC
+                          description: Timestamp (RFC 3339, UTC)
                           type: string
                     unreplicatedSeconds:
-                      description: How long the old primary may have taken writes that the new one did not get
+                      description: How long the old primary may have accepted writes that the new one did not receive
                       type: number
                       minimum: 0
                     unheardSeconds:
@@ -1726,8 +1818,33 @@ spec:
                     message:
                       description: Why it failed, and what to do
                       type: string
+                    remedies:
+                      description: The commands that the message names, in its order
+                      type: array
+                      items:
+                        description: A command that helps
+                        type: object
+                        required:
+                          - "on"
+                          - args
+                        properties:
+                          "on":
+                            description: 'Where to run it: the name of a node, or "the controller"'
+                            type: string
+                          args:
+                            description: The command as an argument list, without shell quoting
+                            type: array
+                            items:
+                              description: The program, or one argument
+                              type: string
+                          andThen:
+                            description: A second command, to run if the first one succeeds
+                            type: array
+                            items:
+                              description: The program, or one argument
+                              type: string
                     time:
-                      description: RFC 3339, UTC
+                      description: Timestamp (RFC 3339, UTC)
                       type: string
                     fromEpoch:
                       description: "The epoch that the attempt began in: a failback asked for it is still asked for"
@@ -1735,7 +1852,7 @@ spec:
                       format: int64
                       minimum: 0
                     retryTime:
-                      description: RFC 3339, UTC
+                      description: Timestamp (RFC 3339, UTC)
                       type: string
                 demoting:
                   description: Former primaries whose demotion may not be complete yet
@@ -1768,16 +1885,16 @@ spec:
                     - startTime
                   properties:
                     startTime:
-                      description: RFC 3339, UTC
+                      description: Timestamp (RFC 3339, UTC)
                       type: string
                     formerUntil:
                       description: Set when every node uses the new password. Until this time the previous one works too
                       type: string
                 preserved:
-                  description: Copies of diverged data that were set aside, newest first; the last 20
+                  description: Preserved snapshots of diverged data, newest first; the last 20
                   type: array
                   items:
-                    description: A copy of diverged data
+                    description: A preserved snapshot of diverged data
                     type: object
                     required:
                       - node
@@ -1789,15 +1906,15 @@ spec:
                         description: Name of a node
                         type: string
                       path:
-                        description: Path of the copy on its host
+                        description: Path of the snapshot on its host
                         type: string
                       bytes:
-                        description: Size of the copy
+                        description: Size of the preserved snapshot
                         type: integer
                         format: int64
                         minimum: 0
                       epoch:
-                        description: The epoch in which its data was set aside
+                        description: The epoch in which the snapshot was preserved
                         type: integer
                         format: int64
                         minimum: 0
@@ -1814,10 +1931,10 @@ spec:
                     description: annotation=value
                     type: string
                 hungUnits:
-                  description: Units that hung lately, and what was done about that
+                  description: Units that hung recently, and the actions taken
                   type: array
                   items:
-                    description: A unit that runs, but gave no sign of life. Kept for a while after it has recovered
+                    description: A running unit whose heartbeat went stale. Kept for a while after it recovers
                     type: object
                     required:
                       - name
@@ -1831,7 +1948,7 @@ spec:
                         description: Name of a node
                         type: string
                       since:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
                       restarts:
                         description: How often it was restarted because of that
@@ -1842,10 +1959,33 @@ spec:
                         description: The primary was moved because of that. It is not moved again
                         type: boolean
                       lastStep:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                unitExits:
+                  description: The last notified exit of each unit that has a heartbeat, or that systemd's watchdog killed
+                  type: array
+                  items:
+                    description: An unexpected exit on the primary
+                    type: object
+                    required:
+                      - name
+                      - node
+                      - time
+                    properties:
+                      name:
+                        description: Name of the unit
+                        type: string
+                      node:
+                        description: Name of a node
+                        type: string
+                      time:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      result:
+                        description: systemd's Result, such as watchdog
                         type: string
                 heartbeats:
-                  description: Heartbeats that have shown signs of life since they were set up. The others never make the controller act
+                  description: Heartbeats that have been seen since they were configured. The others never make the controller act
                   type: array
                   items:
                     description: A heartbeat that works
@@ -1858,7 +1998,10 @@ spec:
                         description: Name of the unit
                         type: string
                       source:
-                        description: Its source, in a few letters
+                        description: Short fingerprint of its source
+                        type: string
+                      writer:
+                        description: Boot ID and PID of the last process that finished starting up
                         type: string
                 heldUnits:
                   description: Units that an operator keeps stopped. They run nowhere until they are released
@@ -1873,13 +2016,13 @@ spec:
                         description: Name of the unit
                         type: string
                       until:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
                       bySpec:
                         description: "Held by hold: true in the spec"
                         type: boolean
                 drainedNodes:
-                  description: Nodes that an operator wants to switch off
+                  description: Nodes drained for maintenance
                   type: array
                   items:
                     description: A node that may be switched off once it has neither the primary nor programs
@@ -1891,20 +2034,20 @@ spec:
                         description: Name of a node
                         type: string
                       until:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
                       bySpec:
                         description: "By drain: true in the spec"
                         type: boolean
                 drills:
-                  description: "Drills: failures and switchovers that are tried on purpose"
+                  description: "Drills: deliberate failures and switchovers"
                   type: object
                   properties:
                     schedule:
                       description: The schedule that is in force
                       type: string
                     since:
-                      description: RFC 3339, UTC
+                      description: When this schedule took effect
                       type: string
                     open:
                       description: A drill under way
@@ -1920,7 +2063,7 @@ spec:
                         - maxSeconds
                       properties:
                         kind:
-                          description: What was tried
+                          description: Kind of drill
                           type: string
                           enum:
                             - switchover
@@ -1928,16 +2071,16 @@ spec:
                             - kill-programs
                             - power-off
                         request:
-                          description: "The annotation that asked for it; none: the schedule did"
+                          description: The annotation that requested it; absent for a scheduled drill
                           type: string
                         from:
                           description: Node that was primary
                           type: string
                         startTime:
-                          description: RFC 3339, UTC
+                          description: Timestamp (RFC 3339, UTC)
                           type: string
                         steps:
-                          description: "Watch: a client of its own wrote for a moment. Strike: something was ended. TakeOver: another node was primary. Restore: all was whole again. Return: the first node was primary again"
+                          description: "Completed steps. Watch: a test client began to write. Strike: the fault was injected. TakeOver: another node became primary. Restore: the group recovered. Return: the original node became primary again"
                           type: array
                           items:
                             description: A step that is done
@@ -1972,7 +2115,7 @@ spec:
                             - Restore
                             - Return
                         stepTime:
-                          description: RFC 3339, UTC
+                          description: Timestamp (RFC 3339, UTC)
                           type: string
                         maxSeconds:
                           description: How long it may take
@@ -1991,7 +2134,7 @@ spec:
                         - message
                       properties:
                         kind:
-                          description: What was tried
+                          description: Kind of drill
                           type: string
                           enum:
                             - switchover
@@ -1999,16 +2142,16 @@ spec:
                             - kill-programs
                             - power-off
                         request:
-                          description: "The annotation that asked for it; none: the schedule did"
+                          description: The annotation that requested it; absent for a scheduled drill
                           type: string
                         from:
                           description: Node that was primary
                           type: string
                         startTime:
-                          description: RFC 3339, UTC
+                          description: Timestamp (RFC 3339, UTC)
                           type: string
                         steps:
-                          description: "Watch: a client of its own wrote for a moment. Strike: something was ended. TakeOver: another node was primary. Restore: all was whole again. Return: the first node was primary again"
+                          description: "Completed steps. Watch: a test client began to write. Strike: the fault was injected. TakeOver: another node became primary. Restore: the group recovered. Return: the original node became primary again"
                           type: array
                           items:
                             description: A step that is done
@@ -2031,27 +2174,27 @@ spec:
                                 type: number
                                 minimum: 0
                         writes:
-                          description: Writes of a client of its own that were acknowledged
+                          description: Acknowledged writes of the test client
                           type: integer
                           format: int64
                           minimum: 0
                         lostWrites:
-                          description: How many of them were gone afterwards
+                          description: Acknowledged writes that were lost
                           type: integer
                           format: int64
                           minimum: 0
                         clientGapSeconds:
-                          description: The longest time in which none was acknowledged
+                          description: Longest write downtime of the test client
                           type: number
                           minimum: 0
                         clientProblem:
-                          description: Why that client could not write
+                          description: Why the test client could not write
                           type: string
                         completionTime:
-                          description: RFC 3339, UTC
+                          description: Timestamp (RFC 3339, UTC)
                           type: string
                         outcome:
-                          description: "Stopped: somebody asked for something else"
+                          description: "Result. Stopped: another request interrupted the drill"
                           type: string
                           enum:
                             - Passed
@@ -2061,17 +2204,17 @@ spec:
                           description: What was wrong, or how long it took
                           type: string
                     lastPassTime:
-                      description: When the last good drill ended
+                      description: When a drill last passed
                       type: string
                 backups:
-                  description: Backups by the schedule
+                  description: Scheduled backups
                   type: object
                   properties:
                     schedule:
                       description: The schedule that is in force
                       type: string
                     since:
-                      description: RFC 3339, UTC
+                      description: When this schedule took effect
                       type: string
                     last:
                       description: The last backup that the controller made
@@ -2080,10 +2223,10 @@ spec:
                         - time
                       properties:
                         time:
-                          description: RFC 3339, UTC
+                          description: Timestamp (RFC 3339, UTC)
                           type: string
                         id:
-                          description: "What understudy restore takes; none: it was not made"
+                          description: ID for understudy restore; absent if no backup was written
                           type: string
                         bytes:
                           description: Size of the file
@@ -2091,32 +2234,263 @@ spec:
                           format: int64
                           minimum: 0
                         keys:
-                          description: How many keys a server had that loaded it again
+                          description: Number of keys found during verification
                           type: integer
                           format: int64
                           minimum: 0
                         problem:
-                          description: Why it is no good backup
+                          description: Why the backup or its verification failed
                           type: string
                     lastGoodTime:
-                      description: When the last good backup was made
+                      description: When the last verified backup was made
                       type: string
+                restores:
+                  description: Full restores
+                  type: object
+                  properties:
+                    open:
+                      description: The running restore
+                      type: object
+                      required:
+                        - request
+                        - startTime
+                        - step
+                        - stepTime
+                        - fromEpoch
+                        - bytes
+                        - to
+                        - members
+                        - original
+                      properties:
+                        request:
+                          description: The time in the request
+                          type: string
+                        backup:
+                          description: The backup to restore. Absent until an undo has found its own
+                          type: string
+                        before:
+                          description: The backup of the replaced data
+                          type: string
+                        failure:
+                          description: Why the group keeps the data that it had before the restore
+                          type: object
+                          required:
+                            - kind
+                            - message
+                          properties:
+                            kind:
+                              description: "Refused and Unsupported: nothing was stopped"
+                              type: string
+                              enum:
+                                - Refused
+                                - Unsupported
+                                - Cancelled
+                                - Failed
+                            message:
+                              description: What happened
+                              type: string
+                            inStore:
+                              description: The backup store could not be used, and nothing was stopped
+                              type: boolean
+                        directory:
+                          description: Used instead of spec.backup.to
+                          type: string
+                        supplied:
+                          description: The command reads and writes the backups, not the controller
+                          type: boolean
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        step:
+                          description: The current step
+                          type: string
+                          enum:
+                            - Prepare
+                            - StopPrograms
+                            - SaveCurrent
+                            - Load
+                            - Replicate
+                        stepTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        fromEpoch:
+                          description: The epoch before the restore
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        bytes:
+                          description: Size of the data in memory, which extends the time limits
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        to:
+                          description: The node that loads the backup
+                          type: string
+                        members:
+                          description: The primary and its replicas in sync. Only their data is overwritten
+                          type: array
+                          items:
+                            description: Name of a node
+                            type: string
+                        original:
+                          description: The primary before the restore
+                          type: object
+                          required:
+                            - node
+                            - runId
+                            - replicationId
+                          properties:
+                            node:
+                              description: Name of a node
+                              type: string
+                            runId:
+                              description: run_id of the Redis process
+                              type: string
+                            replicationId:
+                              description: Replication ID of the data
+                              type: string
+                        loaded:
+                          description: The server that has loaded the data
+                          type: object
+                          required:
+                            - node
+                            - runId
+                            - replicationId
+                          properties:
+                            node:
+                              description: Name of a node
+                              type: string
+                            runId:
+                              description: run_id of the Redis process
+                              type: string
+                            replicationId:
+                              description: Replication ID of the data
+                              type: string
+                    last:
+                      description: The result of the last request
+                      type: object
+                      required:
+                        - request
+                        - completionTime
+                      properties:
+                        request:
+                          description: The time in the request
+                          type: string
+                        backup:
+                          description: The backup to restore. Absent until an undo has found its own
+                          type: string
+                        before:
+                          description: The backup of the replaced data
+                          type: string
+                        failure:
+                          description: Why the group keeps the data that it had before the restore
+                          type: object
+                          required:
+                            - kind
+                            - message
+                          properties:
+                            kind:
+                              description: "Refused and Unsupported: nothing was stopped"
+                              type: string
+                              enum:
+                                - Refused
+                                - Unsupported
+                                - Cancelled
+                                - Failed
+                            message:
+                              description: What happened
+                              type: string
+                            inStore:
+                              description: The backup store could not be used, and nothing was stopped
+                              type: boolean
+                        completionTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        primary:
+                          description: The primary at its end
+                          type: string
+                    undo:
+                      description: What undoes the last successful restore
+                      type: object
+                      required:
+                        - backup
+                      properties:
+                        backup:
+                          description: The backup of the replaced data
+                          type: string
+                        directory:
+                          description: Where it is, if not in spec.backup.to
+                          type: string
+                newPassword:
+                  description: The request to accept a new password, which precedes the change of the secret
+                  type: object
+                  required:
+                    - hash
+                    - step
+                    - stepTime
+                  properties:
+                    hash:
+                      description: SHA-256 of the password
+                      type: string
+                    step:
+                      description: "Added: every node accepts it. InUse: the secret has changed. Removed: the request failed or was cancelled"
+                      type: string
+                      enum:
+                        - Adding
+                        - Added
+                        - InUse
+                        - Removing
+                        - Removed
+                    stepTime:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    message:
+                      description: Why it is removed
+                      type: string
+                lastValidSpec:
+                  description: "In Kubernetes: the last valid spec as JSON, which stays in force while the spec is invalid"
+                  type: string
+                tasks:
+                  description: Work that the controller does for a waiting backup, doctor or notify test command
+                  type: array
+                  items:
+                    description: A task that the controller has accepted
+                    type: object
+                    required:
+                      - id
+                      - kind
+                    properties:
+                      id:
+                        description: ID of the request in the annotation task.understudy.dev/ID
+                        type: string
+                      kind:
+                        description: backup, doctor or notifyTest
+                        type: string
+                      progress:
+                        description: The current step
+                        type: string
+                      endTime:
+                        description: When it ended; absent while it runs
+                        type: string
+                      result:
+                        description: The result, encrypted for the command that asked
+                        type: string
                 notices:
-                  description: Messages to people (spec.notify)
+                  description: Delivery state of notifications (spec.notify)
                   type: object
                   required:
                     - last
                   properties:
                     last:
-                      description: The id of the newest message
+                      description: ID of the newest notification
                       type: integer
                       format: int64
                       minimum: 0
                     outbox:
-                      description: Messages that not every sink has taken yet
+                      description: Notifications not yet delivered to every sink
                       type: array
                       items:
-                        description: A message to people
+                        description: A notification
                         type: object
                         required:
                           - id
@@ -2130,12 +2504,12 @@ spec:
                           - to
                         properties:
                           id:
-                            description: Counts up; a sink gets its messages in this order
+                            description: Sequence number; a sink receives notifications in this order
                             type: integer
                             format: int64
                             minimum: 1
                           kind:
-                            description: What it is about
+                            description: Kind of notification
                             type: string
                             enum:
                               - PrimaryChanged
@@ -2143,17 +2517,17 @@ spec:
                               - ProgramTrouble
                               - ActionNeeded
                           state:
-                            description: "news: something happened. firing: something is wrong. resolved: it is no longer"
+                            description: "news: a one-time event. firing: a problem is active. resolved: it is over"
                             type: string
                             enum:
                               - news
                               - firing
                               - resolved
                           subject:
-                            description: "Names what is wrong: the message that it is over has the same"
+                            description: Identifies the problem; the same in its firing and resolved notifications
                             type: string
                           severity:
-                            description: How bad it is
+                            description: Severity of the notification
                             type: string
                             enum:
                               - info
@@ -2166,19 +2540,19 @@ spec:
                             description: What that means, and what to do
                             type: string
                           time:
-                            description: RFC 3339, UTC
+                            description: Timestamp (RFC 3339, UTC)
                             type: string
                           to:
-                            description: Sinks that have not taken it yet
+                            description: Sinks that have not accepted it yet
                             type: array
                             items:
                               description: "Name of a sink: an entry of spec.notify"
                               type: string
                     troubles:
-                      description: What is wrong now
+                      description: Active problems
                       type: array
                       items:
-                        description: Something that is wrong now. It is told if it lasts
+                        description: An active problem. Sinks are notified if it persists
                         type: object
                         required:
                           - subject
@@ -2187,31 +2561,31 @@ spec:
                           - reasonSince
                         properties:
                           subject:
-                            description: Names what is wrong
+                            description: Identifies the problem
                             type: string
                           reason:
-                            description: The reason of the condition that says so
+                            description: Reason of the condition that reports it
                             type: string
                           since:
-                            description: RFC 3339, UTC
+                            description: Timestamp (RFC 3339, UTC)
                             type: string
                           reasonSince:
-                            description: RFC 3339, UTC
+                            description: Timestamp (RFC 3339, UTC)
                             type: string
                           wellSince:
-                            description: Since when it is over. If it comes back soon, its times add up
+                            description: When it was resolved. If it recurs soon, the durations add up
                             type: string
                           toldReason:
-                            description: The reason that the last message gave
+                            description: Reason given in the last notification
                             type: string
                           told:
-                            description: Sinks that were told
+                            description: Sinks that were notified
                             type: array
                             items:
                               description: "Name of a sink: an entry of spec.notify"
                               type: string
                           as:
-                            description: What they were told
+                            description: The notification that they received
                             type: object
                             required:
                               - kind
@@ -2220,7 +2594,7 @@ spec:
                               - text
                             properties:
                               kind:
-                                description: What it is about
+                                description: Kind of notification
                                 type: string
                                 enum:
                                   - PrimaryChanged
@@ -2228,7 +2602,7 @@ spec:
                                   - ProgramTrouble
                                   - ActionNeeded
                               severity:
-                                description: How bad it is
+                                description: Severity of the notification
                                 type: string
                                 enum:
                                   - info
@@ -2241,10 +2615,10 @@ spec:
                                 description: What that means, and what to do
                                 type: string
                     failing:
-                      description: Sinks that take no messages
+                      description: Sinks whose deliveries fail
                       type: array
                       items:
-                        description: A sink that takes no messages
+                        description: A sink whose deliveries fail
                         type: object
                         required:
                           - name
@@ -2255,18 +2629,80 @@ spec:
                             description: "Name of a sink: an entry of spec.notify"
                             type: string
                           since:
-                            description: RFC 3339, UTC
+                            description: Timestamp (RFC 3339, UTC)
                             type: string
                           problem:
-                            description: What it answered
+                            description: The last delivery error
                             type: string
                           dropped:
-                            description: "Messages that were given up: it took none for a day, or too many waited"
+                            description: Notifications dropped after a day of failures, or because the queue was full
                             type: integer
                             format: int64
                             minimum: 1
+                findings:
+                  description: Every current finding, most severe first
+                  type: array
+                  items:
+                    description: A finding. Reason and subject identify it
+                    type: object
+                    required:
+                      - reason
+                      - severity
+                      - subject
+                      - message
+                    properties:
+                      reason:
+                        description: One CamelCase word
+                        type: string
+                      severity:
+                        description: "critical: writes or programs are affected now. warning: a risk. info: expected state"
+                        type: string
+                        enum:
+                          - critical
+                          - warning
+                          - info
+                      subject:
+                        description: "What it is about: group, a node, a unit, a sink, or NODE/DETAIL"
+                        type: string
+                      message:
+                        description: The fact, the reason, and what to do next
+                        type: string
+                      remedies:
+                        description: The commands that the message names, in its order
+                        type: array
+                        items:
+                          description: A command that helps
+                          type: object
+                          required:
+                            - "on"
+                            - args
+                          properties:
+                            "on":
+                              description: 'Where to run it: the name of a node, or "the controller"'
+                              type: string
+                            args:
+                              description: The command as an argument list, without shell quoting
+                              type: array
+                              items:
+                                description: The program, or one argument
+                                type: string
+                            andThen:
+                              description: A second command, to run if the first one succeeds
+                              type: array
+                              items:
+                                description: The program, or one argument
+                                type: string
+                      condition:
+                        description: The condition that it keeps from being True
+                        type: string
+                      until:
+                        description: "For a past event: ignore it after this time"
+                        type: string
+                      acknowledged:
+                        description: It matches an entry of spec.acknowledge
+                        type: boolean
                 fences:
-                  description: Nodes proved to be off, and how
+                  description: Fenced nodes, each with its proof
                   type: array
                   items:
                     description: A node that was proved to be off
@@ -2294,7 +2730,7 @@ spec:
                         format: int64
                         minimum: 0
                       time:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
                 conditions:
                   description: The state of the group, each part with its reason; Ready sums them up
@@ -2332,7 +2768,7 @@ spec:
                         format: int64
                         minimum: 0
                       lastTransitionTime:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -2352,17 +2788,17 @@ spec:
                         description: Name of a node
                         type: string
                       role:
-                        description: What its Redis says it is
+                        description: The role that its Redis reports
                         type: string
                         enum:
                           - primary
                           - replica
                           - unknown
                       reachable:
-                        description: Whether its Redis answers
+                        description: Whether its Redis responds
                         type: boolean
                       inSync:
-                        description: Was in sync with the primary of this epoch when last looked at
+                        description: Was in sync with the primary of this epoch at the last probe
                         type: boolean
                       linkStatus:
                         description: Its replication link to the primary
@@ -2381,21 +2817,67 @@ spec:
                         type: number
                         minimum: 0
                       usedMemoryBytes:
-                        description: Memory that its data took when this status was last written
+                        description: Memory that its Redis used when this status was last written
                         type: integer
                         format: int64
                         minimum: 0
                       reason:
                         description: What is wrong with it
                         type: string
+                      failedChecks:
+                        description: Checks whose last run on this node failed. They block a switchover to it
+                        type: array
+                        items:
+                          description: Name of the check unit
+                          type: string
                       outsideReplica:
                         description: It is a primary with a replica that is not in spec.nodes, or was when last seen
                         type: boolean
                       redisOutsideUnit:
                         description: Its Redis is not run by spec.redis.unit, or was not when last seen
                         type: boolean
+                      integrity:
+                        description: Whether the node applied every write. Absent when nothing suggests otherwise
+                        type: object
+                        required:
+                          - runId
+                          - errorReplies
+                        properties:
+                          fault:
+                            description: Why the replica lacks data despite its offset. A full resync clears it
+                            type: string
+                            enum:
+                              - RejectedWrites
+                              - MissingKeys
+                          runId:
+                            description: run_id of the Redis process
+                            type: string
+                          errorReplies:
+                            description: Its unexpected_error_replies that are accounted for
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          link:
+                            description: Its last replication link, used to detect a full resync
+                            type: object
+                            required:
+                              - runId
+                              - primaryRunId
+                              - fullResyncs
+                            properties:
+                              runId:
+                                description: run_id of the Redis process
+                                type: string
+                              primaryRunId:
+                                description: run_id of its primary
+                                type: string
+                              fullResyncs:
+                                description: sync_full of its primary
+                                type: integer
+                                format: int64
+                                minimum: 0
                       lease:
-                        description: "The lease of the node, as last seen: it stops the units when the node is cut off"
+                        description: The node's lease as last observed. Its watchdog stops the units in a network partition
                         type: object
                         required:
                           - state
@@ -2472,17 +2954,17 @@ spec:
                       description: The reason that led to it
                       type: string
                     startTime:
-                      description: RFC 3339, UTC
+                      description: Timestamp (RFC 3339, UTC)
                       type: string
                     completionTime:
-                      description: RFC 3339, UTC
+                      description: Timestamp (RFC 3339, UTC)
                       type: string
                     detectSeconds:
-                      description: From the last sign of life to the decision
+                      description: Time from the last successful probe to the decision
                       type: number
                       minimum: 0
                     fenceSeconds:
-                      description: How long it took to prove the old primary off
+                      description: Time taken to fence the old primary
                       type: number
                       minimum: 0
                     promoteSeconds:
@@ -2490,15 +2972,15 @@ spec:
                       type: number
                       minimum: 0
                     unitsSeconds:
-                      description: From the first stopped unit to the last started one
+                      description: From the first unit stopped to the last one started. A cold program may still be loading then
                       type: number
                       minimum: 0
                     writeGapSeconds:
-                      description: How long no node took writes
+                      description: Write downtime
                       type: number
                       minimum: 0
                     lastSeen:
-                      description: "The old primary as it was last seen alive: what lost bytes are counted from"
+                      description: Last observation of the old primary; lost bytes are counted from it
                       type: object
                       required:
                         - replicationId
@@ -2506,23 +2988,53 @@ spec:
                         - time
                       properties:
                         replicationId:
-                          description: The history that it wrote
+                          description: Its replication ID
                           type: string
                         offset:
-                          description: How far its replication stream had come
+                          description: Its replication offset
                           type: integer
                           format: int64
                           minimum: 0
                         aofBytes:
-                          description: Size of its append-only file then, when it keeps one
+                          description: Size of its AOF, if it has one
                           type: integer
                           format: int64
                           minimum: 0
+                        replicaFiles:
+                          description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                          type: array
+                          items:
+                            description: The append-only file of a replica
+                            type: object
+                            required:
+                              - runId
+                              - offset
+                              - aofBytes
+                              - aofBaseBytes
+                            properties:
+                              runId:
+                                description: run_id of the replica
+                                type: string
+                              offset:
+                                description: Its replication offset
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBytes:
+                                description: Size of its AOF, if it has one
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBaseBytes:
+                                description: Size of that file after its last rewrite
+                                type: integer
+                                format: int64
+                                minimum: 0
                         previousReplicationId:
-                          description: The history that it continued
+                          description: Its previous replication ID
                           type: string
                         previousEndOffset:
-                          description: "Where that history ended: the first offset that is not of it"
+                          description: First offset that does not belong to the previous replication ID
                           type: integer
                           format: int64
                           minimum: 0
@@ -2532,22 +3044,22 @@ spec:
                           format: int64
                           minimum: 0
                         syncedOffset:
-                          description: How far its stream had come when a replica was last in sync
+                          description: Its replication offset when a replica was last in sync
                           type: integer
                           format: int64
                           minimum: 0
                         bytesPerSecond:
-                          description: How fast its replication stream grew, at the fastest in the minute before
+                          description: Peak growth of its replication stream in the preceding minute
                           type: number
                           minimum: 0
                         refusesAlone:
                           description: It refuses writes without a replica that acknowledges
                           type: boolean
                         time:
-                          description: RFC 3339, UTC
+                          description: Timestamp (RFC 3339, UTC)
                           type: string
                     unreplicatedSeconds:
-                      description: How long the old primary may have taken writes that the new one did not get
+                      description: How long the old primary may have accepted writes that the new one did not receive
                       type: number
                       minimum: 0
                     unheardSeconds:
@@ -2563,17 +3075,17 @@ spec:
                       description: "false: lostBytes is an estimate from how fast the old primary was writing"
                       type: boolean
                     lostKeys:
-                      description: How many keys fewer the primary had after it restarted, where it came back without most of them
+                      description: Keys lost when the primary restarted without most of its data
                       type: integer
                       format: int64
                       minimum: 1
                     preservedBytes:
-                      description: Size of the copy in preserved
+                      description: Size of the preserved snapshot
                       type: integer
                       format: int64
                       minimum: 0
                     preserved:
-                      description: "Copy of the data that only the old primary had: node:path"
+                      description: Preserved snapshot of the data that only the old primary had, as node:path
                       type: string
                 history:
                   description: The last 20 changes, newest first
@@ -2612,17 +3124,17 @@ spec:
                         description: The reason that led to it
                         type: string
                       startTime:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
                       completionTime:
-                        description: RFC 3339, UTC
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
                       detectSeconds:
-                        description: From the last sign of life to the decision
+                        description: Time from the last successful probe to the decision
                         type: number
                         minimum: 0
                       fenceSeconds:
-                        description: How long it took to prove the old primary off
+                        description: Time taken to fence the old primary
                         type: number
                         minimum: 0
                       promoteSeconds:
@@ -2630,15 +3142,15 @@ spec:
                         type: number
                         minimum: 0
                       unitsSeconds:
-                        description: From the first stopped unit to the last started one
+                        description: From the first unit stopped to the last one started. A cold program may still be loading then
                         type: number
                         minimum: 0
                       writeGapSeconds:
-                        description: How long no node took writes
+                        description: Write downtime
                         type: number
                         minimum: 0
                       lastSeen:
-                        description: "The old primary as it was last seen alive: what lost bytes are counted from"
+                        description: Last observation of the old primary; lost bytes are counted from it
                         type: object
                         required:
                           - replicationId
@@ -2646,23 +3158,53 @@ spec:
                           - time
                         properties:
                           replicationId:
-                            description: The history that it wrote
+                            description: Its replication ID
                             type: string
                           offset:
-                            description: How far its replication stream had come
+                            description: Its replication offset
                             type: integer
                             format: int64
                             minimum: 0
                           aofBytes:
-                            description: Size of its append-only file then, when it keeps one
+                            description: Size of its AOF, if it has one
                             type: integer
                             format: int64
                             minimum: 0
+                          replicaFiles:
+                            description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                            type: array
+                            items:
+                              description: The append-only file of a replica
+                              type: object
+                              required:
+                                - runId
+                                - offset
+                                - aofBytes
+                                - aofBaseBytes
+                              properties:
+                                runId:
+                                  description: run_id of the replica
+                                  type: string
+                                offset:
+                                  description: Its replication offset
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBytes:
+                                  description: Size of its AOF, if it has one
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBaseBytes:
+                                  description: Size of that file after its last rewrite
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
                           previousReplicationId:
-                            description: The history that it continued
+                            description: Its previous replication ID
                             type: string
                           previousEndOffset:
-                            description: "Where that history ended: the first offset that is not of it"
+                            description: First offset that does not belong to the previous replication ID
                             type: integer
                             format: int64
                             minimum: 0
@@ -2672,22 +3214,22 @@ spec:
                             format: int64
                             minimum: 0
                           syncedOffset:
-                            description: How far its stream had come when a replica was last in sync
+                            description: Its replication offset when a replica was last in sync
                             type: integer
                             format: int64
                             minimum: 0
                           bytesPerSecond:
-                            description: How fast its replication stream grew, at the fastest in the minute before
+                            description: Peak growth of its replication stream in the preceding minute
                             type: number
                             minimum: 0
                           refusesAlone:
                             description: It refuses writes without a replica that acknowledges
                             type: boolean
                           time:
-                            description: RFC 3339, UTC
+                            description: Timestamp (RFC 3339, UTC)
                             type: string
                       unreplicatedSeconds:
-                        description: How long the old primary may have taken writes that the new one did not get
+                        description: How long the old primary may have accepted writes that the new one did not receive
                         type: number
                         minimum: 0
                       unheardSeconds:
@@ -2703,15 +3245,15 @@ spec:
                         description: "false: lostBytes is an estimate from how fast the old primary was writing"
                         type: boolean
                       lostKeys:
-                        description: How many keys fewer the primary had after it restarted, where it came back without most of them
+                        description: Keys lost when the primary restarted without most of its data
                         type: integer
                         format: int64
                         minimum: 1
                       preservedBytes:
-                        description: Size of the copy in preserved
+                        description: Size of the preserved snapshot
                         type: integer
                         format: int64
                         minimum: 0
                       preserved:
-                        description: "Copy of the data that only the old primary had: node:path"
+                        description: Preserved snapshot of the data that only the old primary had, as node:path
                         type: string

@@ -62,7 +62,7 @@ export const absolutePath = z
   // biome-ignore lint/suspicious/noControlCharactersInRegex: refusing them is the point
   .regex(/^\/[^\x00-\x1f\x7f]*$/, 'must be an absolute path, beginning with /');
 
-/** A path that can be said to a host (controller/ssh-host/script-words.ts). */
+/** A path that can be said to a host (controller/hosts/ssh/script-words.ts). */
 export const plainPath = z
   .string()
   .max(4096)
@@ -99,7 +99,7 @@ const daySeconds = 86_400;
 export const wholeSeconds = wholeNumber.min(0).max(30 * daySeconds);
 /** Seconds, fractions allowed: for the waits that a person tunes below a second. */
 /** Of status. */
-export const utcTime = z.string().describe('RFC 3339, UTC');
+export const utcTime = z.string().describe('Timestamp (RFC 3339, UTC)');
 
 export const seconds = z.number().min(0).max(daySeconds);
 export const bytes = wholeNumber.min(0).max(Number.MAX_SAFE_INTEGER);

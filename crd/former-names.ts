@@ -1,13 +1,24 @@
 /**
  * Fields of status that were renamed, by their former names. Status is stored under both: the version before this one
- * reads the former names after a roll-back, and an older CRD drops the new ones. To be deleted with v1alpha1.
+ * reads the former names after a roll-back, and an older CRD drops the new ones. `--json` prints both, too.
  */
-const renamed: Readonly<Record<string, string>> = {
+const renames = {
   handledPrimary: 'lastRequestedPrimary',
   lapsedAnswers: 'expiredOverrides',
   unsaved: 'configNotSaved',
   unheardSeconds: 'unreplicatedSeconds',
-};
+} as const;
+const renamed: Readonly<Record<string, string>> = renames;
+
+type Renames = typeof renames;
+type FormerName<Name> = {
+  [Former in keyof Renames]: Renames[Former] extends Name ? Former : never;
+}[keyof Renames];
+type WithFormerNames<Value> = Value extends readonly (infer Item)[]
+  ? WithFormerNames<Item>[]
+  : Value extends object
+    ? { [Name in keyof Value as Name | FormerName<Name>]: WithFormerNames<Value[Name]> }
+    : Value;
 
 /** The former name of a field, if it has one. */
 export const formerNames: ReadonlyMap<string, string> = new Map(
@@ -25,8 +36,8 @@ export function withoutFormerNames(stored: unknown): unknown {
   });
 }
 
-/** Status as it is stored: with both names of every renamed field. */
-export function withFormerNames<Stored>(status: Stored): Stored {
+/** Status as it is stored and printed: with both names of every renamed field. */
+export function withFormerNames<Stored>(status: Stored): WithFormerNames<Stored> {
   const both = mapEntries(status, ([name, value]) => {
     const former = formerNames.get(name);
     return former === undefined
@@ -36,7 +47,7 @@ export function withFormerNames<Stored>(status: Stored): Stored {
           [former, value],
         ];
   });
-  return both as Stored;
+  return both as WithFormerNames<Stored>;
 }
 
 /** A deep copy in which every entry of a map is replaced by those that `change` gives. */

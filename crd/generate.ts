@@ -15,7 +15,9 @@ export const deployedCrdFile = fileURLToPath(
 /** The text of the generated CRD, as kubectl applies it. */
 export function crdYaml(): string {
   const header = '# Generated from crd/*.ts by `npm run generate`. Do not edit.\n';
-  return header + stringify(customResourceDefinition(), { lineWidth: 0, aliasDuplicateObjects: false });
+  // kubectl and Helm read YAML 1.1, in which an unquoted `on` is a boolean.
+  const options = { lineWidth: 0, aliasDuplicateObjects: false, compat: 'yaml-1.1' };
+  return header + stringify(customResourceDefinition(), options);
 }
 
 async function main(args: readonly string[]): Promise<number> {

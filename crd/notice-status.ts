@@ -1,34 +1,34 @@
 import { z } from 'zod';
 import { utcTime as time } from './field-formats.ts';
-import { noticeKinds } from './notify-spec.ts';
+import { noticeKinds } from './spec/notify-spec.ts';
 
 const sinkName = z.string().describe('Name of a sink: an entry of spec.notify');
 
 const noticeSchema = z
   .strictObject({
-    id: z.int().min(1).describe('Counts up; a sink gets its messages in this order'),
-    kind: z.enum(noticeKinds).describe('What it is about'),
+    id: z.int().min(1).describe('Sequence number; a sink receives notifications in this order'),
+    kind: z.enum(noticeKinds).describe('Kind of notification'),
     state: z
       .enum(['news', 'firing', 'resolved'])
-      .describe('news: something happened. firing: something is wrong. resolved: it is no longer'),
-    subject: z.string().describe('Names what is wrong: the message that it is over has the same'),
-    severity: z.enum(['info', 'warning', 'critical']).describe('How bad it is'),
+      .describe('news: a one-time event. firing: a problem is active. resolved: it is over'),
+    subject: z.string().describe('Identifies the problem; the same in its firing and resolved notifications'),
+    severity: z.enum(['info', 'warning', 'critical']).describe('Severity of the notification'),
     title: z.string().describe('What happened'),
     text: z.string().describe('What that means, and what to do'),
     time,
-    to: z.array(sinkName).describe('Sinks that have not taken it yet'),
+    to: z.array(sinkName).describe('Sinks that have not accepted it yet'),
   })
-  .describe('A message to people');
+  .describe('A notification');
 
 const troubleSchema = z
   .strictObject({
-    subject: z.string().describe('Names what is wrong'),
-    reason: z.string().describe('The reason of the condition that says so'),
+    subject: z.string().describe('Identifies the problem'),
+    reason: z.string().describe('Reason of the condition that reports it'),
     since: time,
     reasonSince: time,
-    wellSince: time.optional().describe('Since when it is over. If it comes back soon, its times add up'),
-    toldReason: z.string().optional().describe('The reason that the last message gave'),
-    told: z.array(sinkName).optional().describe('Sinks that were told'),
+    wellSince: time.optional().describe('When it was resolved. If it recurs soon, the durations add up'),
+    toldReason: z.string().optional().describe('Reason given in the last notification'),
+    told: z.array(sinkName).optional().describe('Sinks that were notified'),
     as: z
       .strictObject({
         kind: noticeSchema.shape.kind,
@@ -37,32 +37,32 @@ const troubleSchema = z
         text: noticeSchema.shape.text,
       })
       .optional()
-      .describe('What they were told'),
+      .describe('The notification that they received'),
   })
-  .describe('Something that is wrong now. It is told if it lasts');
+  .describe('An active problem. Sinks are notified if it persists');
 
 const failingSinkSchema = z
   .strictObject({
     name: sinkName,
     since: time,
-    problem: z.string().describe('What it answered'),
+    problem: z.string().describe('The last delivery error'),
     dropped: z
       .int()
       .min(1)
       .optional()
-      .describe('Messages that were given up: it took none for a day, or too many waited'),
+      .describe('Notifications dropped after a day of failures, or because the queue was full'),
   })
-  .describe('A sink that takes no messages');
+  .describe('A sink whose deliveries fail');
 
 /** The messages that are under way, and what is needed to send each once. */
 export const noticesSchema = z
   .strictObject({
-    last: z.int().min(0).describe('The id of the newest message'),
-    outbox: z.array(noticeSchema).optional().describe('Messages that not every sink has taken yet'),
-    troubles: z.array(troubleSchema).optional().describe('What is wrong now'),
-    failing: z.array(failingSinkSchema).optional().describe('Sinks that take no messages'),
+    last: z.int().min(0).describe('ID of the newest notification'),
+    outbox: z.array(noticeSchema).optional().describe('Notifications not yet delivered to every sink'),
+    troubles: z.array(troubleSchema).optional().describe('Active problems'),
+    failing: z.array(failingSinkSchema).optional().describe('Sinks whose deliveries fail'),
   })
-  .describe('Messages to people (spec.notify)');
+  .describe('Delivery state of notifications (spec.notify)');
 
 export type NoticeRecord = z.infer<typeof noticesSchema>;
 export type Notice = z.infer<typeof noticeSchema>;

@@ -1,11 +1,12 @@
-import { addressUnit } from './address-spec.ts';
 import { annotationFaults } from './annotations.ts';
 import { type Explanation, explainIssue } from './explain-issue.ts';
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
 import { withoutFormerNames } from './former-names.ts';
 import { listAt, valueAt } from './partial-check.ts';
 import { formatPath, type Problem, sortProblems } from './problem.ts';
-import { readYaml } from './yaml-source.ts';
+import { addressUnit } from './spec/address-spec.ts';
+import { withNumbersUnquoted } from './yaml/quoted-numbers.ts';
+import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
 export { formatProblem } from './problem.ts';
 
@@ -64,6 +65,12 @@ function annotationExplanations(document: unknown): readonly Explanation[] {
  * `file` is only for the messages. Never throws.
  */
 export function parseFailoverGroup(text: string, file: string): ParsedGroup {
+  const parsed = parseText(text, file);
+  const cause = parsed.ok ? undefined : hiddenCause(text);
+  return cause === undefined ? parsed : { ok: false, problems: [{ file, path: '', ...cause }] };
+}
+
+function parseText(text: string, file: string): ParsedGroup {
   const reading = readYaml(text);
   if (!reading.ok) {
     return {
@@ -72,7 +79,8 @@ export function parseFailoverGroup(text: string, file: string): ParsedGroup {
     };
   }
   const { value, locate } = reading.source;
-  const checked = check(value);
+  const strict = check(value);
+  const checked = strict.ok ? strict : check(withNumbersUnquoted(value, failoverGroupSchema));
   const explanations = [...(checked.ok ? [] : checked.explanations), ...annotationExplanations(value)];
   if (checked.ok && explanations.length === 0) return checked;
   const problems = explanations.map(({ path, ...rest }) => ({

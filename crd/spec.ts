@@ -1,16 +1,17 @@
 import { z } from 'zod';
-import { addressSpec } from './address-spec.ts';
-import { backupSpec } from './backup-spec.ts';
-import { drillSpec } from './drill-spec.ts';
 import { dnsLabel } from './field-formats.ts';
-import { nodeSpec } from './node-spec.ts';
-import { sinkKinds, sinkSpec } from './notify-spec.ts';
 import { checkAcross } from './partial-check.ts';
-import { failbackSpec, failoverSpec, switchoverSpec } from './policy-spec.ts';
-import { redisSpec } from './redis-spec.ts';
-import { secretSource } from './secret-source.ts';
-import { specFaults } from './spec-checks.ts';
-import { unitSpec } from './unit-spec.ts';
+import { acknowledgementSpec } from './spec/acknowledge-spec.ts';
+import { addressSpec } from './spec/address-spec.ts';
+import { backupSpec } from './spec/backup-spec.ts';
+import { drillSpec } from './spec/drill-spec.ts';
+import { nodeSpec } from './spec/node-spec.ts';
+import { sinkKinds, sinkSpec } from './spec/notify-spec.ts';
+import { failbackSpec, failoverSpec, switchoverSpec } from './spec/policy-spec.ts';
+import { redisSpec } from './spec/redis-spec.ts';
+import { secretSource } from './spec/secret-source.ts';
+import { specFaults } from './spec/spec-checks.ts';
+import { unitSpec } from './spec/unit-spec.ts';
 
 const specFields = z.strictObject({
   primary: dnsLabel
@@ -22,18 +23,18 @@ const specFields = z.strictObject({
     .max(16)
     .describe('The Redis nodes of the group, at least two.')
     .meta({ example: [{ name: 'ct100', redis: { host: '10.92.3.27' } }] }),
-  redis: redisSpec.prefault({}).describe('Settings for the Redis of every node.'),
+  redis: redisSpec.prefault({}).describe('Redis settings for every node.'),
   ssh: z
     .strictObject({
       privateKeyFrom: secretSource.describe(
-        'Where the private key comes from (OpenSSH or PEM, without a passphrase).',
+        'Source of the private key (OpenSSH or PEM, without a passphrase).',
       ),
       knownHostsFrom: secretSource.describe(
-        'Where the known_hosts lines come from; the controller refuses a host that is not among them.',
+        'Source of the known_hosts lines. The controller refuses a host that is not listed.',
       ),
     })
     .optional()
-    .describe('How the controller logs in to hosts by SSH; needed as soon as a node has ssh or fence.'),
+    .describe('SSH credentials of the controller; required if a node has ssh or fence.'),
   units: z
     .array(unitSpec)
     .max(64)
@@ -44,7 +45,7 @@ const specFields = z.strictObject({
   address: addressSpec
     .optional()
     .describe(
-      'An address that always leads to the primary, for programs on other machines (docs/clients.md). Only the host of the primary has it. After a change here, run understudy node install for each node.',
+      'A virtual IP that moves with the primary, for clients on other machines (docs/clients.md). After changing it, run understudy node install for each node.',
     ),
   failover: failoverSpec.prefault({}).describe('When and how to fail over.'),
   switchover: switchoverSpec.prefault({}).describe('How to switch over on request.'),
@@ -52,19 +53,25 @@ const specFields = z.strictObject({
   drill: drillSpec
     .optional()
     .describe(
-      'Drills by a schedule: they show that a standby can really take over (docs/maintenance.md). One begins only when everything is healthy.',
+      'Scheduled drills, which verify that a standby can take over (docs/maintenance.md). A drill begins only when the group is healthy.',
     ),
-  backup: backupSpec
-    .optional()
-    .describe('Backups of the data. Each is loaded again to prove that it is good (docs/maintenance.md).'),
+  backup: backupSpec.optional().describe('Backups. Each is read back and verified (docs/backups.md).'),
   notify: z
     .array(sinkSpec)
     .max(16)
     .optional()
     .describe(
-      'Who is told what happens, and how. Each entry is one sink: a chat, a mailbox, a database (docs/monitoring.md).',
+      'Where notifications go. Each entry is one sink, such as a chat, a mailbox or a database (docs/monitoring.md).',
     )
     .meta({ example: [{ ntfy: { urlFrom: { file: '/etc/understudy/ntfy-url' } } }] }),
+  acknowledge: z
+    .array(acknowledgementSpec)
+    .max(64)
+    .optional()
+    .describe(
+      'Lasting warnings that you accept. They stay listed, but send no notification and do not fail doctor. Critical findings cannot be acknowledged (docs/monitoring.md).',
+    )
+    .meta({ example: [{ reason: 'NoPersistence' }] }),
   paused: z
     .boolean()
     .default(false)

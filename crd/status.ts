@@ -1,8 +1,12 @@
 import { z } from 'zod';
-import { backupsStatus } from './backup-spec.ts';
-import { drillsStatus } from './drill-spec.ts';
 import { utcTime as time } from './field-formats.ts';
+import { findingsSchema, remediesSchema } from './finding-status.ts';
 import { noticesSchema } from './notice-status.ts';
+import { newPasswordStatus } from './requests/password-request.ts';
+import { restoresStatus } from './requests/restore-request.ts';
+import { tasksStatus } from './requests/task-request.ts';
+import { backupsStatus } from './spec/backup-spec.ts';
+import { drillsStatus } from './spec/drill-spec.ts';
 
 /** The steps a change of primary goes through; `status.transition.step` names the next one to do. */
 const transitionSteps = ['StopUnits', 'Fence', 'HandOver', 'Promote', 'StartUnits', 'Repoint'] as const;
@@ -33,26 +37,41 @@ const conditionSchema = z.strictObject({
 
 const lastSeenSchema = z
   .strictObject({
-    replicationId: z.string().describe('The history that it wrote'),
-    offset: bytes.describe('How far its replication stream had come'),
-    aofBytes: bytes.optional().describe('Size of its append-only file then, when it keeps one'),
-    previousReplicationId: z.string().optional().describe('The history that it continued'),
+    replicationId: z.string().describe('Its replication ID'),
+    offset: bytes.describe('Its replication offset'),
+    aofBytes: bytes.optional().describe('Size of its AOF, if it has one'),
+    replicaFiles: z
+      .array(
+        z
+          .strictObject({
+            runId: z.string().describe('run_id of the replica'),
+            offset: bytes.describe('Its replication offset'),
+            aofBytes: bytes.describe('Size of its AOF, if it has one'),
+            aofBaseBytes: bytes.describe('Size of that file after its last rewrite'),
+          })
+          .describe('The append-only file of a replica'),
+      )
+      .optional()
+      .describe(
+        "The replicas' append-only files then. Their growth shows whether the primary's lost its tail",
+      ),
+    previousReplicationId: z.string().optional().describe('Its previous replication ID'),
     previousEndOffset: bytes
       .optional()
-      .describe('Where that history ended: the first offset that is not of it'),
+      .describe('First offset that does not belong to the previous replication ID'),
     keys: z.int().min(0).optional().describe('How many keys it held'),
-    syncedOffset: bytes.optional().describe('How far its stream had come when a replica was last in sync'),
+    syncedOffset: bytes.optional().describe('Its replication offset when a replica was last in sync'),
     bytesPerSecond: seconds
       .optional()
-      .describe('How fast its replication stream grew, at the fastest in the minute before'),
+      .describe('Peak growth of its replication stream in the preceding minute'),
     refusesAlone: z.boolean().optional().describe('It refuses writes without a replica that acknowledges'),
     time,
   })
-  .describe('The old primary as it was last seen alive: what lost bytes are counted from');
+  .describe('Last observation of the old primary; lost bytes are counted from it');
 
 const unreplicatedSeconds = seconds
   .optional()
-  .describe('How long the old primary may have taken writes that the new one did not get');
+  .describe('How long the old primary may have accepted writes that the new one did not receive');
 
 const transitionSchema = z
   .strictObject({
@@ -81,11 +100,15 @@ const transitionRecordSchema = z.strictObject({
   cause,
   startTime: time,
   completionTime: time,
-  detectSeconds: seconds.optional().describe('From the last sign of life to the decision'),
-  fenceSeconds: seconds.optional().describe('How long it took to prove the old primary off'),
+  detectSeconds: seconds.optional().describe('Time from the last successful probe to the decision'),
+  fenceSeconds: seconds.optional().describe('Time taken to fence the old primary'),
   promoteSeconds: seconds.optional().describe('From the decision to the new primary'),
-  unitsSeconds: seconds.optional().describe('From the first stopped unit to the last started one'),
-  writeGapSeconds: seconds.optional().describe('How long no node took writes'),
+  unitsSeconds: seconds
+    .optional()
+    .describe(
+      'From the first unit stopped to the last one started. A cold program may still be loading then',
+    ),
+  writeGapSeconds: seconds.optional().describe('Write downtime'),
   lastSeen: lastSeenSchema.optional(),
   unreplicatedSeconds,
   lostBytes: bytes.optional().describe('Bytes of the replication stream that the new primary never had'),
@@ -97,11 +120,12 @@ const transitionRecordSchema = z.strictObject({
     .int()
     .min(1)
     .optional()
-    .describe(
-      'How many keys fewer the primary had after it restarted, where it came back without most of them',
-    ),
-  preservedBytes: bytes.optional().describe('Size of the copy in preserved'),
-  preserved: z.string().optional().describe('Copy of the data that only the old primary had: node:path'),
+    .describe('Keys lost when the primary restarted without most of its data'),
+  preservedBytes: bytes.optional().describe('Size of the preserved snapshot'),
+  preserved: z
+    .string()
+    .optional()
+    .describe('Preserved snapshot of the data that only the old primary had, as node:path'),
 });
 
 const unitStatusSchema = z
@@ -126,22 +150,43 @@ const leaseSchema = z
         'Once the lease has expired, Redis refuses writes even if a replica outside the group acknowledges them',
       ),
   })
-  .describe('The lease of the node, as last seen: it stops the units when the node is cut off');
+  .describe("The node's lease as last observed. Its watchdog stops the units in a network partition");
 
 const preservedSchema = z
   .strictObject({
     node: nodeName,
-    path: z.string().describe('Path of the copy on its host'),
-    bytes: bytes.describe('Size of the copy'),
-    epoch: epoch.describe('The epoch in which its data was set aside'),
+    path: z.string().describe('Path of the snapshot on its host'),
+    bytes: bytes.describe('Size of the preserved snapshot'),
+    epoch: epoch.describe('The epoch in which the snapshot was preserved'),
   })
-  .describe('A copy of diverged data');
+  .describe('A preserved snapshot of diverged data');
+
+const runId = z.string().describe('run_id of the Redis process');
+
+const integritySchema = z
+  .strictObject({
+    fault: z
+      .enum(['RejectedWrites', 'MissingKeys'])
+      .optional()
+      .describe('Why the replica lacks data despite its offset. A full resync clears it'),
+    runId,
+    errorReplies: z.int().min(0).describe('Its unexpected_error_replies that are accounted for'),
+    link: z
+      .strictObject({
+        runId,
+        primaryRunId: z.string().describe('run_id of its primary'),
+        fullResyncs: z.int().min(0).describe('sync_full of its primary'),
+      })
+      .optional()
+      .describe('Its last replication link, used to detect a full resync'),
+  })
+  .describe('Whether the node applied every write. Absent when nothing suggests otherwise');
 
 const nodeFields = z.strictObject({
   name: nodeName,
-  role: z.enum(['primary', 'replica', 'unknown']).describe('What its Redis says it is'),
-  reachable: z.boolean().describe('Whether its Redis answers'),
-  inSync: z.boolean().optional().describe('Was in sync with the primary of this epoch when last looked at'),
+  role: z.enum(['primary', 'replica', 'unknown']).describe('The role that its Redis reports'),
+  reachable: z.boolean().describe('Whether its Redis responds'),
+  inSync: z.boolean().optional().describe('Was in sync with the primary of this epoch at the last probe'),
   linkStatus: z.enum(['up', 'down', 'syncing']).optional().describe('Its replication link to the primary'),
   lagBytes: bytes
     .optional()
@@ -149,8 +194,12 @@ const nodeFields = z.strictObject({
   lastIoSecondsAgo: seconds
     .optional()
     .describe('How long ago it had heard from the primary when this status was last written'),
-  usedMemoryBytes: bytes.optional().describe('Memory that its data took when this status was last written'),
+  usedMemoryBytes: bytes.optional().describe('Memory that its Redis used when this status was last written'),
   reason: z.string().optional().describe('What is wrong with it'),
+  failedChecks: z
+    .array(z.string().describe('Name of the check unit'))
+    .optional()
+    .describe('Checks whose last run on this node failed. They block a switchover to it'),
   outsideReplica: z
     .boolean()
     .optional()
@@ -159,6 +208,7 @@ const nodeFields = z.strictObject({
     .boolean()
     .optional()
     .describe('Its Redis is not run by spec.redis.unit, or was not when last seen'),
+  integrity: integritySchema.optional(),
   lease: leaseSchema.optional(),
   units: z.array(unitStatusSchema).optional().describe('The units of the group on this node'),
 });
@@ -180,6 +230,7 @@ const attemptSchema = z
     count: z.int().min(1).describe('How often it was tried'),
     reason: z.string().describe('Why it failed, in one word'),
     message: z.string().describe('Why it failed, and what to do'),
+    remedies: remediesSchema,
     time,
     fromEpoch: epoch
       .optional()
@@ -197,7 +248,7 @@ const hungUnitSchema = z
     moved: z.boolean().optional().describe('The primary was moved because of that. It is not moved again'),
     lastStep: time.optional(),
   })
-  .describe('A unit that runs, but gave no sign of life. Kept for a while after it has recovered');
+  .describe('A running unit whose heartbeat went stale. Kept for a while after it recovers');
 
 const heldUnitSchema = z
   .strictObject({
@@ -211,14 +262,11 @@ export const statusSchema = z.strictObject({
   observedGeneration: z.int().min(0).optional().describe('The generation of the spec that was last acted on'),
   epoch: epoch.optional().describe('+1 for every change of primary'),
   currentPrimary: z.string().optional().describe('Node that is primary now'),
-  primaryReplicationId: z
-    .string()
-    .optional()
-    .describe('The history that the current primary writes: a replica that follows it holds its data'),
+  primaryReplicationId: z.string().optional().describe('Replication ID of the current primary'),
   primaryLastSeen: lastSeenSchema
     .optional()
     .describe(
-      'How far the current primary had come when this status was last written. Writes lost in a power cut are counted from here',
+      'Replication position of the current primary when this status was last written. Writes lost in a power cut are counted from here',
     ),
   lastRequestedPrimary: z
     .string()
@@ -254,27 +302,41 @@ export const statusSchema = z.strictObject({
   preserved: z
     .array(preservedSchema)
     .optional()
-    .describe('Copies of diverged data that were set aside, newest first; the last 20'),
+    .describe('Preserved snapshots of diverged data, newest first; the last 20'),
   expiredOverrides: z
     .array(z.string().describe('annotation=value'))
     .optional()
     .describe('Annotations that have had their effect and are ignored from now on'),
-  hungUnits: z
-    .array(hungUnitSchema)
+  hungUnits: z.array(hungUnitSchema).optional().describe('Units that hung recently, and the actions taken'),
+  unitExits: z
+    .array(
+      z
+        .strictObject({
+          name: z.string().describe('Name of the unit'),
+          node: nodeName,
+          time,
+          result: z.string().optional().describe("systemd's Result, such as watchdog"),
+        })
+        .describe('An unexpected exit on the primary'),
+    )
     .optional()
-    .describe('Units that hung lately, and what was done about that'),
+    .describe("The last notified exit of each unit that has a heartbeat, or that systemd's watchdog killed"),
   heartbeats: z
     .array(
       z
         .strictObject({
           name: z.string().describe('Name of the unit'),
-          source: z.string().describe('Its source, in a few letters'),
+          source: z.string().describe('Short fingerprint of its source'),
+          writer: z
+            .string()
+            .optional()
+            .describe('Boot ID and PID of the last process that finished starting up'),
         })
         .describe('A heartbeat that works'),
     )
     .optional()
     .describe(
-      'Heartbeats that have shown signs of life since they were set up. The others never make the controller act',
+      'Heartbeats that have been seen since they were configured. The others never make the controller act',
     ),
   heldUnits: z
     .array(heldUnitSchema)
@@ -291,11 +353,19 @@ export const statusSchema = z.strictObject({
         .describe('A node that may be switched off once it has neither the primary nor programs'),
     )
     .optional()
-    .describe('Nodes that an operator wants to switch off'),
+    .describe('Nodes drained for maintenance'),
   drills: drillsStatus.optional(),
   backups: backupsStatus.optional(),
+  restores: restoresStatus.optional(),
+  newPassword: newPasswordStatus.optional(),
+  lastValidSpec: z
+    .string()
+    .optional()
+    .describe('In Kubernetes: the last valid spec as JSON, which stays in force while the spec is invalid'),
+  tasks: tasksStatus.optional(),
   notices: noticesSchema.optional(),
-  fences: z.array(fenceSchema).optional().describe('Nodes proved to be off, and how'),
+  findings: findingsSchema.optional(),
+  fences: z.array(fenceSchema).optional().describe('Fenced nodes, each with its proof'),
   conditions: z
     .array(conditionSchema.describe('One part of the state'))
     .optional()
@@ -315,6 +385,7 @@ export type TransitionKind = (typeof transitionKinds)[number];
 export type TransitionStep = (typeof transitionSteps)[number];
 export type TransitionRecord = z.infer<typeof transitionRecordSchema>;
 export type NodeStatus = z.infer<typeof nodeStatusSchema>;
+export type Integrity = z.infer<typeof integritySchema>;
 export type Fence = z.infer<typeof fenceSchema>;
 export type FencingProof = (typeof fencingProofs)[number];
 export type FailedAttempt = z.infer<typeof attemptSchema>;

@@ -1,11 +1,17 @@
 #!/bin/sh
-# Installs what a fresh machine lacks: the Node packages, including Node 24. With the arguments "redis", "openssl",
-# "busybox", "lua5.1", "kubectl", "postgresql", "chromium", "exim", "prometheus", "alertmanager", "seaweedfs" and
-# "apiserver", also those programs. Reports on stderr only, since stdout belongs to the caller.
+# Installs what a fresh machine lacks: the Node packages, including Node 24, and the programs named as arguments (see the
+# list at the end). Prints one line per installation, on stderr, since stdout belongs to the caller.
 set -eu
 cd "$(dirname "$0")/.."
 say() { echo "understudy: $*" >&2; }
 die() { say "$*"; exit 1; }
+
+# Shows a command's output only if it fails.
+quietly() {
+  output=$("$@" 2>&1) && return 0
+  printf '%s\n' "$output" >&2
+  return 1
+}
 
 # Node 24 from npm, or else the machine's own: npm does not have it for every kind of machine.
 node_24() {
@@ -20,7 +26,10 @@ node_packages() {
   say "installing the Node packages and Node 24 into node_modules (npm install, versions from package-lock.json) …"
   # Not npm ci: it refuses a lockfile from a registry that lacks the optional binaries of other platforms.
   # No package needs its install script, since node-linux-* contains the binary itself.
-  npm install --no-save --ignore-scripts --no-audit --no-fund --loglevel=error >&2 || die "npm install failed; is the npm registry reachable?"
+  # Under npm pack or npm install -g, npm would inherit their options: hence --no-global, --prefix and the like.
+  quietly npm install --no-global --prefix "$PWD" --no-dry-run --include=dev --include=optional \
+    --no-save --ignore-scripts --no-audit --no-fund --loglevel=error ||
+    die "npm install failed; is the npm registry reachable?"
   node_24 || die "npm brought no Node 24 for this machine ($(uname -sm)); install Node 24 and put it on PATH"
   echo "$wanted" >"$stamp"
 }
@@ -29,14 +38,18 @@ as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; elif command -v sudo >/dev/null 2>&1; then sudo -n "$@" 2>/dev/null || sudo "$@"; else return 127; fi
 }
 
+apt_install() {
+  quietly as_root apt-get update -qq &&
+    quietly as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@"
+}
+
 redis_server() {
   command -v redis-server >/dev/null 2>&1 && return 0
   [ -x .cache/bin/redis-server ] && return 0
   if [ ! -x /usr/bin/redis-check-rdb ]; then
     command -v apt-get >/dev/null 2>&1 || die "redis-server is missing and there is no apt-get here: install Redis 6.2 or newer, then run this again"
     say "installing redis-tools with apt-get (the binary only: no service is started) …"
-    { as_root env DEBIAN_FRONTEND=noninteractive apt-get update -qq && as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends redis-tools; } >&2 ||
-      die "could not install redis-tools: run 'apt-get install redis-server' as root, then run this again"
+    apt_install redis-tools || die "could not install redis-tools: run 'apt-get install redis-server' as root, then run this again"
   fi
   # Debian's redis-server is a link to this file. The link comes with the package redis-server, which would also install
   # a service, and a demo should not do that to a developer's machine.
@@ -51,8 +64,7 @@ program() {
   command -v "$1" >/dev/null 2>&1 && return 0
   command -v apt-get >/dev/null 2>&1 || die "$1 is missing and there is no apt-get here: install it, then run this again"
   say "installing $1 with apt-get …"
-  { as_root env DEBIAN_FRONTEND=noninteractive apt-get update -qq && as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$1"; } >&2 ||
-    die "could not install $1: run 'apt-get install $1' as root, then run this again"
+  apt_install "$1" || die "could not install $1: run 'apt-get install $1' as root, then run this again"
 }
 
 # Installs kubectl, whose Debian package has another name. The function cannot be called kubectl: command -v would find it.
@@ -60,8 +72,7 @@ kubernetes_client() {
   command -v kubectl >/dev/null 2>&1 && return 0
   command -v apt-get >/dev/null 2>&1 || die "kubectl is missing and there is no apt-get here: install it, then run this again"
   say "installing kubectl with apt-get (package kubernetes-client) …"
-  { as_root env DEBIAN_FRONTEND=noninteractive apt-get update -qq && as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends kubernetes-client; } >&2 ||
-    die "could not install kubernetes-client: put a kubectl on PATH, then run this again"
+  apt_install kubernetes-client || die "could not install kubernetes-client: put a kubectl on PATH, then run this again"
 }
 
 # PostgreSQL's programs. Debian's package also creates a database and starts it, unless this file says no.
@@ -71,10 +82,14 @@ postgresql() {
   say "installing postgresql with apt-get (the programs only: no database is created or started) …"
   settings=/etc/postgresql-common/createcluster.conf
   { [ -e "$settings" ] || { as_root mkdir -p "${settings%/*}" && echo 'create_main_cluster = false' | as_root tee "$settings" >/dev/null; } &&
-    as_root env DEBIAN_FRONTEND=noninteractive apt-get update -qq &&
-    as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-confold postgresql; } >&2 ||
+    apt_install -o Dpkg::Options::=--force-confold postgresql; } >&2 ||
     die "could not install postgresql: run 'apt-get install postgresql' as root, then run this again"
 }
+
+download() (
+  cd "$packages" || exit
+  apt-get download -qq "$@" || { as_root apt-get update -qq && apt-get download -qq "$@"; }
+)
 
 # Programs of Debian packages that would also start a service: unpacked into the cache, not installed.
 unpacked() {
@@ -85,31 +100,36 @@ unpacked() {
   say "unpacking $* into .cache/debian (nothing is installed, no service is started) …"
   packages=$PWD/.cache/debian/packages
   mkdir -p "$packages"
-  { (cd "$packages" && apt-get download -qq "$@") || { as_root apt-get update -qq && (cd "$packages" && apt-get download -qq "$@"); }; } >&2 ||
+  quietly download "$@" ||
     die "could not fetch $*: run 'apt-get update' as root, then run this again"
   for package in "$packages"/*.deb; do dpkg-deb -x "$package" .cache/debian; done
   rm -r "$packages"
   [ -x "$program" ] || die "$* holds no ${program##*/}"
 }
 
-# A store that speaks S3, from conda-forge: Debian has none.
-seaweedfs() {
-  place=.cache/conda/seaweedfs
-  { [ -x $place/bin/weed ] || command -v weed >/dev/null 2>&1; } && return 0
-  command -v micromamba >/dev/null 2>&1 || die "weed (SeaweedFS) is missing and there is no micromamba here: put weed on PATH, then run this again"
-  say "installing seaweedfs from conda-forge into $place …"
-  micromamba create -y -q -p "$PWD/$place" -c conda-forge seaweedfs >&2 || die "could not install seaweedfs: put weed on PATH, then run this again"
+# Installs programs that Debian lacks into .cache/conda/NAME/bin.
+conda_forge() { # NAME PROGRAM ALTERNATIVE PACKAGE...
+  place=.cache/conda/$1 program=$2 alternative=$3
+  shift 3
+  [ -x "$place/bin/$program" ] && return 0
+  conda=$(command -v micromamba || command -v mamba || command -v conda) ||
+    die "$program is missing: install micromamba or conda, or $alternative, then run this again"
+  say "installing $* from conda-forge into $place …"
+  quietly "$conda" create -y -q -p "$PWD/$place" --override-channels -c conda-forge "$@" ||
+    die "could not install $*: $alternative, then run this again"
 }
 
-# A real kube-apiserver and etcd: KUBEBUILDER_ASSETS, or built once into the cache (test/kubernetes/assets.ts looks there).
+# kube-apiserver, etcd and a matching kubectl, where test/e2e/kubernetes/assets.ts looks for them.
 apiserver() {
-  assets=${KUBEBUILDER_ASSETS:-${XDG_CACHE_HOME:-$HOME/.cache}/understudy-apiserver/bin}
-  [ -x "$assets/kube-apiserver" ] && [ -x "$assets/etcd" ] && return 0
-  build=${UNDERSTUDY_APISERVER_BUILD:-../shared/apiserver/build.sh}
-  [ -z "${KUBEBUILDER_ASSETS:-}" ] && [ -r "$build" ] ||
-    die "there is no kube-apiserver and etcd in $assets: get them (setup-envtest use -p path) and set KUBEBUILDER_ASSETS to their folder"
-  say "building kube-apiserver and fetching etcd into $assets (3 minutes, once) …"
-  bash "$build" >/dev/null || die "the build of kube-apiserver failed"
+  envtest='get kube-apiserver and etcd (setup-envtest use -p path) and set KUBEBUILDER_ASSETS to their folder'
+  if [ -z "${KUBEBUILDER_ASSETS:-}" ]; then
+    conda_forge kubernetes kube-apiserver "$envtest" kubernetes-server=1.34 kubernetes-client=1.34 etcd
+    return
+  fi
+  for program in kube-apiserver etcd; do
+    [ -x "$KUBEBUILDER_ASSETS/$program" ] || die "there is no $program in $KUBEBUILDER_ASSETS: $envtest"
+  done
+  [ -x "$KUBEBUILDER_ASSETS/kubectl" ] || kubernetes_client
 }
 
 # Starts the controller once and ends it at once, which fills the compile cache: see deploy/understudy.
@@ -122,14 +142,19 @@ compiled
 for need in "$@"; do
   case $need in
     redis) redis_server ;;
-    openssl | busybox | lua5.1 | chromium) program "$need" ;;
+    openssl | busybox | lua5.1 | chromium | shellcheck | git | buildah | lintian) program "$need" ;;
     # The mail server runs as nobody, who is not its own user: nss-wrapper gives it that name.
     exim) unpacked usr/sbin/exim4 exim4-daemon-light exim4-base libidn12 libnss-wrapper ;;
     prometheus) unpacked usr/bin/promtool prometheus ;;
     alertmanager) unpacked usr/bin/prometheus-alertmanager prometheus-alertmanager ;;
     kubectl) kubernetes_client ;;
     postgresql) postgresql ;;
-    seaweedfs) seaweedfs ;;
+    seaweedfs) command -v weed >/dev/null 2>&1 || conda_forge seaweedfs weed 'put weed on PATH' seaweedfs ;;
+    actionlint) command -v actionlint >/dev/null 2>&1 || conda_forge actionlint actionlint 'put actionlint on PATH' actionlint ;;
+    helm) conda_forge helm helm 'put Helm 4 at .cache/conda/helm/bin/helm' kubernetes-helm=4 ;;
+    redis-6.2 | redis-8 | valkey-9)
+      conda_forge "$need" redis-server "put that server at .cache/conda/$need/bin/redis-server" "${need%-*}-server=${need#*-}"
+      ;;
     apiserver) apiserver ;;
     *) die "bootstrap: unknown need '$need'" ;;
   esac

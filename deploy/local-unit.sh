@@ -4,7 +4,7 @@
 #   local-unit.sh RECORD RESTART RESTART_SECONDS STOP_SECONDS COMMAND [ARGUMENT…]
 # Waits for "go" on stdin: if the controller dies before that, nothing is started.
 # After SIGTERM it does not start the command again. The sender has to end the command itself.
-# RECORD is replaced as a whole at every change: see controller/local-host/unit-record.ts.
+# RECORD is replaced as a whole at every change: see controller/hosts/local/unit-record.ts.
 # Our names begin with us_, since all other variables belong to the unit.
 
 us_write() { # PHASE: the record as it is from now on

@@ -1,5 +1,5 @@
 import type { FencingProof, Status } from '../crd/status.ts';
-import type { History } from './facts/replication-history.ts';
+import type { History } from './facts/replication/replication-history.ts';
 
 /** A unit may start only with one of these for every other node. */
 export interface ProvedStopped {
@@ -43,6 +43,8 @@ export type Effect =
       readonly to: string;
       /** The old primary's replication id at the last look. Another one means that its Redis has restarted. */
       readonly history?: string;
+      /** The new primary's `errorReplies` that a full resync has made up for. */
+      readonly knownErrorReplies?: number;
       /** How long writes may be paused, which also limits the whole handover: catchUpTimeoutSeconds. */
       readonly budgetMs: number;
     }
@@ -145,6 +147,38 @@ export type Effect =
       /** The setting may change again in a moment: the config file is written once it has lasted. */
       readonly mayPass?: boolean;
     }
+  /** Lets only these nodes replicate from the process `runId`: their data has been compared with its own. */
+  | {
+      readonly kind: 'admitReplicas';
+      readonly node: string;
+      readonly runId: string;
+      readonly replicas: readonly string[];
+    }
+  /** Turns the node's resync guard on or off, and rewrites its config file. */
+  | {
+      readonly kind: 'setGuard';
+      readonly node: string;
+      readonly on: boolean;
+      /** A later action of the plan rewrites the file. */
+      readonly isSavedLater?: boolean;
+    }
+  /** Makes the node replicate from the controller, which serves a backup. */
+  | {
+      readonly kind: 'loadBackup';
+      readonly node: string;
+      readonly source: { readonly host: string; readonly port: number };
+    }
+  /** Promotes the node that has loaded a backup. It refuses writes until the restore ends. */
+  | { readonly kind: 'promoteRestored'; readonly node: string; readonly replicationId: string }
+  /** Adds or removes a password that the controller knows only by its hash. */
+  | {
+      readonly kind: 'setPasswordHash';
+      readonly node: string;
+      readonly hash: string;
+      readonly isAccepted: boolean;
+    }
+  /** Makes clients authenticate again at the end of the rotation that began at this time. */
+  | { readonly kind: 'disconnectClients'; readonly node: string; readonly rotation: string }
   /** accept: the node accepts the group's password beside the previous one. retire: only the group's. No action holds a password. */
   | { readonly kind: 'rotatePassword'; readonly node: string; readonly stage: 'accept' | 'retire' };
 

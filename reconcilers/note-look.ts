@@ -1,21 +1,23 @@
 import type { GroupFacts, NodeFacts } from './facts/group-facts.ts';
 import { othersThan } from './facts/group-facts.ts';
-import { heartbeatAfter } from './facts/heartbeat.ts';
-import { heldByReplicas } from './facts/held-by-replicas.ts';
-import { isHeld } from './facts/held-units.ts';
 import { sightsNow } from './facts/last-seen.ts';
 import type { Memory, NodeMemory } from './facts/memory.ts';
 import { longestUnseenMs } from './facts/memory.ts';
 import type { UnitView } from './facts/observation.ts';
 import { addressOf } from './facts/observation.ts';
-import { closedNow, preservingAfterLook } from './facts/preserving.ts';
 import { hasUnitEnded, processEvidence } from './facts/process-evidence.ts';
-import { rehearsalAfter } from './facts/rehearsal.ts';
-import { runAfter, runWhileHeld } from './facts/unit-run.ts';
+import { heartbeatAfter } from './facts/programs/heartbeat.ts';
+import { isHeld } from './facts/programs/held-units.ts';
+import { rehearsalAfter } from './facts/programs/rehearsal.ts';
+import { runAfter, runWhileHeld } from './facts/programs/unit-run.ts';
+import { heldByReplicas } from './facts/replication/held-by-replicas.ts';
+import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
 import { cpuNow, processNow } from './facts/witness-memory.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
 import { watchDoubtNow } from './fencing/lease.ts';
 import { replicaContactNow } from './fencing/replica-contact.ts';
+import { manualChanges } from './findings/manual-changes.ts';
+import { lastOutOfMemory } from './findings/redis-limits.ts';
 import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
 
@@ -102,6 +104,10 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     quietAt: lastQuiet(node, now),
     heldByReplicas: heldByReplicas(group, node),
     hadKeys: hadKeys(group, node),
+    integrity: node.integrity,
+    previousView: data,
+    manualChanges: manualChanges(group, node),
+    outOfMemoryAt: lastOutOfMemory(node, now),
   };
 }
 
@@ -144,7 +150,9 @@ function roleNow(
 function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): number | undefined {
   const isStarting = host.state === 'answers' && host.redisUnit?.state === 'starting';
   const loads = redis.state === 'loading' || (redis.state === 'silent' && isStarting);
-  if (loads) return memory.loadingSince ?? begunAt;
+  const uptimeMs = redis.state === 'loading' ? (redis.uptimeSeconds ?? 0) * 1000 : 0;
+  // INFO counts whole seconds, and may show one too many.
+  if (loads) return memory.loadingSince ?? begunAt - Math.max(0, uptimeMs - 1000);
   return isStarting || redis.state === 'refused' ? memory.loadingSince : undefined;
 }
 

@@ -1,11 +1,11 @@
 import type { Action, Effect, EffectOf, Outcome } from './action.ts';
 import type { Memory, NodeMemory } from './facts/memory.ts';
 import { nodeMemory, withNodeMemory } from './facts/memory.ts';
-import type { Preserving } from './facts/preserving.ts';
-import { failed, holdMs } from './facts/preserving.ts';
-import { runAsked, runBegun } from './facts/unit-run.ts';
-import { noteWrite } from './plan/config-files.ts';
-import { acceptConfig, opensToWrites, refuseConfig } from './plan/redis-config.ts';
+import { runAsked, runBegun } from './facts/programs/unit-run.ts';
+import type { Preserving } from './facts/replication/preserving.ts';
+import { failed, holdMs } from './facts/replication/preserving.ts';
+import { noteWrite } from './plan/settings/config-files.ts';
+import { acceptConfig, opensToWrites, refuseConfig } from './plan/settings/redis-config.ts';
 import { isLasting } from './transition/failed-attempt.ts';
 import type { Deed } from './transition/progress.ts';
 import { isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
@@ -54,6 +54,7 @@ function noteDone(
       return withNodeMemory(memory, action.node, {
         unitStarts: nextStart(memory, action.node, now),
         unitRuns: runsBegun(memory, action, now),
+        warmUps: undefined,
       });
     case 'startRedis':
       return withNodeMemory(memory, action.node, { redisStarts: nextRedisStart(memory, action.node, now) });
@@ -67,6 +68,10 @@ function noteDone(
     }
     case 'preserve':
       return notePreserved(memory, action, outcome, now);
+    case 'setPasswordHash':
+      return withNodeMemory(memory, action.node, { newPassword: action });
+    case 'disconnectClients':
+      return withNodeMemory(memory, action.node, { disconnectedFor: action.rotation });
     case 'warmUp':
       return noteWarmUp(memory, action.node, now);
     case 'rehearse':
@@ -142,7 +147,9 @@ function runsBegun(
   const isRestart = unitStarts?.refusal === undefined && nextStart(memory, node, now).count > 1;
   const begun = (unit: string) => {
     const run = runBegun(unitRuns[unit], now);
-    return isRestart ? { ...run, crashes: unitRuns[unit]?.crashes ?? 0 } : run;
+    return isRestart && unitRuns[unit]?.isGated !== true
+      ? { ...run, crashes: unitRuns[unit]?.crashes ?? 0 }
+      : run;
   };
   return { ...unitRuns, ...Object.fromEntries(units.map((unit) => [unit, begun(unit)])) };
 }
@@ -198,6 +205,10 @@ function noteFailed(
   if (action.kind === 'askWhetherOff') return withNodeMemory(memory, action.node, { askedIfOffAt: now });
   if (action.kind === 'switchOn') return withNodeMemory(memory, action.node, { switchedOnAt: now });
   if (outcome.kind !== 'refused') return memory;
+  if (action.kind === 'disconnectClients' && isLasting(outcome.reason))
+    return withNodeMemory(memory, action.node, { disconnectedFor: action.rotation });
+  if (action.kind === 'setPasswordHash' && isLasting(outcome.reason))
+    return withNodeMemory(memory, action.node, { newPassword: { ...action, refusal: outcome.message } });
   if (action.kind === 'applyConfig' && outcome.reason === invalidSetting)
     return refuseConfig(memory, action.node, { settings: action.settings, message: outcome.message }, now);
   if ((action.kind === 'promote' || action.kind === 'repoint') && isLasting(outcome.reason))

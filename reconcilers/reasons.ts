@@ -1,3 +1,4 @@
+import type { Remedy, Severity } from '../crd/finding-status.ts';
 /**
  * Every reason there is, shared by conditions, events, logs, metrics and tests. The message of a `Finding` says what to do
  * next, and `understudy status` prints it.
@@ -11,6 +12,7 @@ export const Reason = {
   Placed: 'Placed',
   NoUnits: 'NoUnits',
   SettingsSame: 'SettingsSame',
+  ResyncGuardAvailable: 'ResyncGuardAvailable',
   WouldSucceed: 'WouldSucceed',
   // what the analysis found of the primary
   PrimaryAlive: 'PrimaryAlive',
@@ -43,6 +45,7 @@ export const Reason = {
   CandidateHistoryUnknown: 'CandidateHistoryUnknown',
   CandidateTooFarBehind: 'CandidateTooFarBehind',
   CandidateStalenessUnknown: 'CandidateStalenessUnknown',
+  CandidateDataIncomplete: 'CandidateDataIncomplete',
   CandidateDiskFailing: 'CandidateDiskFailing',
   CandidateTooSmall: 'CandidateTooSmall',
   CandidatePriorityZero: 'CandidatePriorityZero',
@@ -58,6 +61,7 @@ export const Reason = {
   CoolingDown: 'CoolingDown',
   FencingMissing: 'FencingMissing',
   WaitingForLease: 'WaitingForLease',
+  WaitingForReplica: 'WaitingForReplica',
   RetryingLater: 'RetryingLater',
   SwitchoverFailed: 'SwitchoverFailed',
   OldPrimaryHostSilent: 'OldPrimaryHostSilent',
@@ -68,6 +72,7 @@ export const Reason = {
   FailbackInProgress: 'FailbackInProgress',
   AdoptionInProgress: 'AdoptionInProgress',
   DrillInProgress: 'DrillInProgress',
+  RestoreInProgress: 'RestoreInProgress',
   PreservingData: 'PreservingData',
   PreserveImpossible: 'PreserveImpossible',
   SettingRefused: 'SettingRefused',
@@ -91,6 +96,7 @@ export const Reason = {
   // readiness for a failover
   UnitEnabledAtBoot: 'UnitEnabledAtBoot',
   RedisRestartsItself: 'RedisRestartsItself',
+  ResyncGuardUnavailable: 'ResyncGuardUnavailable',
   RedisOutsideUnit: 'RedisOutsideUnit',
   HostUnusable: 'HostUnusable',
   AddressNotServed: 'AddressNotServed',
@@ -105,6 +111,15 @@ export const Reason = {
   NoRoomForCopy: 'NoRoomForCopy',
   ControllerBesidePrimary: 'ControllerBesidePrimary',
   ControllerBesideStandby: 'ControllerBesideStandby',
+  // other findings
+  OutOfMemory: 'OutOfMemory',
+  MaxClientsNear: 'MaxClientsNear',
+  CertificateExpiring: 'CertificateExpiring',
+  PasswordWhitespace: 'PasswordWhitespace',
+  NoPersistence: 'NoPersistence',
+  ManualChangeUndone: 'ManualChangeUndone',
+  SplitBrain: 'SplitBrain',
+  UnitHeld: 'UnitHeld',
   // differences between the nodes
   SettingsDiffer: 'SettingsDiffer',
   SettingsNotCompared: 'SettingsNotCompared',
@@ -128,7 +143,9 @@ export const Reason = {
   RoleChanged: 'RoleChanged',
   StoreUnavailable: 'StoreUnavailable',
   Unconnected: 'Unconnected',
+  OtherController: 'OtherController',
   SpecInvalid: 'SpecInvalid',
+  FileSkipped: 'FileSkipped',
   CrdTooOld: 'CrdTooOld',
   NotLeading: 'NotLeading',
   // what a change of primary was made for
@@ -136,6 +153,7 @@ export const Reason = {
   FailbackRequested: 'FailbackRequested',
   FailbackPolicy: 'FailbackPolicy',
   PromotedByHand: 'PromotedByHand',
+  Restored: 'Restored',
   PutBack: 'PutBack',
   Drill: 'Drill',
   // what became of it, for events
@@ -165,10 +183,19 @@ export const Reason = {
 
 export type Reason = (typeof Reason)[keyof typeof Reason];
 
-/** A reason with its message: the fact, the reason for it, and the next step. */
-export interface Finding {
-  readonly reason: Reason;
+/** A message, and the commands in it as data. `say` (facts/advice.ts) builds both from one template. */
+export interface Advice {
   readonly message: string;
+  readonly remedies?: readonly Remedy[] | undefined;
+}
+
+/** A reason with its message: the fact, the reason for it, and the next step. Reason and subject identify it. */
+export interface Finding extends Advice {
+  readonly reason: Reason;
+  /** A node, a unit, a sink, or NODE/DETAIL. Default: the group. */
+  readonly subject?: string;
+  /** Default: that of the reason, usually warning. */
+  readonly severity?: Severity;
   /** The operator is asked whose data may be given up; an answer holds as long as that is asked. */
   readonly asksForData?: boolean;
   /** When (ms) to look again, where the mere passing of time may change it. */
@@ -185,6 +212,7 @@ export type ConditionType =
   | 'ProgramsAlive'
   | 'FailoverReady'
   | 'SettingsAlike'
+  | 'ResyncGuarded'
   | 'DrillsPass'
   | 'BackupsGood'
   | 'NotificationsDelivered'

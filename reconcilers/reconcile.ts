@@ -5,6 +5,7 @@ import { derive, withMemory, withStatus } from './facts/derive.ts';
 import { withoutExpired } from './facts/expired-overrides.ts';
 import type { GroupFacts } from './facts/group-facts.ts';
 import type { Memory } from './facts/memory.ts';
+import { activeRestore } from './facts/replication/restoring.ts';
 import type { Situation } from './facts/situation.ts';
 import { epochOf } from './facts/situation.ts';
 import { noteLook } from './note-look.ts';
@@ -12,6 +13,7 @@ import { afterDeliveries } from './notices/deliveries.ts';
 import { withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
+import { withNewPassword } from './plan/settings/new-password.ts';
 import type { PrimaryVerdict } from './primary/decide-primary.ts';
 import { decidePrimary } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
@@ -21,6 +23,9 @@ import { isMomentary } from './report/momentary.ts';
 import { nextLook } from './report/next-look.ts';
 import { nodeStatuses } from './report/node-status.ts';
 import { reportStatus } from './report/status-report.ts';
+import { restorePlan } from './restore/restore-plan.ts';
+import { withRestore } from './restore/restore-progress.ts';
+import { restoreVerdict } from './restore/restore-verdict.ts';
 import { closeTransition, isFinished } from './transition/close-transition.ts';
 import { takeUp } from './transition/progress.ts';
 import { withoutFailedChange } from './transition/roll-back.ts';
@@ -41,22 +46,52 @@ export interface Decision {
   readonly lookAgainInMs?: number;
 }
 
-/** One pass: collects the facts, decides which node is primary, plans the actions and reports. Pure. */
+/** Each step advances one kind of recorded work, and sees the status that the step before it left. */
+const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
+  withoutFailedChange,
+  withNewPassword,
+  withBackup,
+  withDrill,
+];
+
+/** One pass. Pure. */
 export function reconcile(situation: Situation): Decision {
-  const asked = withoutExpired(situation);
-  const known = remembered(derive({ ...asked, status: afterDeliveries(asked, situation.observation.sinks) }));
+  const facts = withRestore(advanceRecordedWork(gatherFacts(situation)));
+  const restore = activeRestore(facts.status);
+  const verdict = restore === undefined ? decidePrimary(facts) : restoreVerdict(facts, restore);
+  const group = recordVerdict(facts, verdict, nodeStatuses(facts, verdict.current));
+  const plan = restore === undefined ? planFor(group, verdict) : restorePlan(group, restore);
+  const planned = { group, verdict, plan, outcome: plan.opened ?? statusAfter(group, verdict, plan) };
+  return decision(situation, planned, report(situation, planned));
+}
 
-  const asRecorded = withStatus(known, withoutFailedChange(known));
-  const backedUp = withStatus(asRecorded, withBackup(asRecorded));
-  const open = withStatus(backedUp, withDrill(backedUp));
-  const verdict = decidePrimary(open);
-  const group = recordVerdict(open, verdict, nodeStatuses(open, verdict.current));
+interface Planned {
+  readonly group: GroupFacts;
+  readonly verdict: PrimaryVerdict;
+  readonly plan: Plan;
+  /** The status with the transition that the plan opens or completes. */
+  readonly outcome: Status;
+}
 
-  const plan = planFor(group, verdict);
+function gatherFacts(situation: Situation): GroupFacts {
+  const current = withoutExpired(situation);
+  return remembered(derive({ ...current, status: afterDeliveries(current, situation.observation.sinks) }));
+}
 
-  const ended = withStatus(group, plan.opened ?? statusAfter(group, verdict, plan));
-  const reported = reportStatus(ended, { verdict, plan, asked: situation.overrides });
-  const status = withNotices(situation, reported);
+const advanceRecordedWork = (facts: GroupFacts): GroupFacts =>
+  recordedWork.reduce((group, step) => withStatus(group, step(group)), facts);
+
+function report(situation: Situation, { group, verdict, plan, outcome }: Planned): Status {
+  const after = withStatus(group, outcome);
+  return withNotices(situation, reportStatus(after, { verdict, plan, asked: situation.overrides }));
+}
+
+/** Adds the status write, if one is due, and the time of the next probe. */
+function decision(
+  situation: Situation,
+  { group, verdict, plan, outcome }: Planned,
+  status: Status,
+): Decision {
   const isNews = isWorthWriting(situation.status, status);
   const isPutOff = isNews && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const lookAgainInMs = nextLook(group, verdict, plan, isPutOff);
@@ -64,7 +99,7 @@ export function reconcile(situation: Situation): Decision {
     verdict,
     plan,
     actions: isNews && !isPutOff ? [recording(situation.status, status), ...plan.actions] : plan.actions,
-    epoch: epochOf(ended.status),
+    epoch: epochOf(outcome),
     status,
     memory: followed(group, verdict),
     ...(lookAgainInMs === undefined ? {} : { lookAgainInMs }),

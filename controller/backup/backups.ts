@@ -1,38 +1,53 @@
+import { text } from 'node:stream/consumers';
 import type { BackupStore } from './backup-store.ts';
 import { oneChunk } from './chunks.ts';
+import { failureAt } from './failures.ts';
 import type { Backup } from './manifest.ts';
-import { dataName, isGood, manifestName, readManifest, undoName } from './manifest.ts';
+import { dataName, manifestName, readManifest, stampOf, undoName } from './manifest.ts';
+import { expired } from './retention.ts';
+
+const concurrentReads = 16;
+/** A partial file is abandoned after this long, in ms. */
+const abandonedMs = 86_400_000;
 
 /** The backups that are complete, the newest first. */
 export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> {
   const names = await store.names();
   const ids = names.flatMap((name) => (name.endsWith('.json') ? [name.slice(0, -'.json'.length)] : []));
+  const read = async (id: string): Promise<Backup[]> => {
+    try {
+      const backup = readManifest(id, await text(await store.read(manifestName(id))));
+      const canUndo = names.includes(undoName(id));
+      return backup === undefined ? [] : [{ ...backup, ...(canUndo ? { canUndo } : {}) }];
+    } catch (cause) {
+      // Retention may have deleted it since the listing.
+      if (!(await store.names()).includes(manifestName(id))) return [];
+      throw failureAt(store.place, cause);
+    }
+  };
   const backups: Backup[] = [];
-  for (const id of ids.sort().reverse()) {
-    const chunks: Buffer[] = [];
-    for await (const chunk of await store.read(manifestName(id))) chunks.push(chunk);
-    const backup = readManifest(id, Buffer.concat(chunks).toString('utf8'));
-    const canUndo = names.includes(undoName(id));
-    if (backup !== undefined) backups.push({ ...backup, ...(canUndo ? { canUndo } : {}) });
-  }
+  ids.sort().reverse();
+  while (ids.length > 0)
+    backups.push(...(await Promise.all(ids.splice(0, concurrentReads).map(read))).flat());
   return backups;
 }
 
 /** The restore before which this backup was made has come to its end, so it can be undone. */
-export async function noteRestored(store: BackupStore, { id, before = '' }: Backup): Promise<void> {
+export async function noteRestored(
+  store: BackupStore,
+  { id, before = '' }: Pick<Backup, 'id' | 'before'>,
+): Promise<void> {
   await store.write(undoName(id), oneChunk(before));
 }
 
-/** Removes what is older than the last `keep` good backups. Bad ones, and those made before a restore, do not count. */
-export async function removeOld(store: BackupStore, keep: number): Promise<readonly string[]> {
-  const backups = await backupsIn(store);
-  const oldest = backups.filter((one) => isGood(one) && one.before === undefined)[keep - 1];
-  if (oldest === undefined) return [];
-  const old = backups.filter(({ id }) => id < oldest.id);
-  for (const { id, canUndo } of old) {
+/** Deletes expired backups, and the partial files of killed ones. */
+export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
+  for (const { id, canUndo } of expired(backups, keep)) {
     if (canUndo === true) await store.remove(undoName(id));
     await store.remove(manifestName(id));
     await store.remove(dataName(id));
   }
-  return old.map(({ id }) => id);
+  const cutoff = stampOf(Date.now() - abandonedMs);
+  for (const name of await store.names())
+    if (/^\d{8}T\d{6}Z-.+\.part$/.test(name) && name < cutoff) await store.remove(name);
 }

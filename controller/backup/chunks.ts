@@ -13,3 +13,23 @@ export async function* watched(
     yield chunk;
   }
 }
+
+/** The same bytes in blocks of exactly `size`, except for the last. */
+export async function* inBlocks(
+  content: AsyncIterable<Buffer> | Iterable<Buffer>,
+  size: number,
+): AsyncGenerator<Buffer> {
+  let block = Buffer.allocUnsafe(size);
+  let filled = 0;
+  for await (const chunk of content)
+    for (let at = 0; at < chunk.length; ) {
+      const copied = chunk.copy(block, filled, at);
+      at += copied;
+      filled += copied;
+      if (filled < size) continue;
+      yield block;
+      block = Buffer.allocUnsafe(size);
+      filled = 0;
+    }
+  if (filled > 0) yield block.subarray(0, filled);
+}

@@ -1,14 +1,18 @@
-import { createReadStream, existsSync } from 'node:fs';
-import { chmod, link, mkdir, open, readdir, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { UnderstudyError } from '../ports/understudy-error.ts';
+import { randomUUID } from 'node:crypto';
+import { constants, createReadStream, existsSync } from 'node:fs';
+import { type FileHandle, link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { BackupStore } from './backup-store.ts';
+import { failureAt } from './failures.ts';
 
 /** A folder on this machine, such as a mounted share. */
 export class DirectoryStore implements BackupStore {
   readonly place: string;
+  readonly #isShared: boolean;
 
-  constructor(directory: string) {
+  /** `isShared`: the controller's service uses it too, as another user. */
+  constructor(directory: string, { isShared = false } = {}) {
+    this.#isShared = isShared;
     this.place = directory;
   }
 
@@ -17,28 +21,26 @@ export class DirectoryStore implements BackupStore {
       return await readdir(this.place);
     } catch (cause) {
       if ((cause as { code?: string }).code === 'ENOENT') return [];
-      throw failed(this.place, cause);
+      throw failureAt(this.place, cause);
     }
   }
 
   async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
     const target = join(this.place, name);
-    const part = `${target}.part`;
+    const part = `${target}.${randomUUID().slice(0, 8)}.part`;
     try {
-      await mkdir(this.place, { recursive: true, mode: 0o700 });
-      await rm(part, { force: true });
+      await this.#makeFolder(this.place);
       const file = await open(part, 'wx', 0o600);
       try {
         for await (const chunk of content) await file.writeFile(chunk);
+        await this.#setAccess(file, this.place, 0o440);
         await file.sync();
       } finally {
         await file.close();
       }
-      await chmod(part, 0o400);
       await putInPlace(part, target);
     } catch (cause) {
-      if (cause instanceof UnderstudyError) throw cause;
-      throw failed(target, cause);
+      throw failureAt(target, cause);
     } finally {
       await rm(part, { force: true }).catch(() => undefined);
     }
@@ -53,6 +55,28 @@ export class DirectoryStore implements BackupStore {
   }
 
   close(): void {}
+
+  async #makeFolder(path: string): Promise<void> {
+    if (existsSync(path)) return;
+    await this.#makeFolder(dirname(path));
+    if ((await mkdir(path, { recursive: true, mode: 0o700 })) === undefined) return;
+    const folder = await open(path, constants.O_DIRECTORY | constants.O_NOFOLLOW);
+    await this.#setAccess(folder, dirname(path), 0o770).finally(() => folder.close());
+  }
+
+  /** What root creates goes to whoever may write the parent, its owner or its group, so that the service keeps its access. */
+  async #setAccess(created: FileHandle, parent: string, widest: number): Promise<void> {
+    const { uid, gid, mode } = await stat(parent);
+    // A network share may refuse chown; it then decides ownership itself.
+    const isHandedOver =
+      this.#isShared &&
+      process.getuid?.() === 0 &&
+      (await created.chown(uid, gid).then(
+        () => true,
+        () => false,
+      ));
+    await created.chmod(isHandedOver && mode & constants.S_IWGRP ? widest : widest & constants.S_IRWXU);
+  }
 }
 
 /** Unlike a rename, a link replaces nothing. Some network shares have none. */
@@ -67,8 +91,3 @@ async function putInPlace(part: string, target: string): Promise<void> {
     await rename(part, target);
   }
 }
-
-const failed = (place: string, cause: unknown): UnderstudyError =>
-  new UnderstudyError('BackupFailed', `${place}: ${cause instanceof Error ? cause.message : 'it failed'}.`, {
-    cause,
-  });

@@ -1,12 +1,12 @@
-import type { BackupSpec } from '../../crd/backup-spec.ts';
+import { resolve } from 'node:path';
 import type { FailoverGroup } from '../../crd/failover-group.ts';
+import type { BackupSpec } from '../../crd/spec/backup-spec.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { sshLogins } from '../ssh-host/connect-ssh.ts';
 import type { BackupStore } from './backup-store.ts';
 import { DirectoryStore } from './directory-store.ts';
 
-interface StoreTerms {
+export interface StoreTerms {
   readonly group: FailoverGroup;
   readonly secrets: Pick<SecretsPort, 'read'>;
   /** A folder on this machine; absent: where the spec says. */
@@ -24,13 +24,18 @@ export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) =
 }
 
 /** Each group has a folder of its own. */
-async function storeOf({ group, secrets, to }: StoreTerms): Promise<BackupStore> {
+export async function storeOf({ group, secrets, to }: StoreTerms): Promise<BackupStore> {
   const target: BackupSpec['to'] | undefined = to === undefined ? group.spec.backup?.to : { directory: to };
   const { name, namespace } = group.metadata;
   const folder = namespace === undefined ? name : `${namespace}.${name}`;
-  if (target?.directory !== undefined) return new DirectoryStore(`${target.directory}/${folder}`);
+  if (target?.directory !== undefined) {
+    const own = group.spec.backup?.to.directory;
+    const isShared = own !== undefined && resolve(own) === resolve(target.directory);
+    return new DirectoryStore(`${target.directory}/${folder}`, { isShared });
+  }
   if (target?.ssh !== undefined) {
     const { SshStore } = await import('./ssh-store.ts');
+    const { sshLogins } = await import('../hosts/ssh/transport/connect-ssh.ts');
     return new SshStore(sshLogins(group, secrets)(target.ssh), `${target.ssh.directory}/${folder}`);
   }
   if (target?.s3 === undefined)

@@ -18,10 +18,14 @@ const manifestSchema = z.object({
   /** Of the file as it is kept. */
   bytes: count,
   sha256: z.string(),
-  /** How many keys a server had that loaded it again. Absent: none did. */
+  /** The number of keys in it. Absent: unknown. */
   keys: count.optional(),
   /** Why it is not proved to be good. */
   problem: z.string().optional(),
+  /** Set beside `problem`. False: verification could not finish, and the backup can still be restored. */
+  damaged: z.boolean().optional(),
+  /** Why it was verified without a temporary server. */
+  notLoaded: z.string().optional(),
   /** It was made before that backup was restored, and can undo that. */
   before: z.string().optional(),
 });
@@ -40,6 +44,13 @@ export const undoName = (id: string): string => `${id}.undo`;
 export const manifestName = (id: string): string => `${id}.json`;
 
 export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefined && problem === undefined;
+
+/** Manifests of version 0.2 have no `damaged` field, and record damage only in these words. */
+export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
+  !(damaged ?? /is damaged|cannot be read/.test(problem));
+
+/** The time as it appears in an ID, which sorts by it. */
+export const stampOf = (at: number): string => new Date(at).toISOString().replaceAll(/[-:]|\.\d+/g, '');
 
 export const manifestText = (manifest: Manifest): string => `${JSON.stringify(manifest, undefined, 2)}\n`;
 

@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { S3mini } from 's3mini';
-import { UnderstudyError } from '../ports/understudy-error.ts';
+import { backoffMs } from '../../reconcilers/backoff.ts';
 import type { BackupStore } from './backup-store.ts';
+import { inBlocks } from './chunks.ts';
+import { failureAt } from './failures.ts';
+import { isErrorDocument, S3Refusal, s3Fetch } from './s3-fetch.ts';
 
 /** Bytes of one part, which is in memory while it is sent. A file may have 10,000 of them. */
 const partBytes = 16 * 1_048_576;
-/** How long (ms) a part may be on its way. */
-const requestMs = 120_000;
-/** The longest pause (ms) before a part is sent again. */
-const longestPauseMs = 4_000;
+const retries = 3;
 const fileType = 'application/octet-stream';
 
 export interface S3Terms {
@@ -20,27 +20,35 @@ export interface S3Terms {
   readonly prefix: string;
 }
 
+/** fetch wraps the real reason in "fetch failed", and a proxy's refusal also in "Request was cancelled". */
+const rootCause = (error: Error): Error => (error.cause instanceof Error ? rootCause(error.cause) : error);
+
 /** A bucket, by the S3 protocol. */
 export class S3Store implements BackupStore {
   readonly place: string;
   readonly #bucket: S3mini;
   readonly #prefix: string;
+  readonly #firstRetryMs: number;
 
-  constructor({ prefix, ...terms }: S3Terms) {
-    this.#bucket = new S3mini({ ...terms, requestAbortTimeout: requestMs });
+  constructor({ prefix, ...terms }: S3Terms, { silenceMs = 60_000, firstRetryMs = 1_000 } = {}) {
+    this.#bucket = new S3mini({ ...terms, fetch: s3Fetch(silenceMs) });
+    this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;
     this.place = `${terms.endpoint}/${prefix}`;
   }
 
   async names(): Promise<readonly string[]> {
-    const found = await this.#try(() => this.#bucket.listObjects('/', this.#prefix));
+    const found = await this.#retried(() => this.#bucket.listObjects('/', this.#prefix));
     return (found ?? []).map(({ Key: key }) => key.slice(key.lastIndexOf('/') + 1));
   }
 
   async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
-    const parts = inParts(content);
+    // Some stores, such as R2, require parts of equal size.
+    const parts = inBlocks(content, partBytes);
     try {
-      await this.#try(() => this.#send(this.#prefix + name, parts));
+      await this.#send(this.#prefix + name, parts);
+    } catch (cause) {
+      throw failureAt(this.place, cause);
     } finally {
       // Where it failed, the rest is not read any more.
       await parts.return(undefined).catch(() => undefined);
@@ -51,16 +59,16 @@ export class S3Store implements BackupStore {
     const first = await parts.next();
     const second = await parts.next();
     if (second.done === true) {
-      await patiently(() => this.#bucket.putObject(key, first.value ?? Buffer.alloc(0), fileType));
+      await this.#retried(() => this.#bucket.putObject(key, first.value ?? Buffer.alloc(0), fileType));
       return;
     }
-    const upload = await this.#bucket.getMultipartUploadId(key, fileType);
+    const upload = await this.#retried(() => this.#bucket.getMultipartUploadId(key, fileType));
     try {
       const send = (part: Buffer, number: number) =>
-        patiently(() => this.#bucket.uploadPart(key, upload, part, number));
+        this.#retried(() => this.#bucket.uploadPart(key, upload, part, number));
       const sent = [await send(first.value ?? Buffer.alloc(0), 1), await send(second.value, 2)];
       for await (const part of parts) sent.push(await send(part, sent.length + 1));
-      await this.#bucket.completeMultipartUpload(key, upload, sent);
+      await this.#retried(() => this.#bucket.completeMultipartUpload(key, upload, sent));
     } catch (cause) {
       await this.#bucket.abortMultipartUpload(key, upload).catch(() => undefined);
       throw cause;
@@ -68,56 +76,60 @@ export class S3Store implements BackupStore {
   }
 
   async read(name: string): Promise<AsyncIterable<Buffer>> {
-    const answer = await this.#try(() => this.#bucket.getObjectResponse(this.#prefix + name));
-    if (answer === null || answer.body === null)
-      throw new UnderstudyError('BackupFailed', `${this.place}${name} is not there.`);
-    return asBuffers(answer.body);
+    return this.#download(name);
   }
 
   async remove(name: string): Promise<void> {
-    await this.#try(() => this.#bucket.deleteObject(this.#prefix + name));
+    await this.#retried(() =>
+      this.#bucket.deleteObject(this.#prefix + name).catch((cause: unknown) => {
+        if (!(cause instanceof S3Refusal && cause.s3Code === 'NoSuchKey')) throw cause;
+      }),
+    );
   }
 
   close(): void {}
 
-  async #try<T>(work: () => Promise<T>): Promise<T> {
-    try {
-      return await work();
-    } catch (cause) {
-      if (cause instanceof UnderstudyError) throw cause;
-      const why = cause instanceof Error ? cause.message : 'it failed';
-      throw new UnderstudyError('BackupFailed', `${this.place}: ${why}.`, { cause });
-    }
+  /** Resumes where a broken download stopped. */
+  async *#download(name: string): AsyncGenerator<Buffer> {
+    let delivered = 0;
+    for (let failures = 1; ; failures += 1)
+      try {
+        const { status, body } = await this.#bucket.getObjectRaw(
+          this.#prefix + name,
+          delivered === 0,
+          delivered,
+        );
+        // A store that ignores the range starts from the beginning.
+        let position = status === 206 ? delivered : 0;
+        for await (const bytes of body ?? []) {
+          const chunk = Buffer.from(bytes);
+          if (position === 0 && isErrorDocument(chunk.toString()))
+            throw new S3Refusal(status, chunk.toString());
+          const fresh = chunk.subarray(delivered - position);
+          position += chunk.length;
+          if (fresh.length === 0) continue;
+          [delivered, failures] = [position, 1];
+          yield fresh;
+        }
+        return;
+      } catch (cause) {
+        await this.#backOff(cause, failures, name);
+      }
   }
-}
 
-/** Stores are allowed to be busy for a moment (500, 503). */
-async function patiently<T>(send: () => Promise<T>): Promise<T> {
-  for (let pause = 1_000; ; pause *= 2) {
-    try {
-      return await send();
-    } catch (cause) {
-      if (pause > longestPauseMs) throw cause;
-      await delay(pause);
-    }
+  async #retried<T>(request: () => Promise<T>): Promise<T> {
+    for (let failures = 1; ; failures += 1)
+      try {
+        return await request();
+      } catch (cause) {
+        await this.#backOff(cause, failures);
+      }
   }
-}
 
-async function* asBuffers(body: ReadableStream<Uint8Array>): AsyncGenerator<Buffer> {
-  for await (const chunk of body) yield Buffer.from(chunk);
-}
-
-/** All but the last have `partBytes` or more, as S3 wants it. */
-async function* inParts(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let held: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of content) {
-    held.push(chunk);
-    bytes += chunk.length;
-    if (bytes < partBytes) continue;
-    yield Buffer.concat(held);
-    held = [];
-    bytes = 0;
+  /** Waits for the next attempt, or throws UnderstudyError. */
+  async #backOff(cause: unknown, failures: number, name = ''): Promise<void> {
+    if (failures > retries || (cause instanceof S3Refusal && !cause.isTransient))
+      throw failureAt(this.place + name, cause instanceof TypeError ? rootCause(cause) : cause);
+    await delay(backoffMs(failures, this.#firstRetryMs, Number.POSITIVE_INFINITY));
   }
-  if (bytes > 0) yield Buffer.concat(held);
 }

@@ -1,12 +1,14 @@
 import { posix } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { promisify } from 'node:util';
 import type { SFTPWrapper } from 'ssh2';
+import { openSession } from '../hosts/ssh/transport/open-session.ts';
+import type { SshLogin } from '../hosts/ssh/transport/ssh-login.ts';
+import { loginName } from '../hosts/ssh/transport/ssh-login.ts';
+import { SshSession } from '../hosts/ssh/transport/ssh-session.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { openSession } from '../ssh-host/open-session.ts';
-import type { SshLogin } from '../ssh-host/ssh-login.ts';
-import { loginName } from '../ssh-host/ssh-login.ts';
-import { SshSession } from '../ssh-host/ssh-session.ts';
 import type { BackupStore } from './backup-store.ts';
+import { failureAt } from './failures.ts';
+import { answered, download, upload } from './sftp-transfer.ts';
 
 const connectMs = 10_000;
 /** SFTP has no code for "it is there already": both may mean it. */
@@ -28,13 +30,14 @@ export class SshStore implements BackupStore {
 
   async names(): Promise<readonly string[]> {
     const files = await this.#open();
-    return new Promise((resolve, reject) => {
-      files.readdir(this.#directory, (cause, list) => {
-        if (cause === undefined) resolve(list.map(({ filename }) => filename));
-        else if ((cause as { code?: number }).code === noSuchFile) resolve([]);
-        else reject(this.#failed(cause));
-      });
-    });
+    try {
+      return (await answered(promisify(files.readdir.bind(files))(this.#directory))).map(
+        ({ filename }) => filename,
+      );
+    } catch (cause) {
+      if ((cause as { code?: number }).code === noSuchFile) return [];
+      throw failureAt(this.place, cause);
+    }
   }
 
   async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
@@ -43,21 +46,17 @@ export class SshStore implements BackupStore {
     const part = `${target}.part`;
     try {
       await this.#makeFolder(files);
-      await pipeline(content, files.createWriteStream(part, { mode: 0o600 }));
-      await this.#done((end) => files.chmod(part, 0o400, end));
+      await upload(files, part, content);
       // Of SFTP's own: it refuses to replace a file.
       await this.#done((end) => files.rename(part, target, end));
     } catch (cause) {
       files.unlink(part, () => undefined);
-      throw cause instanceof UnderstudyError ? cause : this.#failed(cause);
+      throw failureAt(this.place, cause);
     }
   }
 
   async read(name: string): Promise<AsyncIterable<Buffer>> {
-    const stream = (await this.#open()).createReadStream(posix.join(this.#directory, name));
-    // Who reads hears of a failure. One after the end, when the connection is closed, concerns nobody.
-    stream.on('error', () => undefined);
-    return stream;
+    return download(await this.#open(), posix.join(this.#directory, name));
   }
 
   async remove(name: string): Promise<void> {
@@ -75,30 +74,29 @@ export class SshStore implements BackupStore {
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
     this.#session = session;
     try {
-      this.#files = await session.files();
+      this.#files = await answered(session.files());
     } catch (cause) {
-      throw this.#failed(cause);
+      throw failureAt(this.place, cause);
     }
     return this.#files;
   }
 
   async #makeFolder(files: SFTPWrapper): Promise<void> {
     const parts = this.#directory.split('/').filter(Boolean);
-    for (let depth = 1; depth <= parts.length; depth += 1)
-      // Most are there already.
-      await new Promise<void>((resolve) =>
-        files.mkdir(`/${parts.slice(0, depth).join('/')}`, { mode: 0o700 }, () => resolve()),
-      );
+    const paths = parts.map((_, depth) => `/${parts.slice(0, depth + 1).join('/')}`);
+    const exists = await this.#done((end) => files.stat(this.#directory, end)).then(
+      () => true,
+      () => false,
+    );
+    // Most of them exist already.
+    if (!exists)
+      for (const path of paths)
+        await this.#done((end) => files.mkdir(path, { mode: 0o700 }, end)).catch(() => undefined);
   }
 
-  #done(begin: (end: (cause?: Error | null) => void) => void): Promise<void> {
-    return new Promise((resolve, reject) => {
-      begin((cause) => (cause === undefined || cause === null ? resolve() : reject(this.#failed(cause))));
+  async #done(begin: (end: (cause?: Error | null) => void) => void): Promise<void> {
+    await answered(promisify(begin)()).catch((cause: unknown) => {
+      throw failureAt(this.place, cause);
     });
-  }
-
-  #failed(cause: unknown): UnderstudyError {
-    const why = cause instanceof Error ? cause.message : 'it failed';
-    return new UnderstudyError('BackupFailed', `${this.place}: ${why}.`, { cause });
   }
 }

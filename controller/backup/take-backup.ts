@@ -1,78 +1,132 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import { constants, createGzip } from 'node:zlib';
 import { wholeSecond } from '../../reconcilers/facts/iso-time.ts';
 import type { ServerView } from '../../reconcilers/facts/observation.ts';
+import { formatBytes } from '../../reconcilers/report/quantities.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
-import { removeOld } from './backups.ts';
+import { backupsIn, removeOld } from './backups.ts';
 import { oneChunk, watched } from './chunks.ts';
-import { fetchBackup } from './fetch.ts';
+import { failureAt } from './failures.ts';
 import type { Backup, Manifest } from './manifest.ts';
-import { dataName, isGood, manifestName, manifestText } from './manifest.ts';
-import { ScratchServer } from './scratch-server.ts';
+import { dataName, isRestorable, manifestName, manifestText, stampOf } from './manifest.ts';
+import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
+import { readBackup } from './read-backup.ts';
+import { hasShrunk } from './retention.ts';
+import { verify } from './verify.ts';
 
 export interface BackupTerms {
   readonly group: string;
   readonly nodes: Iterable<GroupNode>;
   readonly store: BackupStore;
   /** Take it from this node, whatever its role. */
-  readonly from?: string;
+  readonly from?: string | undefined;
   /** It is made before that backup is restored. */
   readonly before?: string;
   /** So many good backups are kept; absent: all. */
   readonly keep?: number | undefined;
   readonly say?: (step: string) => void;
+  /** Receives what the operator should know about a backup that succeeded. */
+  readonly warn?: (warning: string) => void;
+  readonly signal?: AbortSignal | undefined;
 }
 
-/** So many keys may have expired, or been written, between a look and the snapshot. */
-const tolerated = 0.1;
-/** So many keys of the copy are looked for where it came from. */
-const sample = 50;
-
-/** Copies the whole data of a standby to the store, and loads it again to prove that it is good. Throws UnderstudyError. */
+/** Copies a standby's data to the store, verifies it and applies retention. Throws UnderstudyError. */
 export async function takeBackup(terms: BackupTerms): Promise<Backup> {
-  const { group, store, before, keep, say = () => undefined } = terms;
+  const { group, store, before, signal, say } = terms;
   const { node, view } = await sourceOf(terms);
   if (node.snapshot === undefined)
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
-  const at = Date.now();
-  say(`copying the data of ${node.name} to ${store.place}`);
-  const stream = await node.snapshot();
-  const hash = createHash('sha256');
-  let rdbBytes = 0;
-  let bytes = 0;
-  const counted = watched(stream.content, (chunk) => {
-    rdbBytes += chunk.length;
-  });
-  // Snapshots are packed already: more than this costs time, and saves little.
-  const packed = pipeline(counted, createGzip({ level: constants.Z_BEST_SPEED }), () => undefined);
-  const hashed = watched(packed as AsyncIterable<Buffer>, (chunk) => {
-    hash.update(chunk);
-    bytes += chunk.length;
-  });
-  const id = `${new Date(at).toISOString().replaceAll(/[-:]|\.\d+/g, '')}-${node.name}`;
-  await store.write(dataName(id), hashed);
-  const made: Manifest = {
+  const at = await unusedSecond(store);
+  const id = `${stampOf(at)}-${node.name}`;
+  say?.(`copying the data of ${node.name} to ${store.place}`);
+  const { content, replicationId, offset } = await node.snapshot();
+  const { summary, bytes, sha256 } = await upload(terms, id, content);
+  say?.('reading it back to verify it');
+  const memoryBytes = view.usedMemoryBytes;
+  const open = (): AsyncIterable<Buffer> =>
+    watched(readBackup(store, { id, sha256 }), () => signal?.throwIfAborted());
+  const manifest: Manifest = {
     format: 1,
     group,
     node: node.name,
     time: wholeSecond(at),
-    replicationId: stream.replicationId,
-    offset: stream.offset,
+    replicationId,
+    offset,
     server: view.version ?? 'Redis',
-    memoryBytes: view.usedMemoryBytes,
-    rdbBytes,
+    memoryBytes,
+    rdbBytes: summary.bytes,
     bytes,
-    sha256: hash.digest('hex'),
+    sha256,
     ...(before === undefined ? {} : { before }),
+    ...(await verify({ memoryBytes, open }, summary, { isUrgent: before !== undefined, signal })),
   };
-  say('loading it again, to prove that it is good');
-  const manifest = { ...made, ...(await proved(store, id, made, { node, keysBefore: view.keys })) };
   await store.write(manifestName(id), oneChunk(manifestText(manifest)));
-  if (keep !== undefined && isGood(manifest)) await removeOld(store, keep);
-  return { ...manifest, id };
+  const backup = { ...manifest, id };
+  await applyRetention(terms, backup);
+  return backup;
+}
+
+/** IDs have a resolution of one second, and S3 overwrites silently. */
+async function unusedSecond(store: BackupStore): Promise<number> {
+  const names = await store.names();
+  for (;;) {
+    const now = Date.now();
+    if (!names.some((name) => name.startsWith(stampOf(now)))) return now;
+    await delay(1_000 - (now % 1_000));
+  }
+}
+
+async function upload(
+  { store, signal }: BackupTerms,
+  id: string,
+  content: AsyncIterable<Buffer>,
+): Promise<Pick<Manifest, 'bytes' | 'sha256'> & { readonly summary: RdbSummary }> {
+  const reader = new RdbReader();
+  const hash = createHash('sha256');
+  let bytes = 0;
+  const parsed = watched(content, (chunk) => {
+    signal?.throwIfAborted();
+    reader.feed(chunk);
+  });
+  // Snapshots are packed already: more than this costs time, and saves little.
+  const packed = pipeline(parsed, createGzip({ level: constants.Z_BEST_SPEED }), () => undefined);
+  const hashed = watched(packed as AsyncIterable<Buffer>, (chunk) => {
+    hash.update(chunk);
+    bytes += chunk.length;
+  });
+  await store.write(dataName(id), hashed).finally(() => packed.destroy());
+  try {
+    return { summary: reader.end(), bytes, sha256: hash.digest('hex') };
+  } catch (cause) {
+    await store.remove(dataName(id));
+    throw cause;
+  }
+}
+
+async function applyRetention({ store, keep, warn }: BackupTerms, backup: Backup): Promise<void> {
+  if (keep === undefined) return;
+  const size = ({ keys, rdbBytes }: Backup): string => `${keys ?? 'unknown'} keys (${formatBytes(rdbBytes)})`;
+  try {
+    const backups = await backupsIn(store);
+    const previous = backups.find(
+      (one) => one.id < backup.id && one.before === undefined && isRestorable(one),
+    );
+    if (previous !== undefined && hasShrunk(previous, backup))
+      warn?.(
+        `The data has shrunk from ${size(previous)} to ${size(backup)}. ${previous.id} is retained until it grows back.`,
+      );
+    await removeOld(store, backups, keep);
+  } catch (cause) {
+    const { message } = failureAt(store.place, cause);
+    throw new UnderstudyError(
+      'BackupFailed',
+      `${backup.id} was stored, but old backups cannot be deleted: ${message}`,
+    );
+  }
 }
 
 interface Source {
@@ -96,45 +150,4 @@ async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
     'BackupFailed',
     `No Redis ${from === undefined ? 'of the group' : `on ${from}`} answers.`,
   );
-}
-
-/** What loading it showed: how many keys it has, or what is wrong with it. */
-async function proved(
-  store: BackupStore,
-  id: string,
-  made: Manifest,
-  { node, keysBefore }: { readonly node: GroupNode; readonly keysBefore: number },
-): Promise<Pick<Manifest, 'keys' | 'problem'>> {
-  let server: ScratchServer | undefined;
-  try {
-    server = await ScratchServer.load({
-      folder: await fetchBackup(store, id, made),
-      memoryBytes: made.memoryBytes,
-    });
-    const keys = await server.keys();
-    const now = await node.redis.observe();
-    const least = Math.min(keysBefore, now.state === 'answers' ? now.keys : keysBefore);
-    if (keys < least * (1 - tolerated))
-      return { keys, problem: `It has ${keys} keys, and ${node.name} had ${least}.` };
-    return { keys, ...(await compared(server, node)) };
-  } catch (cause) {
-    if (cause instanceof UnderstudyError) return { problem: cause.message };
-    return { problem: cause instanceof Error ? cause.message : 'It could not be loaded.' };
-  } finally {
-    await server?.stop();
-  }
-}
-
-/** Most keys of a sample must be where the copy came from. A user that may read no keys cannot tell. */
-async function compared(server: ScratchServer, node: GroupNode): Promise<Pick<Manifest, 'problem'>> {
-  const names: string[] = [];
-  for (let count = 0; count < sample; count += 1) {
-    const name = await server.redis.randomkey();
-    if (name !== null) names.push(name);
-  }
-  const client = node.client?.();
-  const found = names.length === 0 ? undefined : await client?.count(names);
-  client?.close();
-  if (found === undefined || found >= names.length / 2) return {};
-  return { problem: `${node.name} has only ${found} of ${names.length} keys that were looked for.` };
 }

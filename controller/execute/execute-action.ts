@@ -2,8 +2,10 @@ import type { Effect, Outcome } from '../../reconcilers/action.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import { handOver } from './hand-over.ts';
 import { refused } from './outcomes.ts';
+import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
 import { preserve } from './preserve.ts';
-import { applyConfig, persistRole, promote, repoint, rotatePassword } from './roles.ts';
+import { loadBackup, promoteRestored } from './restore.ts';
+import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
 import {
   fence,
   moveAddress,
@@ -65,8 +67,20 @@ export async function executeAction(
       return preserve(node, action, epoch);
     case 'applyConfig':
       return applyConfig(node, action, epoch);
+    case 'admitReplicas':
+      return admitReplicas(node, action, epoch);
+    case 'setGuard':
+      return setGuard(node, action, epoch);
     case 'rotatePassword':
       return rotatePassword(node, action.stage, epoch);
+    case 'setPasswordHash':
+      return setPasswordHash(node, action, epoch);
+    case 'loadBackup':
+      return loadBackup(node, action, epoch);
+    case 'promoteRestored':
+      return promoteRestored(node, action, epoch);
+    case 'disconnectClients':
+      return disconnectClients(node, epoch);
     case 'endScript':
       return node.redis.endScript();
     default:

@@ -1,14 +1,20 @@
 import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { isItsRole } from '../../reconcilers/facts/observation.ts';
-import { isMovedByPings } from '../../reconcilers/facts/replication-history.ts';
-import { includedDetail, unsavedDetail } from '../../reconcilers/plan/config-files.ts';
+import { isMovedByPings } from '../../reconcilers/facts/replication/replication-history.ts';
+import {
+  includedDetail,
+  skippedDetail,
+  unsavedDetail,
+} from '../../reconcilers/plan/settings/config-files.ts';
+import { rewriteHazard } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import type { ReplicationPosition } from '../ports/redis-node.ts';
 import { RedisReason } from '../redis/refusals.ts';
 import { done, inOrder, refused } from './outcomes.ts';
 import { lookAgeMs } from './preserve.ts';
+import { startupConfig } from './startup-config.ts';
 
 /** How long writes stay paused on a node that is about to be demoted (ms). */
 const demotionPauseMs = 5_000;
@@ -16,11 +22,19 @@ const demotionPauseMs = 5_000;
 /**
  * Has the server write its config file. A server that cannot write the file still has its new role, so the change of
  * primary goes on, and the outcome's detail says why the file is unchanged. A server without a config file can keep its
- * role in memory only.
+ * role in memory only. The rewrite is skipped if Redis might not start from its result.
  */
-async function persist(node: GroupNode): Promise<Outcome> {
+export async function persist(node: GroupNode): Promise<Outcome> {
+  const config = await startupConfig(node);
+  if (config !== undefined && config.kind !== 'done') return notPersisted(config);
+  const hazard = config && rewriteHazard(config.value);
+  if (hazard !== undefined) return { kind: 'done', detail: { [unsavedDetail]: hazard, [skippedDetail]: 1 } };
   const outcome = await node.redis.persistConfig();
-  if (outcome.kind === 'done') return roleIsKept(node);
+  if (outcome.kind !== 'done') return notPersisted(outcome);
+  return config?.value.mayInclude === false ? done : roleIsKept(node);
+}
+
+function notPersisted(outcome: Exclude<Outcome, { kind: 'done' }>): Outcome {
   if (outcome.kind !== 'refused') return outcome;
   if (outcome.reason === RedisReason.NoConfigFile) return done;
   const isServersWord =
@@ -197,16 +211,22 @@ export async function applyConfig(
   ]);
 }
 
-/** One stage of a rotation at one node, kept in its config file. */
-export async function rotatePassword(
-  node: GroupNode,
-  stage: 'accept' | 'retire',
+export function admitReplicas(
+  { redis }: GroupNode,
+  { replicas, runId }: EffectOf<'admitReplicas'>,
   epoch: number,
 ): Promise<Outcome> {
-  const { redis } = node;
+  return inOrder([() => redis.claim(epoch), () => redis.admitReplicas(replicas, runId)]);
+}
+
+export function setGuard(
+  node: GroupNode,
+  { on, isSavedLater }: Omit<EffectOf<'setGuard'>, 'kind' | 'node'>,
+  epoch: number,
+): Promise<Outcome> {
   return inOrder([
-    () => redis.claim(epoch),
-    () => (stage === 'accept' ? redis.acceptPassword() : redis.retirePassword()),
-    () => persist(node),
+    () => node.redis.claim(epoch),
+    () => node.redis.setGuard(on),
+    ...(isSavedLater === true ? [] : [() => persist(node)]),
   ]);
 }

@@ -1,8 +1,10 @@
 import type { Pool } from 'pg';
+import { remoteText } from '../hosts/ssh/remote-text.ts';
 import type { Reply } from '../ports/redis-node.ts';
 import type { Secret } from '../ports/secret.ts';
 import { type SignOfLife, unreadable } from '../ports/sign-of-life.ts';
-import { remoteText } from '../ssh-host/remote-text.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { connectPostgres } from './postgres/connect.ts';
 
 /** However many groups ask one database. */
 const mostConnections = 4;
@@ -18,6 +20,7 @@ export class PostgresPools {
     try {
       return signIn(await this.#firstRow(connection.reveal(), query));
     } catch (cause) {
+      if (cause instanceof UnderstudyError) return unreadable(cause.message);
       return unreadable(`the database says: ${plain(connection.redact(wordsOf(cause)))}`);
     }
   }
@@ -31,7 +34,13 @@ export class PostgresPools {
   }
 
   async #firstRow(connection: string, query: string): Promise<readonly unknown[] | undefined> {
-    const client = await (await this.#pool(connection)).connect();
+    const pool = this.#pool(connection);
+    const client = await pool
+      .then((opened) => opened.connect())
+      .catch((cause: unknown) => {
+        this.#discard(connection, pool);
+        throw cause;
+      });
     let fault: Error | undefined;
     try {
       await client.query('BEGIN READ ONLY');
@@ -48,31 +57,39 @@ export class PostgresPools {
       });
       // One that cannot even roll back is closed.
       client.release(fault);
+      if (fault !== undefined) this.#discard(connection, pool);
     }
   }
 
   #pool(connectionString: string): Promise<Pool> {
     const known = this.#pools.get(connectionString);
     if (known !== undefined) return known;
-    const made = this.#open(connectionString);
+    const made: Promise<Pool> = this.#open(connectionString, () => this.#discard(connectionString, made));
     this.#pools.set(connectionString, made);
     return made;
   }
 
+  /** The next query chooses host and transport again, since either may have changed. */
+  #discard(connectionString: string, pool: Promise<Pool>): void {
+    if (this.#pools.get(connectionString) !== pool) return;
+    this.#pools.delete(connectionString);
+    pool.then((opened) => opened.end()).catch(() => undefined);
+  }
+
   /** The library is loaded only by who needs it. */
-  async #open(connectionString: string): Promise<Pool> {
+  async #open(connectionString: string, onLost: () => void): Promise<Pool> {
     const { default: pg } = await import('pg');
+    const { client: first, config } = await connectPostgres(connectionString, limitMs);
+    void first.end().catch(() => undefined);
     const pool = new pg.Pool({
-      connectionString,
+      ...config,
       max: mostConnections,
-      connectionTimeoutMillis: limitMs,
       query_timeout: limitMs + 1_000,
       idleTimeoutMillis: 60_000,
       allowExitOnIdle: true,
-      application_name: 'understudy',
     });
     // An idle connection that ends is no fault: the next question opens another.
-    pool.on('error', () => undefined);
+    pool.on('error', onLost);
     // Nor is one that ends in the middle of a question: that is answered, and an event that nobody hears would end the process.
     pool.on('connect', (client) => void client.on('error', () => undefined));
     return pool;

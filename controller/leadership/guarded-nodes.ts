@@ -101,6 +101,14 @@ class GuardedRedis implements RedisNodePort {
     return this.#barred() ?? this.#inner.persistConfig();
   }
 
+  async admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome> {
+    return this.#barred() ?? this.#inner.admitReplicas(replicas, runId);
+  }
+
+  async setGuard(on: boolean): Promise<Outcome> {
+    return this.#barred() ?? this.#inner.setGuard(on);
+  }
+
   async setReplicationLogin(): Promise<Outcome> {
     return this.#barred() ?? this.#inner.setReplicationLogin();
   }
@@ -111,6 +119,10 @@ class GuardedRedis implements RedisNodePort {
 
   async retirePassword(): Promise<Outcome> {
     return this.#barred() ?? this.#inner.retirePassword();
+  }
+
+  async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {
+    return this.#barred() ?? this.#inner.setPasswordHash?.(hash, isAccepted) ?? notAsked;
   }
 
   async setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome> {

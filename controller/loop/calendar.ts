@@ -1,5 +1,5 @@
-import type { Due, Schedule } from '../../crd/schedule-spec.ts';
-import { dueAt } from '../../crd/schedule-spec.ts';
+import type { Due, Schedule } from '../../crd/spec/schedule-spec.ts';
+import { dueAt } from '../../crd/spec/schedule-spec.ts';
 import type { LastDue } from '../../reconcilers/facts/schedule-in-force.ts';
 import type { Clock } from '../ports/clock.ts';
 
@@ -19,6 +19,6 @@ export class Calendar {
       const due = dueAt(schedule, now);
       this.#due = due === undefined ? undefined : { ...due, words };
     }
-    return this.#due && { at: this.#due.at, periodMs: this.#due.at - this.#due.before };
+    return this.#due && { at: this.#due.at, before: this.#due.before };
   }
 }

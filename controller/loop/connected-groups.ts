@@ -15,15 +15,17 @@ import type { NotifierPort } from '../ports/notifier.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import type { RestoreWork } from '../restore/restore-work.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
-import { BackupWatch } from './backup-watch.ts';
 import { ConfigFileRoles } from './config-file-roles.ts';
-import { DrillWatch } from './drill-watch.ts';
 import { Observer } from './observe.ts';
 import { phaseOf } from './probe-phase.ts';
-import { ProgramWatch } from './program-watch.ts';
-import { dismissWatch, nodesTakenOut } from './retire.ts';
+import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
 import { refuseSharedHosts } from './shared-hosts.ts';
+import { BackupWatch } from './watches/backup-watch.ts';
+import { DrillWatch } from './watches/drill-watch.ts';
+import { ProgramWatch } from './watches/program-watch.ts';
+import { RestoreWatch, storedBackups } from './watches/restore-watch.ts';
 
 /** Creates the connections to every node of a group. May reject, for example when a secret cannot be read. */
 export type ConnectGroup = (group: FailoverGroup, status: Status) => Promise<readonly GroupNode[]>;
@@ -38,6 +40,8 @@ export interface Connecting {
   readonly readHeartbeat?: ReadHeartbeat;
   /** Tells people what happens. Absent: nobody is told. */
   readonly notifier?: NotifierPort;
+  /** Default: the group's backup store. */
+  readonly restoreWork?: RestoreWork;
   readonly clock: Clock;
   /** How often (ms) a group is checked when no event asks for it. */
   readonly probeMs: number;
@@ -61,6 +65,9 @@ export interface ConnectedGroup {
   readonly programs: ProgramWatch;
   readonly drills: DrillWatch;
   readonly backups: BackupWatch;
+  readonly restores: RestoreWatch;
+  /** As of the last pass. Empty while another controller manages the servers. */
+  status: Status;
   memory: Memory;
   failures: number;
   /** How many passes in a row did something. */
@@ -108,7 +115,7 @@ export class ConnectedGroups {
       const problem = unconnected(cause);
       const known = this.#held.get(key);
       if (known !== undefined) return { held: known, group: known.group, problem };
-      await this.#tellUnconnected(stored, problem);
+      await this.tellUnconnected(stored, problem);
       throw cause;
     } finally {
       this.#connecting.delete(key);
@@ -123,6 +130,7 @@ export class ConnectedGroups {
   release(key: string, but: readonly string[] = []): void {
     for (const node of this.#held.get(key)?.nodes.values() ?? [])
       if (!but.includes(node.name)) closeNode(node);
+    this.#held.get(key)?.restores.close();
     this.#held.delete(key);
   }
 
@@ -138,7 +146,7 @@ export class ConnectedGroups {
   }
 
   /** Writes into status why the controller cannot connect, since operators look there. */
-  async #tellUnconnected(stored: StoredGroup, problem: Finding): Promise<void> {
+  async tellUnconnected(stored: StoredGroup, problem: Finding): Promise<void> {
     const { store, clock, notifier } = this.#options;
     const { group, commandOptions } = stored;
     const [generation, now] = [group.metadata.generation ?? 0, clock.now()];
@@ -178,6 +186,10 @@ export class ConnectedGroups {
       programs: known?.programs ?? new ProgramWatch(clock, readHeartbeat),
       drills: known?.drills ?? new DrillWatch(clock),
       backups: known?.backups ?? new BackupWatch(clock, secrets),
+      restores: new RestoreWatch(this.#options.restoreWork ?? storedBackups(secrets), () =>
+        this.#options.onNews(key),
+      ),
+      status: known?.status ?? {},
       memory: known?.memory ?? emptyMemory,
       failures: 0,
       busy: 0,
@@ -210,7 +222,8 @@ export class ConnectedGroups {
 
   /** Runs in the background: a node is often taken out of a group because it is dead. */
   #dismiss(node: GroupNode | undefined, { epoch = 0 }: Status): void {
-    if (node !== undefined) void dismissWatch(node, epoch).finally(() => closeNode(node));
+    if (node !== undefined)
+      void Promise.all([dismissWatch(node, epoch), dismissGuard(node, epoch)]).finally(() => closeNode(node));
   }
 }
 

@@ -1,24 +1,36 @@
+import type { ReportedFinding } from '../../crd/finding-status.ts';
+import { backoffMs } from '../../reconcilers/backoff.ts';
+import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
 import type { Observation } from '../../reconcilers/facts/observation.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
+import type { FindingSource } from '../ports/finding-source.ts';
 import type { StoredGroup } from '../ports/store.ts';
+import type { PerformTask } from '../ports/task.ts';
 import type { Timers } from '../ports/timers.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import type { TaskRunner } from '../tasks/task-runner.ts';
 import { processTimers } from '../time/process-timers.ts';
 import type { ConnectedGroup, Connecting } from './connected-groups.ts';
 import { ConnectedGroups, closeNode } from './connected-groups.ts';
+import { GroupOwners } from './group-owners.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
-import { periodOf, untilPhase } from './probe-phase.ts';
+import { batchedPhase, periodOf, untilPhase } from './probe-phase.ts';
 import type { KeepLeases, PassEvent } from './reconcile-pass.ts';
 import { reconcilePass } from './reconcile-pass.ts';
-import { endWatch, hasSameRedis, takeWritesAlone, withoutLeases } from './retire.ts';
+import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';
+import { taskRunnerFor } from './task-wiring.ts';
 import { WorkQueue } from './work-queue.ts';
 
 export interface ControllerOptions extends Connecting {
   /** Absent: those of this process. */
   readonly timers?: Timers;
+  /** Absent: task requests are ignored. */
+  readonly performTask?: PerformTask | undefined;
   readonly commandTimeoutMs: number;
+  readonly findingSources?: readonly FindingSource[];
   readonly tell: (event: ControllerEvent) => void;
 }
 
@@ -26,8 +38,18 @@ export type ControllerEvent =
   | (PassEvent & { readonly key: string; readonly pass: number })
   /** The connection to the node's Redis was lost. The next look says why. */
   | { readonly kind: 'lost'; readonly key: string; readonly node: string }
+  /** A handover is about to disconnect the primary's clients. The next primary follows in a moment. */
+  | { readonly kind: 'demoting'; readonly key: string; readonly node: string }
+  /** Another controller manages the group's servers. */
+  | { readonly kind: 'waiting'; readonly key: string }
   | { readonly kind: 'problem'; readonly key: string; readonly message: string }
-  | { readonly kind: 'fault'; readonly key: string; readonly cause: unknown }
+  /** No pass was made. `findings` are those on record. */
+  | {
+      readonly kind: 'fault';
+      readonly key: string;
+      readonly cause: unknown;
+      readonly findings?: readonly ReportedFinding[] | undefined;
+    }
   /** The group was deleted, and its leases are removed, except on the `unreached` nodes. */
   | { readonly kind: 'retired'; readonly key: string; readonly unreached: readonly string[] }
   | { readonly kind: 'gone'; readonly key: string };
@@ -48,7 +70,9 @@ export class Controller {
   readonly #timers: Timers;
   readonly #queue: WorkQueue;
   readonly #groups: ConnectedGroups;
+  readonly #owners: GroupOwners;
   readonly #leases: LeaseKeeper;
+  readonly #tasks: TaskRunner | undefined;
   /** The last reported reason why a group could not be claimed. */
   readonly #unclaimed = new Map<string, string>();
   /** When the release of a deleted group began (ms). */
@@ -57,6 +81,7 @@ export class Controller {
   constructor(options: ControllerOptions) {
     this.#options = options;
     this.#timers = options.timers ?? processTimers;
+    this.#owners = new GroupOwners(this.#timers, options.probeMs);
     this.#leases = new LeaseKeeper(options.probeMs, this.#timers);
     this.#queue = new WorkQueue((key) => this.#work(key), this.#timers);
     this.#groups = new ConnectedGroups({
@@ -64,6 +89,7 @@ export class Controller {
       onNews: (key) => this.#queue.add(key),
       onLost: (key, node) => options.tell({ kind: 'lost', key, node }),
     });
+    this.#tasks = taskRunnerFor(options, this.#groups, (key) => this.#queue.add(key));
   }
 
   async start(): Promise<void> {
@@ -78,7 +104,9 @@ export class Controller {
   /** Finishes the running passes, then closes every connection. Nothing changes on the nodes. */
   async stop(): Promise<void> {
     await this.#queue.close();
+    this.#tasks?.stop();
     await this.#options.store.stop();
+    this.#owners.stop();
     this.#groups.releaseAll();
   }
 
@@ -86,17 +114,45 @@ export class Controller {
     try {
       await this.#pass(key);
     } catch (cause) {
-      this.#options.tell({ kind: 'fault', key, cause });
+      const { store, tell } = this.#options;
+      tell({ kind: 'fault', key, cause, findings: store.get(key)?.status.findings });
       this.#queue.addAfter(key, longestBackoffMs);
     }
+    // Also after a failed pass: that is when doctor is needed.
+    if (this.#tasks !== undefined)
+      await this.#tasks.sync(key).catch((cause) => this.#options.tell({ kind: 'fault', key, cause }));
   }
 
   async #pass(key: string): Promise<void> {
-    const { store, clock, commandTimeoutMs, tell, notifier } = this.#options;
     const stored = await this.#claimed(key);
     if (stored === 'notClaimed') return;
     if (stored === undefined) return this.#forget(key);
     if (stored.retiring === true) return this.#retire(key, stored);
+    return this.#owners.of(stored).isWaiting ? this.#wait(key, stored) : this.#manage(key, stored);
+  }
+
+  /** Reports the other controller, and checks whether it has left. */
+  async #wait(key: string, stored: StoredGroup): Promise<void> {
+    const { held } = await this.#groups.reach(key, stored);
+    const ownership = this.#owners.of(stored);
+    await ownership.poll([...held.nodes.values()]);
+    if (!ownership.isWaiting) return this.#queue.add(key);
+    const finding = this.#owners.finding(stored);
+    this.#options.tell({ kind: 'waiting', key });
+    if (finding !== undefined) {
+      this.#options.tell({
+        kind: 'fault',
+        key,
+        cause: new UnderstudyError('AlreadyRunning', finding.message),
+        findings: stored.status.findings,
+      });
+      await this.#groups.tellUnconnected(stored, finding);
+    }
+    this.#queue.addAfter(key, this.#owners.retryMs(stored));
+  }
+
+  async #manage(key: string, stored: StoredGroup): Promise<void> {
+    const { store, clock, commandTimeoutMs, tell, notifier } = this.#options;
     const { held, group, problem } = await this.#groups.reach(key, stored);
     if (stored.problem !== held.problem && stored.problem !== undefined)
       tell({ kind: 'problem', key, message: stored.problem });
@@ -116,13 +172,17 @@ export class Controller {
     const dependencies = {
       ...reach,
       programs: () => ({
+        findings: this.#options.findingSources?.flatMap((source) => source(stored)) ?? [],
         ...programs.take(group, nodes, stored.status.currentPrimary),
         ...drills.take(group.spec, stored.status, nodes),
         ...backups.take(group, stored.status, nodes),
+        ...held.restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
         ...reported(notifier?.take({ ...stored, group })),
       }),
       problem: problem ?? invalid(stored),
       keepLeases,
+      mayAct: (observation: Observation) => this.#owners.mayAct(stored, nodes, observation),
+      demoting: (node: string) => tell({ kind: 'demoting', key, node }),
       tell: note,
     };
     const { memory, result, lookAgainInMs } = await reconcilePass(
@@ -130,18 +190,24 @@ export class Controller {
       { ...stored, group },
       held.memory,
     );
+    if (this.#owners.of(stored).isWaiting) {
+      this.#groups.release(key);
+      return this.#queue.addAfter(key, this.#owners.retryMs(stored));
+    }
+    held.status = stored.status;
     held.memory = memory;
     held.busy = result === 'idle' ? 0 : held.busy + 1;
     held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
     if (held.failures > 0)
-      this.#queue.addAfter(key, Math.min(firstBackoffMs * 2 ** (held.failures - 1), longestBackoffMs));
+      this.#queue.addAfter(key, backoffMs(held.failures, firstBackoffMs, longestBackoffMs));
     else if (result === 'acted') this.#queue.add(key);
     else this.#queue.addAfter(key, this.#untilNextLook(held, lookAgainInMs));
   }
 
   #untilNextLook({ phase }: ConnectedGroup, lookAgainInMs?: number): number {
     const periodMs = periodOf(this.#groups.count, this.#options.probeMs);
-    return Math.min(lookAgainInMs ?? periodMs, untilPhase(phase, periodMs, this.#timers.now()));
+    const batched = batchedPhase(phase, this.#groups.count);
+    return Math.min(lookAgainInMs ?? periodMs, untilPhase(batched, periodMs, this.#timers.now()));
   }
 
   /** The group, once it can no longer vanish unnoticed. That must come before we leave anything on its nodes. */
@@ -167,7 +233,8 @@ export class Controller {
     if (rejected === undefined) {
       this.#options.notifier?.forget(key);
       this.#retiring.delete(key);
-      this.#leaveToSuccessor(key);
+      this.#owners.forget(key);
+      await this.#leave(key);
       this.#groups.release(key);
       this.#queue.forget(key);
       tell({ kind: 'gone', key });
@@ -187,12 +254,16 @@ export class Controller {
     if (outcome.kind !== 'done') this.#queue.addAfter(key, longestBackoffMs / 10);
   }
 
-  /** A group that was renamed has watches under its new name: those under the old one would stop its programs some day. */
-  #leaveToSuccessor(key: string): void {
-    const { store } = this.#options;
+  /**
+   * A group whose file was deleted returns to ordinary replication. A group that was renamed has watches under its new name:
+   * those under the old one would stop its programs some day.
+   */
+  async #leave(key: string): Promise<void> {
+    const { store, clock } = this.#options;
     const held = this.#groups.get(key);
     const groups = store.keys().flatMap((other) => store.get(other)?.group ?? []);
-    if (held === undefined || !groups.some((group) => hasSameRedis(held.group, group))) return;
+    if (held === undefined) return;
+    if (!groups.some((group) => hasSameRedis(held.group, group))) return releaseGuards(held, clock.now());
     this.#groups.release(key, [...held.nodes.keys()]);
     for (const node of held.nodes.values()) void endWatch(node).finally(() => closeNode(node));
   }
@@ -205,6 +276,10 @@ export class Controller {
     retiring.set(key, since);
     const reached = await this.#groups.reach(key, stored).catch(() => undefined);
     const { group, status } = stored;
+    const { isWaiting, rival } = this.#owners.of(stored);
+    // Hosts keep leases by group name, so these may be the other controller's.
+    if (isWaiting && (rival === undefined || rival.group === group.metadata.name))
+      return this.#vanish(key, []);
     // A group that never had a primary was never connected, so nothing of ours is on its nodes.
     const touched = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
     const unreached =
@@ -213,7 +288,9 @@ export class Controller {
       this.#queue.addAfter(key, retireAgainMs);
       return;
     }
+    if (isWaiting) return this.#vanish(key, unreached);
     await takeWritesAlone(reached?.held.nodes.get(status.currentPrimary ?? ''), status.epoch ?? 0);
+    if (reached !== undefined) await releaseGuards({ ...reached.held, status }, clock.now());
     await this.#vanish(key, unreached);
   }
 
@@ -224,6 +301,7 @@ export class Controller {
       return;
     }
     this.#retiring.delete(key);
+    this.#owners.forget(key);
     this.#groups.release(key);
     this.#options.notifier?.forget(key);
     this.#options.tell({ kind: 'retired', key, unreached });
@@ -233,8 +311,8 @@ export class Controller {
 function invalid({ problem, unknownToCrd }: StoredGroup): Finding | undefined {
   if (problem !== undefined) return { reason: Reason.SpecInvalid, message: problem };
   if (unknownToCrd === undefined) return undefined;
-  const message = `The CRD in this cluster is older than the controller and drops ${unknownToCrd}. To update it, run in a clone of this version of Understudy: kubectl apply -f deploy/kubernetes/base/failovergroups.understudy.dev.yaml`;
-  return { reason: Reason.CrdTooOld, message };
+  const advice = say`The CRD in this cluster is older than the controller and drops ${unknownToCrd}. To update it, run in a clone of this version of Understudy: ${runOn(theController, 'kubectl', 'apply', '-f', 'deploy/kubernetes/base/failovergroups.understudy.dev.yaml')}`;
+  return { reason: Reason.CrdTooOld, ...advice };
 }
 
 const reported = (sinks: Observation['sinks'] = {}): Pick<Observation, 'sinks'> =>

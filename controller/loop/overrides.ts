@@ -6,12 +6,16 @@ import {
   endFormerAnnotation,
   failbackAnnotation,
   holdAnnotation,
+  newPasswordAnnotation,
   parseFailbackEpoch,
   parseNodeAtEpoch,
+  restoreAnnotation,
 } from '../../crd/annotations.ts';
-import { parseDrains } from '../../crd/drains.ts';
-import { parseDrillRequest } from '../../crd/drill-request.ts';
-import { parseHolds } from '../../crd/holds.ts';
+import { parseDrains } from '../../crd/requests/drains.ts';
+import { parseDrillRequest } from '../../crd/requests/drill-request.ts';
+import { parseHolds } from '../../crd/requests/holds.ts';
+import { parsePasswordRequest } from '../../crd/requests/password-request.ts';
+import { parseRestoreRequest } from '../../crd/requests/restore-request.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
 
 /** The operator's annotations, parsed. An invalid one has no effect. */
@@ -24,7 +28,11 @@ export function overridesOf(annotations: Readonly<Record<string, string>>): Over
   const drill = read(request, parseDrillRequest);
   const accepted = read(annotations[acceptDataOfAnnotation], parseNodeAtEpoch);
   const ended = annotations[endFormerAnnotation];
+  const restore = read(annotations[restoreAnnotation], parseRestoreRequest);
+  const newPassword = read(annotations[newPasswordAnnotation], parsePasswordRequest);
   return {
+    ...(restore === undefined ? {} : { restore }),
+    ...(newPassword === undefined ? {} : { newPassword }),
     ...(ended === undefined || ended === '' ? {} : { endFormerOf: ended }),
     ...(failback === undefined ? {} : { failbackEpoch: failback }),
     ...(fenced === undefined ? {} : { confirmedFenced: fenced }),

@@ -23,6 +23,15 @@ export function periodOf(groups: number, periodMs: number): number {
   return periodMs * Math.min(2, Math.max(1, groups / groupsPerPeriod));
 }
 
+/** A wake-up with cold caches costs more than a probe. A batch of this size delays a failover by a few ms at most. */
+const batchSize = 10;
+
+/** Rounds a phase so that many groups are probed in small batches. */
+export function batchedPhase(phase: number, groups: number): number {
+  const batches = Math.ceil(groups / batchSize);
+  return batches <= 1 ? phase : Math.floor(phase * batches) / batches;
+}
+
 /** A timer may fire early by this part of a period without causing a second probe. */
 const tolerance = 0.1;
 

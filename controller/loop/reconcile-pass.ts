@@ -14,7 +14,7 @@ import type { LeaseTerms } from '../ports/host.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import type { Observer } from './observe.ts';
 import { overridesOf } from './overrides.ts';
-import type { ProgramLook } from './program-watch.ts';
+import type { ProgramLook } from './watches/program-watch.ts';
 
 /** The parts that one pass uses. */
 export interface PassDependencies extends Reach {
@@ -26,6 +26,8 @@ export interface PassDependencies extends Reach {
   readonly problem?: Finding | undefined;
   /** Runs the work of a pass and renews the leases meanwhile. Absent: no work takes that long. */
   readonly keepLeases?: KeepLeases;
+  /** Asked after the observation. False: another controller manages these servers, and the pass ends. */
+  readonly mayAct?: (observation: Observation) => Promise<boolean>;
   /** The function that decides; absent: the planner. The model repeats a pass many times and decides once. */
   readonly decide?: (situation: Situation) => Decision;
   /** Called for every step, for logs and tests. */
@@ -55,7 +57,7 @@ export type PassEvent =
       readonly outcome: Outcome;
       readonly milliseconds: number;
     }
-  /** A handover has made the node the primary; the clients of the old one are about to be sent away. */
+  /** A handover has made the node the primary. */
   | { readonly kind: 'promoted'; readonly node: string; readonly epoch: number }
   /** Planned actions that this pass skips because they depend on one that was not done. */
   | {
@@ -92,6 +94,8 @@ export async function reconcilePass(
     ...(dependencies.problem === undefined ? {} : { problem: dependencies.problem }),
     ...(stored.commandOptions === undefined ? {} : { commandOptions: stored.commandOptions }),
   };
+  if (dependencies.mayAct !== undefined && !(await dependencies.mayAct(observation)))
+    return { memory, result: 'idle' };
   const decision = dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
   const lookedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));

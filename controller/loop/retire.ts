@@ -1,8 +1,12 @@
 import type { FailoverGroup, NodeSpec } from '../../crd/failover-group.ts';
+import type { Status } from '../../crd/status.ts';
 import { refusesAlone } from '../../reconcilers/facts/closed-to-writes.ts';
-import { isBehindGate } from '../../reconcilers/facts/gate.ts';
+import { derive } from '../../reconcilers/facts/derive.ts';
+import { emptyMemory } from '../../reconcilers/facts/memory.ts';
+import { isBehindGate } from '../../reconcilers/facts/programs/gate.ts';
 import { mayRun } from '../../reconcilers/fencing/units-set-up.ts';
-import { applyConfig } from '../execute/roles.ts';
+import { releaseGuard } from '../../reconcilers/plan/release-guard.ts';
+import { admitReplicas, applyConfig, setGuard } from '../execute/roles.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 
 /** Removes the dead-man watch from every host. Gives the names of the nodes that did not confirm it. */
@@ -30,6 +34,45 @@ export async function takeWritesAlone(primary: GroupNode | undefined, epoch: num
   if (view.role !== 'primary' || !refusesAlone(view)) return;
   const settings = { 'min-replicas-to-write': '0' };
   await applyConfig(primary, { settings, replicationLogin: false }, epoch);
+}
+
+interface Deleted {
+  readonly group: FailoverGroup;
+  readonly nodes: ReadonlyMap<string, GroupNode>;
+  readonly status: Status;
+}
+
+/** Returns the nodes of a deleted group to ordinary replication. */
+export async function releaseGuards({ group: { spec }, nodes, status }: Deleted, now: number): Promise<void> {
+  if (status.currentPrimary === undefined) return;
+  const seen = await Promise.all(
+    [...nodes].map(async ([name, { redis }]) => ({
+      name,
+      redis: await redis.observe(),
+      host: { state: 'none' } as const,
+    })),
+  );
+  const group = derive({
+    spec,
+    status,
+    now,
+    generation: 0,
+    overrides: {},
+    observation: { nodes: seen },
+    memory: emptyMemory,
+  });
+  const { epoch = 0 } = status;
+  for (const action of releaseGuard(group, 'deleted')) {
+    const node = nodes.get(action.node);
+    if (node === undefined) continue;
+    await (action.kind === 'setGuard' ? setGuard(node, action, epoch) : admitReplicas(node, action, epoch));
+  }
+}
+
+/** A node that has left the group is admitted nowhere, so it gets the ordinary replication login back. */
+export async function dismissGuard(node: GroupNode, epoch: number): Promise<void> {
+  const view = await node.redis.observe();
+  if (view.state === 'answers' && view.guard?.isOn === true) await setGuard(node, { on: false }, epoch);
 }
 
 /** Nodes that were taken out of the group: neither their name nor their address is in the present spec. */

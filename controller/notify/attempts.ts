@@ -1,3 +1,4 @@
+import { backoffMs } from '../../reconcilers/backoff.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Clock } from '../ports/clock.ts';
 import { type Delivery, failed } from './delivery.ts';
@@ -56,7 +57,7 @@ export class Attempts {
       return;
     }
     const now = this.#clock.now();
-    const pause = Math.min(firstPauseMs * 2 ** this.#failures, longestPauseMs);
+    const pause = backoffMs(this.#failures + 1, firstPauseMs, longestPauseMs);
     this.#failures += 1;
     this.#since ??= now;
     this.#problem = delivery.problem;

@@ -1,6 +1,7 @@
-import type { SinkSpec } from '../../crd/notify-spec.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import { type Delivery, failed } from './delivery.ts';
 import { type Message, markOf, subjectOf } from './message.ts';
+import { requiresStartTls, smtpUrl } from './smtp-url.ts';
 import { specialCharacters, whyNoAnswer } from './why-no-answer.ts';
 
 type EmailSpec = NonNullable<SinkSpec['email']>;
@@ -19,10 +20,10 @@ export class Mailer {
 
   /** Sends one mail over a connection of its own. Never rejects. */
   async send(message: Message, server: string): Promise<Delivery> {
-    const url = mailServer(server);
+    const url = smtpUrl(server);
     if (url === undefined)
       return failed(
-        `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. ${specialCharacters}`,
+        `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true. ${specialCharacters}`,
       );
     const { to: all, from = senderOf(url) } = this.#spec;
     const reached = this.#reached.get(message.id) ?? [];
@@ -55,21 +56,15 @@ function partly(refusals: readonly Refusal[]): Delivery {
   return { ...failed(`the mail server refused ${who}.`), ...(isFinal ? { isRefused: true } : {}) };
 }
 
-/** undefined: it is no such URL, or a special character in the password ends it too soon. */
-function mailServer(server: string): URL | undefined {
-  const url = URL.canParse(server) ? new URL(server) : undefined;
-  if (url === undefined || !/^smtps?:$/.test(url.protocol)) return undefined;
-  const isWhole = `${url.pathname}${url.search}${url.hash}`.length <= 1;
-  return isWhole && !/%(?![0-9a-f]{2})/i.test(`${url.username}${url.password}`) ? url : undefined;
-}
-
-async function transportTo({ hostname, port, protocol, username, password }: URL) {
+async function transportTo(url: URL) {
+  const { hostname, port, protocol, username, password } = url;
   const { default: nodemailer } = await import('nodemailer');
   const isTls = protocol === 'smtps:';
   return nodemailer.createTransport({
     host: hostname.replace(/^\[|\]$/g, ''),
     port: Number(port || (isTls ? 465 : 587)),
     secure: isTls,
+    requireTLS: requiresStartTls(url),
     ...(username === ''
       ? {}
       : { auth: { user: decodeURIComponent(username), pass: decodeURIComponent(password) } }),
@@ -108,6 +103,11 @@ function judged(cause: unknown): Delivery {
   if (responseCode === undefined)
     return {
       ...failed(`${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause)}.`),
+      ...detail,
+    };
+  if (code === 'ETLS')
+    return {
+      ...failed(`the mail server refused STARTTLS (${responseCode}), so nothing was sent.`),
       ...detail,
     };
   const why = code === 'EAUTH' ? ' (the login is wrong)' : '';

@@ -58,11 +58,12 @@ async function answerTo({ method = 'POST', url, headers = {}, body = '' }: HttpR
   const asked = request(url, {
     method,
     signal,
-    // A kept connection may have ended just now.
-    agent: false,
     lookup: lookUp,
-    headers: { 'user-agent': 'understudy', ...length, ...headers },
+    // The default agent uses the proxy of NODE_USE_ENV_PROXY. It must keep no connection, which could be stale when reused.
+    headers: { connection: 'close', 'user-agent': 'understudy', ...length, ...headers },
   });
+  // A request that still waits for its proxy tunnel ignores the signal.
+  signal.addEventListener('abort', () => reject(signal.reason));
   asked.on('response', resolve).on('error', reject).end(body);
   const response = await promise;
   let text = '';
@@ -94,6 +95,7 @@ const meanings: Readonly<Record<number, string>> = {
   401: ' (the secret is wrong)',
   403: ' (that is not allowed with this secret)',
   404: ' (there is no such address: the URL is wrong, or was withdrawn)',
+  407: ' (the proxy wants a login)',
   410: ' (the URL was withdrawn)',
   429: ' (too many messages)',
 };

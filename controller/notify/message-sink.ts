@@ -1,4 +1,4 @@
-import type { SinkSpec } from '../../crd/notify-spec.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Clock } from '../ports/clock.ts';
 import { send } from './http-request.ts';

@@ -1,4 +1,4 @@
-import { namesIn, replaceNames } from '../../crd/notify-spec.ts';
+import { namesIn, replaceNames } from '../../crd/spec/notify-spec.ts';
 
 export interface NumberedStatement {
   readonly text: string;

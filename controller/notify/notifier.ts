@@ -1,5 +1,5 @@
-import type { SinkSpec } from '../../crd/notify-spec.ts';
-import { sinkNames } from '../../crd/notify-spec.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
+import { sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { NotifierPort } from '../ports/notifier.ts';

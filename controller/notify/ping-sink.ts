@@ -1,9 +1,9 @@
-import type { SinkSpec } from '../../crd/notify-spec.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { Attempts } from './attempts.ts';
-import { attempted, type Delivery } from './delivery.ts';
+import { attempted, type Delivery, failed } from './delivery.ts';
 import { send } from './http-request.ts';
 import type { SinkTerms } from './message-sink.ts';
 import type { OnRecord, Sink } from './sink.ts';
@@ -11,7 +11,22 @@ import type { SinkSecrets } from './sink-secrets.ts';
 
 /** Calls the URL once. Never rejects. */
 export const ping = ({ urlFrom }: NonNullable<SinkSpec['ping']>, secrets: SinkSecrets): Promise<Delivery> =>
-  attempted('called', async () => send({ method: 'GET', url: await secrets.url(urlFrom, 'urlFrom') }));
+  attempted('called', async () =>
+    counted(await send({ method: 'GET', url: await secrets.url(urlFrom, 'urlFrom') })),
+  );
+
+/** Healthchecks.io also answers 200 to a ping that it ignores. */
+const ignoredPings: Readonly<Record<string, string>> = {
+  '200 OK (not found)':
+    'the service does not know this check, so it would raise no alarm. Copy its ping URL again.',
+  '200 OK (rate limited)': 'the service ignored the ping because it gets too many. Raise everySeconds.',
+};
+
+function counted(delivery: Delivery): Delivery {
+  if (delivery.kind === 'failed') return delivery;
+  const problem = ignoredPings[delivery.detail];
+  return problem === undefined ? delivery : { ...failed(problem), detail: delivery.detail };
+}
 
 /** Healthy, and a failover would succeed, but for a node that somebody has drained: no alarm is needed then. */
 function isProtected({ conditions = [] }: Status): boolean {

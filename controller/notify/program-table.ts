@@ -1,7 +1,11 @@
+import type { Client } from 'pg';
+import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { ProgramRole } from '../../reconcilers/notices/program-roles.ts';
+import { connectPostgres } from '../heartbeats/postgres/connect.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
 import { type Delivery, failed } from './delivery.ts';
 import { numbered } from './named-parameters.ts';
-import { specialCharacters, whyNoAnswer } from './why-no-answer.ts';
+import { whyNoAnswer } from './why-no-answer.ts';
 
 const limitMs = 10_000;
 
@@ -17,7 +21,8 @@ type Values = Readonly<Record<string, string | number>>;
 
 /** The values for each run of the statement. Without $node there is one for each program: PRIMARY, if it runs anywhere. */
 function runsOf({ statement, group, epoch, roles }: TableContent): readonly Values[] {
-  const each = roles.map(({ unit, node, role }) => ({
+  const programs = roles.filter(({ unit }) => !isAddressUnit(unit));
+  const each = programs.map(({ unit, node, role }) => ({
     unit: unit.replace(/\.service$/, ''),
     node,
     role,
@@ -35,24 +40,9 @@ export async function writeTable(
   content: TableContent,
   isTrial = false,
 ): Promise<Delivery> {
-  const { Client } = (await import('pg')).default;
-  let client: InstanceType<typeof Client>;
+  let client: Client | undefined;
   try {
-    client = new Client({
-      connectionString,
-      connectionTimeoutMillis: limitMs,
-      query_timeout: limitMs,
-      application_name: 'understudy',
-    });
-  } catch {
-    return failed(
-      `what stands there is no connection string such as postgres://writer:password@10.92.3.2/quantshift. ${specialCharacters}`,
-    );
-  }
-  // A connection that ends in the middle is told by the query.
-  client.on('error', () => undefined);
-  try {
-    await client.connect();
+    ({ client } = await connectPostgres(connectionString, limitMs));
     const { text, names } = numbered(content.statement);
     await client.query('BEGIN');
     // Otherwise the server goes on waiting for a locked table after this side has left.
@@ -73,7 +63,7 @@ export async function writeTable(
   } catch (cause) {
     return judged(cause);
   } finally {
-    await client.end().catch(() => undefined);
+    await client?.end().catch(() => undefined);
   }
 }
 
@@ -86,11 +76,14 @@ const hints: Readonly<Record<string, string>> = {
 
 /** A server's own words may hold values: status gets only its code. */
 function judged(cause: unknown): Delivery {
+  if (cause instanceof UnderstudyError) return failed(cause.message);
   const { code, message } = cause as { code?: string; message?: string };
   const detail = message === undefined ? {} : { detail: message.slice(0, 300) };
   return /^[0-9A-Z]{5}$/.test(code ?? '')
     ? {
-        ...failed(`the database refused the statement (SQLSTATE ${code}).${hints[code ?? ''] ?? ''}`),
+        ...failed(
+          `the database refused the ${code?.startsWith('28') ? 'login' : 'statement'} (SQLSTATE ${code}).${hints[code ?? ''] ?? ''}`,
+        ),
         ...detail,
       }
     : { ...failed(`${whyNoAnswer(cause)}.`), ...detail };

@@ -1,4 +1,4 @@
-import type { SinkSpec } from '../../crd/notify-spec.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { attempted, type Delivery } from './delivery.ts';
 import { Mailer } from './email.ts';

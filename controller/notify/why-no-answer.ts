@@ -15,6 +15,7 @@ const meanings: Readonly<Record<string, string>> = {
   ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another name',
   EPROTO: notTls,
   ERR_SSL_WRONG_VERSION_NUMBER: notTls,
+  ERR_PROXY_TUNNEL: 'the proxy did not open a tunnel to it',
   ENOTFOUND: 'its name is not known (DNS)',
   ECONNREFUSED: 'nothing listens there',
 };

@@ -10,3 +10,16 @@ export interface OtherLogin {
   readonly username: string;
   readonly password: string;
 }
+
+/** String arguments are ASCII; anything else is a Buffer. */
+export type BulkCommand = readonly (string | Buffer)[];
+
+/** A bulk string, null, or the reply's line with its type character, such as `+OK`, `:1` or `-ERR …`. */
+export type BulkReply = Buffer | string | null;
+
+/** Pipelines commands with scalar replies. It never reconnects or resends. */
+export interface BulkClient {
+  /** One call at a time. Rejects if the connection fails, which leaves the outcome unknown. */
+  send(commands: Iterable<BulkCommand>): Promise<BulkReply[]>;
+  close(): void;
+}

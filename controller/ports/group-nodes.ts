@@ -1,10 +1,12 @@
+import type { LoadedConfig } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ClientPort } from './client.ts';
 import type { Clock } from './clock.ts';
-import type { DirectClient, OtherLogin } from './direct-client.ts';
+import type { BulkClient, DirectClient, OtherLogin } from './direct-client.ts';
 import type { FencePort } from './fence.ts';
 import type { HostPort } from './host.ts';
+import type { PresencePort } from './presence.ts';
 import type { RdbStream } from './rdb-stream.ts';
-import type { Endpoint, RedisNodePort } from './redis-node.ts';
+import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
 
 /** The connections to a node: its Redis and, if the spec gives a way to the machine, its host. */
 export interface GroupNode {
@@ -15,8 +17,13 @@ export interface GroupNode {
   readonly client?: () => ClientPort;
   /** For what a person does with single keys. */
   readonly direct?: (login?: OtherLogin) => DirectClient;
+  /** Connects a pipeline for reading or writing many keys. */
+  readonly bulk?: (login?: OtherLogin) => Promise<BulkClient>;
   /** A copy of all of its data, as a new replica gets it. */
   readonly snapshot?: () => Promise<RdbStream>;
+  /** What CONFIG REWRITE would write. */
+  readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
+  readonly presence?: PresencePort;
   readonly host?: HostPort;
   readonly fence?: FencePort;
   /** The controller runs on this node's machine. */
@@ -29,6 +36,8 @@ export interface Reach {
   readonly clock: Clock;
   /** After this long (ms) without an answer, the outcome of a Redis command counts as unknown. */
   readonly commandTimeoutMs: number;
-  /** Called as soon as a node is the primary in a handover, before the clients of the old one are sent away. */
+  /** Called in a handover just before the primary's clients are disconnected and it is demoted. */
+  readonly demoting?: (node: string) => void;
+  /** Called as soon as a node is the primary in a handover. */
   readonly promoted?: (node: string) => void;
 }

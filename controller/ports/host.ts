@@ -1,6 +1,7 @@
 import type { HostOrder, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
 import type { HostView, RehearsalView } from '../../reconcilers/facts/observation.ts';
+import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { Endpoint, Reply } from './redis-node.ts';
 import type { HostSource, SignOfLife } from './sign-of-life.ts';
 
@@ -30,6 +31,8 @@ export interface RoleAtStart {
   readonly file: string;
   /** In Redis's form: HOST PORT, or NO ONE. */
   readonly replicaOf: string;
+  /** Where users and modules are declared. Hosts of older versions do not report it. */
+  readonly declared?: readonly Declaration[];
 }
 
 export interface CopyOrder {

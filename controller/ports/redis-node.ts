@@ -15,6 +15,8 @@ export interface ReplicationPosition {
   readonly role: 'primary' | 'replica';
   readonly replicationId: string;
   readonly offset: number;
+  readonly persistentKeys?: number;
+  readonly errorReplies?: number;
 }
 
 /**
@@ -41,12 +43,18 @@ export interface RedisNodePort {
   dropClients(): Promise<Outcome>;
   /** CONFIG REWRITE; refused with reason NoConfigFile when the server was started without one. */
   persistConfig(): Promise<Outcome>;
+  /** Lets only these nodes connect as guarded replicas, until the server restarts. Refused if its run ID has changed. */
+  admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome>;
+  /** Makes the node replicate as its guard user, or as the group's user. While off, `persistConfig` also saves admissions. */
+  setGuard(on: boolean): Promise<Outcome>;
   /** Sets masterauth and masteruser to the group's login; the secret stays in the adapter. */
   setReplicationLogin(): Promise<Outcome>;
   /** Makes the node accept the group's password beside the previous one (ACL SETUSER), and logs in with it. */
   acceptPassword(): Promise<Outcome>;
   /** Makes the group's password the only one that the node accepts (requirepass, or the ACL user's passwords). */
   retirePassword(): Promise<Outcome>;
+  /** Adds or removes a password by its SHA-256; never removes the group's own. `detail.aclFile`: where it was saved, if anywhere. */
+  setPasswordHash?(hash: string, isAccepted: boolean): Promise<Outcome>;
   setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome>;
   /** SCRIPT KILL, without a claim: a busy server accepts no other command. Refused when the script has written something. */
   endScript(): Promise<Outcome>;

@@ -5,6 +5,10 @@ import type { Secret } from './secret.ts';
 export interface SecretValue {
   readonly current: Secret;
   readonly former?: readonly Secret[];
+  /** As it is in its source. It may differ from `current` in outer white space. */
+  readonly saved?: Secret;
+  /** Records that the servers know this password with other outer white space. */
+  readonly respell?: (accepted: Secret) => void;
 }
 
 /** The purpose that a secret is read for. */
@@ -25,6 +29,8 @@ export interface SecretsPort {
   read(source: SecretSource, place: SecretPlace): Promise<SecretValue>;
   /** Another value whenever a secret of the group's connections has changed. Cheap. */
   version(group: FailoverGroup): string;
+  /** Whether a password's source differs from the value in use, which happens only for outer white space. Cheap. */
+  differsInWhitespace?(source: SecretSource, namespace?: string): boolean;
   /** Called when a secret that was read has changed. */
   onChange(listener: () => void): void;
   close(): void;

@@ -12,6 +12,8 @@ export interface StoredGroup {
   readonly version: string;
   /** The problem of the newest document, while an older valid one is still in use. */
   readonly problem?: string;
+  /** Files in the same folder that hold no usable group. They have no status of their own. */
+  readonly skippedFiles?: readonly { readonly file: string; readonly problem: string }[];
   /** A field of status that the cluster's CRD does not know. Its value is lost when this process ends. */
   readonly unknownToCrd?: string;
   /** The group is being deleted: remove the leases from its nodes, then release it. */

@@ -14,6 +14,8 @@ export type UnderstudyErrorCode =
   | 'EditFailed'
   /** A backup could not be made, read or loaded. */
   | 'BackupFailed'
+  /** The controller accepted a task, but gave no result. */
+  | 'TaskFailed'
   /** The person ended the command before its end. */
   | 'Interrupted';
 

@@ -1,4 +1,4 @@
-import type { Answer } from './connection.ts';
+import type { Answer } from './transport/connection.ts';
 
 /** An answer that is a flat list, as texts. */
 export function list(answer: Answer | undefined): string[] {

@@ -30,10 +30,15 @@ export function controllersIn(clientList: string, connectionName: string): strin
  * A CLIENT LIST (https://redis.io/docs/latest/commands/client-list/) has a line for each connection, `id=3 addr=…
  * name=… …`. A name holds no spaces.
  */
-function clientsIn(clientList: string): { id: string; name: string; address: string }[] {
+export function clientsIn(clientList: string): Record<'id' | 'name' | 'address' | 'idle', string>[] {
   return clientList.split('\n').map((line) => {
     const fields = line.split(' ');
     const field = (name: string) => fields.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
-    return { id: field('id') ?? '', name: field('name') ?? '', address: field('addr') ?? '' };
+    return {
+      id: field('id') ?? '',
+      name: field('name') ?? '',
+      address: field('addr') ?? '',
+      idle: field('idle') ?? '',
+    };
   });
 }

@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import type { DirectClient, OtherLogin } from '../ports/direct-client.ts';
 import type { RedisNodeOptions } from './options.ts';
-import { tlsTerms } from './tls-terms.ts';
+import { tlsTerms } from './transport/tls-terms.ts';
 
 /** What a person asks for may take a while (ms). */
 const commandMs = 60_000;

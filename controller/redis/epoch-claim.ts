@@ -1,10 +1,10 @@
 import type { Outcome } from '../../reconcilers/action.ts';
 import { announcedClaims, claimName } from './claims.ts';
-import type { NoAnswer } from './classify-fault.ts';
-import { reasonOfErrorReply, wordsOfErrorReply } from './classify-fault.ts';
-import { type Answer, type Answers, type Command, textOf, type Wire } from './connection.ts';
-import type { Deadline } from './deadline.ts';
 import { type Failure, RedisReason, refused, unknown } from './refusals.ts';
+import type { NoAnswer } from './transport/classify-fault.ts';
+import { reasonOfErrorReply, wordsOfErrorReply } from './transport/classify-fault.ts';
+import { type Answer, type Answers, type Command, textOf, type Wire } from './transport/connection.ts';
+import type { Deadline } from './transport/deadline.ts';
 
 /** A connection that announces the epoch of the last claim, or why nothing may be sent. */
 export type Ready = { readonly kind: 'ready'; readonly connection: Wire } | Failure;

@@ -1,7 +1,7 @@
 import type { Reply } from '../ports/redis-node.ts';
 import { type SignOfLife, unreadable } from '../ports/sign-of-life.ts';
 import { list } from './answers.ts';
-import type { Answer } from './connection.ts';
+import type { Answer } from './transport/connection.ts';
 
 /** A key of a type without a text, such as a hash, exists all the same. */
 const otherType = /^WRONGTYPE/;

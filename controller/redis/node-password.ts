@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { RedisData } from '../../reconcilers/facts/observation.ts';
 import type { Secret } from '../ports/secret.ts';
 import { list } from './answers.ts';
-import type { Answer, Command } from './connection.ts';
+import type { Answer, Command } from './transport/connection.ts';
 
 /** Where a node stands in a rotation of the group's password: see RedisView.password. */
 export type PasswordStanding = NonNullable<RedisData['password']>;
@@ -12,6 +12,7 @@ export interface NodePasswordTerms {
   readonly current: Secret;
   readonly former: readonly Secret[];
   readonly isRotating: boolean;
+  readonly addedHash?: string | undefined;
 }
 
 /**
@@ -24,12 +25,16 @@ export class NodePassword {
   readonly #current: Secret;
   readonly #former: readonly Secret[];
   readonly #mayHaveOthers: boolean;
+  /** The current password was added on request, so any other is a previous one. */
+  readonly #isNew: boolean;
+  #replaced: readonly string[] | undefined;
 
-  constructor({ username, current, former, isRotating }: NodePasswordTerms) {
+  constructor({ username, current, former, isRotating, addedHash }: NodePasswordTerms) {
     this.#username = username;
     this.#current = current;
     this.#former = former;
-    this.#mayHaveOthers = former.length > 0 || isRotating;
+    this.#isNew = addedHash === hashOf(current);
+    this.#mayHaveOthers = former.length > 0 || isRotating || this.#isNew;
   }
 
   /** The node may have other passwords than the current one, and each look asks for them. */
@@ -65,7 +70,10 @@ export class NodePassword {
       const hashes = hashesIn(answer);
       if (hashes.length === 0) return undefined;
       if (hashes.every((hash) => hash === hashOf(this.#current))) return 'only';
-      return this.#former.some((former) => hashes.includes(hashOf(former))) ? 'both' : 'accepted';
+      // The next request may add a password while this object lives; that one is not a previous one.
+      if (this.#isNew) this.#replaced ??= hashes.filter((hash) => hash !== hashOf(this.#current));
+      const previous = [...this.#former.map(hashOf), ...(this.#replaced ?? [])];
+      return previous.some((hash) => hashes.includes(hash)) ? 'both' : 'accepted';
     }
     const requirepass = list(answer)[1] ?? '';
     // Passwords that are only in an ACL file are managed by somebody else.
@@ -76,6 +84,12 @@ export class NodePassword {
   /** Adds the current password to the others. Only its hash is sent, so the password is in no command. */
   acceptCommands(): Command[] {
     return [['acl', 'SETUSER', this.#username ?? 'default', `#${hashOf(this.#current)}`]];
+  }
+
+  /** Redis refuses to remove a hash that it lacks, so a removal adds it first, in the same command. */
+  hashCommands(hash: string, isAccepted: boolean): Command[] {
+    const rules = isAccepted || hash === hashOf(this.#current) ? [`#${hash}`] : [`#${hash}`, `!${hash}`];
+    return [['acl', 'SETUSER', this.#username ?? 'default', ...rules]];
   }
 
   /** Logs in again over the same connection, now that the node accepts the current password. */

@@ -3,6 +3,8 @@ import type { Secret } from '../ports/secret.ts';
 export interface RedisNodeOptions {
   readonly host: string;
   readonly port: number;
+  /** The names of this node and of the others in its group. Absent: probes do not report the resync guard. */
+  readonly member?: { readonly node: string; readonly peers: readonly string[] };
   /** ACL user; absent: the default user. */
   readonly username?: string;
   /** Absent: the server must ask for none. */
@@ -11,6 +13,8 @@ export interface RedisNodeOptions {
   readonly formerPasswords?: readonly Secret[];
   /** The servers may accept a second password. Looks check for it even if `formerPasswords` is empty. */
   readonly isRotating?: boolean;
+  /** Hash of a password that the nodes accept on request. If it is that of `password`, a rotation begins. */
+  readonly addedHash?: string | undefined;
   /** `ca` in PEM; absent: the system's authorities. `serverName`: absent: the host. */
   readonly tls?: { readonly ca?: string; readonly serverName?: string };
   /** For the TCP (and TLS) connection and the login together; absent: 500. */

@@ -1,8 +1,8 @@
 import type { ClientPort } from '../ports/client.ts';
-import type { Answers, Command } from './connection.ts';
-import { Connection, type ConnectionTerms } from './connection.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
-import { tlsTerms } from './tls-terms.ts';
+import type { Answers, Command } from './transport/connection.ts';
+import { Connection, type ConnectionTerms } from './transport/connection.ts';
+import { tlsTerms } from './transport/tls-terms.ts';
 
 /** How long (s) a key that was written stays. */
 const keptSeconds = 600;

@@ -2,9 +2,9 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { RdbStream } from '../ports/rdb-stream.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { ByteReader } from './byte-reader.ts';
 import type { RedisNodeOptions } from './options.ts';
-import { tlsTerms } from './tls-terms.ts';
+import { ByteReader } from './transport/byte-reader.ts';
+import { tlsTerms } from './transport/tls-terms.ts';
 
 /** A peer that sends nothing for so long (ms) is gone: a Redis that works on a snapshot sends an empty line each second. */
 const silenceMs = 60_000;
@@ -38,6 +38,8 @@ export async function openRdbStream(options: RedisNodeOptions): Promise<RdbStrea
       ['capa', 'eof'],
       ['capa', 'psync2'],
       ['rdb-only', '1'],
+      // Valkey picks the format by the replica's version, and the old one cannot hold hash-field TTLs.
+      ['version', '255.255.255'],
     ]) {
       socket.write(command('REPLCONF', ...capability));
       await reader.line();

@@ -2,22 +2,26 @@ import type { Outcome } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
-import { BriefLook } from './brief-look.ts';
+import { list } from './answers.ts';
 import { controllersIn } from './claims.ts';
-import { type Answer, type Command, garbledView, textOf } from './connection.ts';
-import { Deadline } from './deadline.ts';
+import { Demotion, killClients } from './demotion.ts';
 import { EpochClaim, failureOf, listClients } from './epoch-claim.ts';
-import { HeldConnection } from './held-connection.ts';
-import { parseInfo, positionOfInfo } from './info.ts';
+import { GuardProbe } from './guard/guard-probe.ts';
+import { ReplicationLogin } from './guard/replication-login.ts';
+import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { signInKey } from './key-sign.ts';
-import { LastLook } from './last-look.ts';
-import { Look } from './look.ts';
-import { isWithoutAclFile, NodePassword } from './node-password.ts';
+import { NodePassword } from './node-password.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
-import { RedisReason, refused } from './refusals.ts';
-import { ReplicationLogin } from './replication-login.ts';
+import { positionIn, positionQuestions } from './position.ts';
+import { BriefLook } from './probe/brief-look.ts';
+import { LastLook } from './probe/last-look.ts';
+import { Look } from './probe/look.ts';
+import { RedisReason, refused, unknown } from './refusals.ts';
 import { savedFile, startSave } from './snapshot.ts';
-import { readFirst } from './unread-order.ts';
+import { type Answer, type Command, garbledView, textOf } from './transport/connection.ts';
+import { Deadline } from './transport/deadline.ts';
+import { HeldConnection } from './transport/held-connection.ts';
+import { readFirst } from './transport/unread-order.ts';
 
 /**
  * A Redis server (6.2 or later) over one lasting connection. No call rejects. A call that changes something takes at most
@@ -27,10 +31,12 @@ import { readFirst } from './unread-order.ts';
 export class RedisNode implements RedisNodePort {
   readonly #held: HeldConnection;
   readonly #claim: EpochClaim;
+  readonly #demotion = new Demotion();
   readonly #lastLook = new LastLook();
   readonly #commandTimeoutMs: number;
   readonly #connectTimeoutMs: number;
   readonly #look: Look;
+  readonly #guard: ResyncGuard;
   readonly #login: ReplicationLogin | undefined;
   readonly #password: NodePassword | undefined;
 
@@ -44,12 +50,26 @@ export class RedisNode implements RedisNodePort {
     this.#password =
       password === undefined
         ? undefined
-        : new NodePassword({ username, current: password, former: formerPasswords, isRotating });
-    this.#look = new Look(options.managedSettings, this.#password);
+        : new NodePassword({
+            username,
+            current: password,
+            former: formerPasswords,
+            isRotating,
+            addedHash: options.addedHash,
+          });
+    const probe = new GuardProbe({ node: '', peers: [], ...options.member, username });
+    this.#guard = new ResyncGuard(probe, this.#login, () => this.#pipeline());
+    this.#look = new Look(options.managedSettings, this.#password, options.member && probe);
   }
 
   /** Looks in one round trip over the lasting connection. If that ends meanwhile, it connects and asks again. */
   async observe(mayRecall = false): Promise<RedisView> {
+    const view = await this.#observe(mayRecall);
+    if (view.state === 'answers') this.#demotion.note(view);
+    return view;
+  }
+
+  async #observe(mayRecall: boolean): Promise<RedisView> {
     const deadline = new Deadline(this.#connectTimeoutMs + this.#commandTimeoutMs);
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const opened = await this.#held.get(deadline);
@@ -72,6 +92,7 @@ export class RedisNode implements RedisNodePort {
         return this.#look.view(answers, this.#login, {
           passwordAsked: this.#password?.question !== undefined,
           password: this.#password?.standing(answers, connection.isFormer),
+          certificate: connection.certificate,
           changes,
         });
       }
@@ -89,25 +110,32 @@ export class RedisNode implements RedisNodePort {
     const deadline = new Deadline(this.#commandTimeoutMs);
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
-    const reply = await opened.connection.run([['info', 'replication']], deadline.left);
+    const reply = await opened.connection.run([...positionQuestions, ['info', 'stats']], deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
     this.#lastLook.over(opened.connection);
-    return positionIn(reply.kind === 'answered' ? reply.answers[0] : undefined);
+    return positionIn(reply.kind === 'answered' ? reply.answers : []);
   }
 
   async controllers(connectionName: string): Promise<readonly string[]> {
+    const reply = await this.query([listClients]);
+    return reply.kind === 'done' ? controllersIn(textOf(reply.value[0]), connectionName) : [];
+  }
+
+  /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
+  async query(commands: readonly Command[]): Promise<Reply<readonly Answer[]>> {
     const deadline = new Deadline(this.#commandTimeoutMs);
     const opened = await this.#claim.connected(deadline);
-    if (opened.kind !== 'ready') return [];
-    const reply = await opened.connection.run([listClients], deadline.left);
-    return reply.kind === 'answered' ? controllersIn(textOf(reply.answers[0]), connectionName) : [];
+    if (opened.kind !== 'ready') return opened;
+    const reply = await opened.connection.run(commands, deadline.left);
+    if (reply.kind === 'answered') return { kind: 'done', value: reply.answers };
+    return failureOf(reply) ?? unknown('No answer came.');
   }
 
   async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
     const pause: Command = ['client', 'PAUSE', Math.ceil(milliseconds), 'WRITE'];
-    const reply = await this.#send([pause, ['info', 'replication']], 'looksAtIt');
-    return reply.kind === 'done' ? positionIn(reply.value[1]) : reply;
+    const reply = await this.#send([pause, ...positionQuestions], 'looksAtIt');
+    return reply.kind === 'done' ? positionIn(reply.value.slice(1)) : reply;
   }
 
   resumeWrites(): Promise<Outcome> {
@@ -115,7 +143,7 @@ export class RedisNode implements RedisNodePort {
   }
 
   follow(primary: Endpoint): Promise<Outcome> {
-    return this.#changeRole(primary.host, primary.port);
+    return this.#changeRole(primary.host, primary.port, this.#demotion.prelude);
   }
 
   promote(): Promise<Outcome> {
@@ -123,14 +151,19 @@ export class RedisNode implements RedisNodePort {
   }
 
   dropClients(): Promise<Outcome> {
-    return this.#change(
-      ['client', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'],
-      ['client', 'KILL', 'TYPE', 'pubsub'],
-    );
+    return this.#change(killClients, ['client', 'KILL', 'TYPE', 'pubsub']);
   }
 
   persistConfig(): Promise<Outcome> {
-    return this.#change(['config', 'REWRITE']);
+    return this.#guard.save('configRewrites');
+  }
+
+  admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome> {
+    return this.#guard.admit(replicas, runId);
+  }
+
+  setGuard(on: boolean): Promise<Outcome> {
+    return this.#guard.set(on);
   }
 
   /** Sends one CONFIG SET for each setting, since Redis 6.2 accepts only one pair, and stops at the first refusal. */
@@ -144,15 +177,7 @@ export class RedisNode implements RedisNodePort {
 
   /** CONFIG SET masterauth and masteruser; the server's refusal is reported without the secret. */
   async setReplicationLogin(): Promise<Outcome> {
-    const login = this.#login;
-    if (login === undefined)
-      return refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no password to set.');
-    for (const [name, value] of Object.entries(login.settings())) {
-      const outcome = await this.#change(['config', 'SET', name, value]);
-      if (outcome.kind !== 'done')
-        return { ...outcome, message: `${name}: ${login.redact(outcome.message)}` };
-    }
-    return { kind: 'done' };
+    return this.#login === undefined ? noPassword : this.#guard.correctLogin(this.#login);
   }
 
   async acceptPassword(): Promise<Outcome> {
@@ -170,9 +195,21 @@ export class RedisNode implements RedisNodePort {
   async retirePassword(): Promise<Outcome> {
     const password = this.#password;
     if (password === undefined) return noPassword;
-    const found = await this.#answerTo(password.inventory);
+    const opened = await this.#pipeline();
+    const found = opened.kind === 'done' ? await opened.value([password.inventory]) : opened;
     if (found.kind !== 'done') return redacted(found, password);
-    return this.#changePassword(password, password.retireCommands(found.value));
+    return this.#changePassword(password, password.retireCommands(found.value[0]));
+  }
+
+  async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {
+    const password = this.#password;
+    if (password === undefined) return noPassword;
+    const found = await this.#send([['config', 'GET', 'aclfile']]);
+    if (found.kind !== 'done') return found;
+    const outcome = await this.#changePassword(password, password.hashCommands(hash, isAccepted));
+    return outcome.kind === 'done'
+      ? { ...outcome, detail: { aclFile: list(found.value[0])[1] ?? '' } }
+      : outcome;
   }
 
   /** Redis 7 has functions besides scripts. Its refusal says when the other command is needed. */
@@ -214,24 +251,25 @@ export class RedisNode implements RedisNodePort {
     if (commands.length === 0) return { kind: 'done' };
     const changed = await this.#change(...commands);
     if (changed.kind !== 'done') return redacted(changed, password);
-    const saved = await this.#answerTo(['acl', 'SAVE']);
-    if (saved.kind !== 'done') return redacted(saved, password);
-    if (!('error' in saved.value) || isWithoutAclFile(saved.value)) return changed;
-    return refused(RedisReason.CommandRefused, password.redact(saved.value.error));
+    return redacted(await this.#guard.save('aclSaves'), password);
   }
 
-  /** Like `#send`, but an error reply counts as an answer. */
-  async #answerTo(command: Command): Promise<Reply<Answer>> {
+  async #pipeline(): Promise<Reply<Pipeline>> {
     const deadline = new Deadline(this.#commandTimeoutMs);
     const ready = await this.#claim.ready(deadline);
     if (ready.kind !== 'ready') return ready;
-    const reply = await ready.connection.run([command], deadline.left);
-    const [answer] = reply.kind === 'answered' ? reply.answers : [];
-    return answer === undefined ? (failureOf(reply) ?? noPassword) : { kind: 'done', value: answer };
+    const run: Pipeline = async (commands) => {
+      this.#look.changing();
+      const reply = await ready.connection.run(commands, deadline.left);
+      return reply.kind === 'answered'
+        ? { kind: 'done', value: reply.answers }
+        : (failureOf(reply) ?? noPassword);
+    };
+    return { kind: 'done', value: run };
   }
 
-  async #changeRole(host: string, port: string | number): Promise<Outcome> {
-    const reply = await this.#send([...readFirst, ['replicaof', host, port]], 'onlyAsLookedAt');
+  async #changeRole(host: string, port: string | number, prelude: readonly Command[] = []): Promise<Outcome> {
+    const reply = await this.#send([...readFirst, ...prelude, ['replicaof', host, port]], 'onlyAsLookedAt');
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
@@ -264,10 +302,4 @@ const noPassword = refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no
 function redacted(outcome: Outcome | Reply<unknown>, password: NodePassword): Outcome {
   if (outcome.kind === 'done') return { kind: 'done' };
   return { ...outcome, message: password.redact(outcome.message) };
-}
-
-function positionIn(answer: Answer | undefined): Reply<ReplicationPosition> {
-  const value = positionOfInfo(parseInfo(textOf(answer)));
-  if (value !== undefined) return { kind: 'done', value };
-  return refused(RedisReason.CommandRefused, 'Its INFO shows no replication offset.');
 }

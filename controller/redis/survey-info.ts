@@ -1,5 +1,5 @@
 import type { SurveyedInfo } from '../../reconcilers/adopt/surveyed-host.ts';
-import { countKeys, modeOf, parseInfo, version } from './info.ts';
+import { countKeys, modeOf, parseInfo, version } from './probe/info.ts';
 
 /** What INFO says to somebody who is about to take a Redis into a group. */
 export function surveyInfo(lines: readonly string[]): SurveyedInfo {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { Answer, Command } from './connection.ts';
+import { isGuardUser } from './guard/guard-users.ts';
+import type { Answer, Command } from './transport/connection.ts';
 
 /** Users change rarely, so only one look in this many asks for them. */
 const looksBetween = 30;
@@ -29,7 +30,8 @@ export class UserList {
     this.#looksLeft = isRefused ? looksAfterRefusal : looksBetween;
     if (isRefused) this.#known = undefined;
     if (answer === undefined || !('value' in answer) || !Array.isArray(answer.value)) return;
-    this.#known = Object.fromEntries(answer.value.map((line) => digested(String(line))));
+    const users = answer.value.map((line) => digested(String(line)));
+    this.#known = Object.fromEntries(users.filter(([name]) => !isGuardUser(name)));
   }
 }
 

@@ -53,6 +53,20 @@ export function actionText(action: Action): string {
       return `Drill: switch ${action.node} off from another machine.`;
     case 'allowStop':
       return `Let Redis stop on ${action.node}: it waits there for another primary.`;
+    case 'admitReplicas':
+      return action.replicas.length === 0
+        ? `Admit no guarded replica on ${action.node}.`
+        : `Let ${action.replicas.join(', ')} replicate from ${action.node} whenever that is primary.`;
+    case 'setGuard':
+      return `Turn the resync guard ${action.on ? 'on' : 'off'} for ${action.node} and save that to its config file.`;
+    case 'loadBackup':
+      return `Replace the data of ${action.node} with the backup that the controller serves.`;
+    case 'promoteRestored':
+      return `Promote ${action.node}, which has loaded the backup, and keep it closed to writes.`;
+    case 'setPasswordHash':
+      return `Make ${action.node} ${action.isAccepted ? 'accept' : 'reject'} the requested password.`;
+    case 'disconnectClients':
+      return `Disconnect the clients of ${action.node}, so that they authenticate again.`;
     case 'rotatePassword':
       return action.stage === 'accept'
         ? `Make ${action.node} accept the new password as well as the old one.`

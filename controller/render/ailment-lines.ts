@@ -1,6 +1,6 @@
 import type { Ailment } from '../../reconcilers/doctor/patient.ts';
 import type { Paint } from './paint.ts';
-import { wrap } from './wrap.ts';
+import { partsOf, widthFor, wrap } from './wrap.ts';
 
 /** A numbered list. Each command stands alone in its line, to be pasted. */
 export function ailmentLines(
@@ -8,8 +8,18 @@ export function ailmentLines(
   { columns, paint }: { readonly columns: number; readonly paint: Paint },
 ): readonly string[] {
   const width = Math.min(columns, 100);
-  return ailments.flatMap(({ message, on, command }, index) => [
-    `${index + 1}. ${wrap(message, width - 4).join('\n   ')}`,
-    ...(command === undefined ? [] : [`   ${paint.dim(`on ${on}:`)} ${command}`]),
-  ]);
+  return ailments.flatMap((ailment, index) => {
+    const { reason, about, on, command } = ailment;
+    const parts = partsOf(ailment);
+    const lines = [
+      ...(reason === undefined ? [] : [`${paint.bold(reason)} (${about})`]),
+      ...parts.flatMap(({ text, isCommand }) =>
+        isCommand ? `  ${text}` : wrap(text.trim(), widthFor(reason, width - 4)),
+      ),
+      ...(command === undefined || parts.some(({ isCommand }) => isCommand)
+        ? []
+        : [`${paint.dim(`on ${on}:`)} ${command}`]),
+    ];
+    return `${index + 1}. ${lines.join('\n   ')}`;
+  });
 }

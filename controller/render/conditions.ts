@@ -1,6 +1,9 @@
+import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition } from '../../crd/status.ts';
+import { joined } from '../../reconcilers/facts/advice.ts';
+import { recordedFindings, withProbed } from '../../reconcilers/findings/current.ts';
 import type { ConditionType } from '../../reconcilers/reasons.ts';
-import { Reason } from '../../reconcilers/reasons.ts';
+import { type Advice, Reason } from '../../reconcilers/reasons.ts';
 import type { Look } from './look.ts';
 
 /**
@@ -18,12 +21,24 @@ export function conditionsOf({ decision, recorded, controllerRunning }: Look): r
   });
 }
 
-/** One look from here knows nothing of signs of life: only the running controller reads the heartbeats. */
+/** One probe cannot see these: only the running controller reads heartbeats and follows counters. */
 const isRemembered = ({ type, reason }: Condition): boolean =>
-  type === 'ProgramsAlive' || (type === 'Ready' && ofHeartbeats.includes(reason));
+  type === 'ProgramsAlive' || (type === 'Ready' && fromMemory.includes(reason));
 
-const ofHeartbeats: readonly string[] = [Reason.ProgramHung, Reason.RunsElsewhere];
+const fromMemory: readonly string[] = [Reason.ProgramHung, Reason.RunsElsewhere, Reason.OutOfMemory];
 
-export function conditionOf(look: Look, type: ConditionType): Condition | undefined {
-  return conditionsOf(look).find((condition) => condition.type === type);
+/** With the commands that its message may name. */
+export function conditionOf(look: Look, type: ConditionType): (Condition & Advice) | undefined {
+  const condition = conditionsOf(look).find((one) => one.type === type);
+  return condition && { ...condition, remedies: joined(findingsOf(look)).remedies };
+}
+
+export function findingsOf({
+  decision,
+  recorded,
+  controllerRunning,
+  situation,
+}: Look): readonly ReportedFinding[] {
+  const { findings: probed = [] } = decision.status;
+  return controllerRunning ? withProbed(recordedFindings(recorded, situation.now), probed) : probed;
 }

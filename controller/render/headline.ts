@@ -1,18 +1,19 @@
+import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
 import { derive, nodeOf } from '../../reconcilers/facts/derive.ts';
 import { othersThan } from '../../reconcilers/facts/group-facts.ts';
-import { operatorCommand } from '../../reconcilers/facts/operator-command.ts';
-import { addressAndPrograms } from '../../reconcilers/facts/part-of-units.ts';
+import { understudy } from '../../reconcilers/facts/operator-command.ts';
+import { addressAndPrograms } from '../../reconcilers/facts/programs/part-of-units.ts';
+import { withCause } from '../../reconcilers/findings/current.ts';
 import { extraPrimaries } from '../../reconcilers/primary/decide-primary.ts';
-import { Reason } from '../../reconcilers/reasons.ts';
+import { type Advice, Reason } from '../../reconcilers/reasons.ts';
 import { formatAge, plural } from '../../reconcilers/report/quantities.ts';
-import { conditionOf } from './conditions.ts';
+import { conditionOf, findingsOf } from './conditions.ts';
 import type { Look } from './look.ts';
-import { startAdvice } from './start-advice.ts';
 
 export interface Headline {
   readonly level: 'good' | 'warn' | 'bad';
   /** The state of the group in a sentence, then the next step if the operator has one. */
-  readonly text: string;
+  readonly text: Advice;
 }
 
 type Sentence = (look: Look, current: string) => Headline | undefined;
@@ -30,8 +31,8 @@ export function isReady(look: Look): boolean {
 export function headlinesOf(look: Look): readonly Headline[] {
   const trouble = controllerTrouble(look);
   const { spec } = look.situation;
-  const resume = operatorCommand(look.situation, 'resume');
-  const paused = `The group is paused: the controller changes nothing, and there is no failover. To resume it, run: ${resume}`;
+  const resume = understudy(look.situation, 'resume');
+  const paused = say`The group is paused: the controller changes nothing, and there is no failover. To resume it, run: ${resume}`;
   return [
     ...(trouble === undefined ? [] : [{ level: 'bad' as const, text: trouble }]),
     ...(spec.paused ? [{ level: 'warn' as const, text: paused }] : []),
@@ -41,11 +42,11 @@ export function headlinesOf(look: Look): readonly Headline[] {
 
 export const headlineText = (look: Look): string =>
   headlinesOf(look)
-    .map(({ text }) => text)
+    .map(({ text }) => text.message)
     .join('\n');
 
-export const severalControllers = (controllers: readonly string[]): string =>
-  `Several controllers manage this group, from ${controllers.join(' and ')}. They work against each other. Keep one, and stop the others with: systemctl stop understudy`;
+export const severalControllers = (controllers: readonly string[]): Advice =>
+  say`Several controllers manage this group, from ${controllers.join(' and ')}. They work against each other. Keep one, and stop the others with: ${runOn(theController, 'systemctl', 'stop', 'understudy')}`;
 
 /** No controller would act, or several do: whatever else is well, the group is not safe. */
 function controllerTrouble({
@@ -53,19 +54,21 @@ function controllerTrouble({
   controllers,
   document,
   situation,
-}: Look): string | undefined {
+}: Look): Advice | undefined {
+  if (situation.problem?.reason === Reason.OtherController) return situation.problem;
   if (controllers.length > 1) return severalControllers(controllers);
   if (controllerRunning || controllers.length > 0) return undefined;
   // A controller on another machine is seen by its connections to Redis.
   if (situation.observation.nodes.every(({ redis }) => redis.state !== 'answers'))
-    return `No controller is running on this machine. One may run on another, but no Redis answers, so this command cannot tell. ${startAdvice(document.path)}`;
-  return `No controller is running on this machine, so there is no failover. ${startAdvice(document.path)}`;
+    return say`${document.controllerAdvice.absent}. One may run elsewhere, but no Redis answers, so this command cannot tell. ${document.controllerAdvice.start}`;
+  return say`${document.controllerAdvice.absent}, so there is no failover. ${document.controllerAdvice.start}`;
 }
 
 function stateOf(look: Look): Headline {
   const { verdict } = look.decision;
   if (verdict.current === undefined || verdict.blocked?.reason === Reason.OtherFailoverAgent)
-    return { level: 'bad', text: verdict.blocked?.message ?? 'No primary is known.' };
+    return { level: 'bad', text: verdict.blocked ?? say`No primary is known.` };
+  if (verdict.blocked?.reason === Reason.RestoreInProgress) return { level: 'warn', text: verdict.blocked };
   for (const sentence of sentences) {
     const headline = sentence(look, verdict.current);
     if (headline !== undefined) return headline;
@@ -78,13 +81,13 @@ const twoPrimaries: Sentence = ({ situation, decision, controllerRunning }, curr
   if (!decision.verdict.settled || extra.length === 0) return undefined;
   const names = extra.map(({ name }) => name).join(', ');
   const next =
-    decision.plan.blocked?.message ??
+    decision.plan.blocked ??
     (controllerRunning && !situation.spec.paused
-      ? `The controller keeps a copy of the data on ${names}, then makes ${extra.length === 1 ? 'it a replica' : 'them replicas'} of ${current}.`
+      ? `The controller preserves a snapshot on ${names}, then makes ${extra.length === 1 ? 'it a replica' : 'them replicas'} of ${current}.`
       : 'Nothing is being done about it.');
   return {
     level: 'bad',
-    text: `Two primaries: ${current} is the recorded one, but ${names} also ${extra.length === 1 ? 'accepts' : 'accept'} writes. ${next}`,
+    text: say`Two primaries: ${current} is the recorded one, but ${names} also ${extra.length === 1 ? 'accepts' : 'accept'} writes (split brain). ${next}`,
   };
 };
 
@@ -92,8 +95,8 @@ const changeInProgress: Sentence = ({ recorded, situation, decision }) => {
   const open = recorded.transition;
   if (open === undefined) return undefined;
   const from = open.from === undefined ? '' : ` from ${open.from}`;
-  const waits = decision.plan.blocked === undefined ? '' : ` It is waiting: ${decision.plan.blocked.message}`;
-  const text = `${open.kind}${from} to ${open.to} in progress, started ${formatAge(open.startTime, situation.now)} ago.${waits}`;
+  const waits = decision.plan.blocked === undefined ? '' : say` It is waiting: ${decision.plan.blocked}`;
+  const text = say`${open.kind}${from} to ${open.to} in progress, started ${formatAge(open.startTime, situation.now)} ago.${waits}`;
   return { level: 'warn', text };
 };
 
@@ -102,16 +105,16 @@ const primaryDown: Sentence = (look) => {
   if (verdict.analysis === undefined || verdict.analysis.verdict === 'alive') return undefined;
   const blocked = plan.blocked ?? verdict.blocked;
   const ready = conditionOf(look, 'Ready');
-  const seen = verdict.analysis.message;
+  const seen = verdict.analysis;
   if (blocked !== undefined && ready?.status === 'False')
     return {
       level: 'bad',
-      text: ready.message.startsWith(seen) ? ready.message : `${seen} ${ready.message}`,
+      text: withCause(seen, ready),
     };
   const acts = look.controllerRunning && !look.situation.spec.paused;
   const to = verdict.change?.to ?? 'another node';
   const next = acts ? `${to} is taking over.` : `${to} could take over, but nothing is being done.`;
-  return { level: 'bad', text: `${seen} ${next}` };
+  return { level: 'bad', text: say`${seen} ${next}` };
 };
 
 const requestBlocked: Sentence = ({ decision, situation }, current) => {
@@ -120,27 +123,30 @@ const requestBlocked: Sentence = ({ decision, situation }, current) => {
   const wanted = situation.spec.primary;
   return {
     level: 'warn',
-    text: `${current} is primary. ${wanted} was requested, but cannot take over now. ${verdict.blocked.message}`,
+    text: say`${current} is primary. ${wanted} was requested, but cannot take over now. ${verdict.blocked}`,
   };
 };
 
 const switchoverDue: Sentence = ({ decision, situation }, current) => {
   const { change } = decision.verdict;
   if (change === undefined || situation.spec.paused) return undefined;
-  return { level: 'warn', text: `${current} is primary. ${change.to} was requested and can take over now.` };
+  return {
+    level: 'warn',
+    text: say`${current} is primary. ${change.to} was requested and can take over now.`,
+  };
 };
 
 const notReady: Sentence = (look, current) => {
   const ready = conditionOf(look, 'Ready');
   if (ready === undefined || ready.status === 'True') return undefined;
-  return { level: 'warn', text: `${current} is primary. ${ready.message}` };
+  return { level: 'warn', text: say`${current} is primary. ${ready}` };
 };
 
 const failedOver: Sentence = (look, current) => {
   const { spec } = look.situation;
   const condition = conditionOf(look, 'PrimaryAsRequested');
   if (spec.primary === current || condition === undefined || condition.status === 'True') return undefined;
-  return { level: 'warn', text: condition.message };
+  return { level: 'warn', text: condition };
 };
 
 const sentences: readonly Sentence[] = [
@@ -166,10 +172,15 @@ function healthy(look: Look, current: string): Headline {
       : `, ${plural(running, 'program')} ${running === 1 ? 'runs' : 'run'} on ${current}`;
   const { address } = situation.spec;
   const leads = address === undefined ? '' : ` ${address.ip.replace(/\/.*/, '')} leads there.`;
-  const text = `${current} is primary, ${sync}${units}.${leads}`;
+  const text = say`${current} is primary, ${sync}${units}.${leads}`;
   const prepared = conditionOf(look, 'FailoverReady');
   if (controllerTrouble(look) !== undefined || situation.spec.paused) return { level: 'warn', text };
-  if (prepared === undefined || prepared.status === 'True')
-    return { level: 'good', text: `Healthy: ${text}` };
-  return { level: 'warn', text: `${text} Not ready for a failover: ${prepared.message}` };
+  const findings = findingsOf(look);
+  const critical = findings.find(({ severity }) => severity === 'critical');
+  if (critical !== undefined) return { level: 'bad', text: say`${text} ${critical}` };
+  const obstacles = findings.filter(({ condition }) => condition === 'FailoverReady');
+  const isAccepted = obstacles.length > 0 && obstacles.every(({ acknowledged }) => acknowledged);
+  if (prepared === undefined || prepared.status === 'True' || isAccepted)
+    return { level: 'good', text: say`Healthy: ${text}` };
+  return { level: 'warn', text: say`${text} Not ready for a failover: ${prepared}` };
 }

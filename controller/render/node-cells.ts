@@ -1,7 +1,7 @@
-import { isAddressUnit } from '../../crd/address-spec.ts';
-import { isBehindGate } from '../../reconcilers/facts/gate.ts';
-import { heldUnits } from '../../reconcilers/facts/held-units.ts';
+import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { HostView, NodeObservation } from '../../reconcilers/facts/observation.ts';
+import { isBehindGate } from '../../reconcilers/facts/programs/gate.ts';
+import { heldUnits } from '../../reconcilers/facts/programs/held-units.ts';
 import { formatBytes } from '../../reconcilers/report/quantities.ts';
 import type { Look } from './look.ts';
 

@@ -1,11 +1,11 @@
+import { say } from '../../reconcilers/facts/advice.ts';
 import { derive, nodeOf } from '../../reconcilers/facts/derive.ts';
-import { operatorCommand } from '../../reconcilers/facts/operator-command.ts';
-import type { Finding } from '../../reconcilers/reasons.ts';
+import { understudy } from '../../reconcilers/facts/operator-command.ts';
+import type { Advice, Finding } from '../../reconcilers/reasons.ts';
 import { formatSeconds } from '../../reconcilers/report/quantities.ts';
 import { actionText } from './action-text.ts';
 import { severalControllers } from './headline.ts';
 import type { Look } from './look.ts';
-import { startAdvice } from './start-advice.ts';
 import type { Page } from './status-text.ts';
 import { notByThisFile } from './status-text.ts';
 import { wrap } from './wrap.ts';
@@ -17,7 +17,7 @@ export function planText(look: Look, page: Page): string {
   const { verdict, plan, actions } = look.decision;
   const name = page.paint.bold(look.document.group.metadata.name);
   const analysis =
-    verdict.analysis === undefined ? [] : [`${verdict.analysis.reason}: ${verdict.analysis.message}`];
+    verdict.analysis === undefined ? [] : [say`${verdict.analysis.reason}: ${verdict.analysis}`];
   const what =
     verdict.change === undefined
       ? []
@@ -52,14 +52,19 @@ function advice({ situation, decision }: Look): string[] {
   ];
 }
 
-function whyNothingHappens({ controllerRunning, controllers, situation, document }: Look): string[] {
-  const resume = operatorCommand(situation, 'resume');
+function whyNothingHappens({
+  controllerRunning,
+  controllers,
+  situation,
+  document,
+}: Look): (Advice | string)[] {
+  const resume = understudy(situation, 'resume');
   const paused = situation.spec.paused
-    ? [`The group is paused, so nothing will happen. To resume it, run: ${resume}`]
+    ? [say`The group is paused, so nothing will happen. To resume it, run: ${resume}`]
     : [];
   if (controllers.length > 1) return [severalControllers(controllers), ...paused];
   if (controllerRunning) return paused;
-  const nobody = `No controller is running, so nothing will happen. ${startAdvice(document.path)}`;
+  const nobody = say`No controller is running, so nothing will happen. ${document.controllerAdvice.start}`;
   return [controllers.length === 0 ? nobody : notByThisFile(controllers), ...paused];
 }
 
@@ -76,9 +81,9 @@ function distinct(findings: readonly Finding[]): Finding[] {
 }
 
 function blockedLines(findings: readonly Finding[], { columns, paint }: Page): string[] {
-  return findings.flatMap(({ reason, message }) => [
+  return findings.flatMap(({ reason, ...advice }) => [
     '',
     `Blocked: ${paint.yellow(reason)}`,
-    ...wrap(message, columns, indent),
+    ...wrap(advice, columns, indent),
   ]);
 }

@@ -1,11 +1,7 @@
-import type { DrillRecord } from '../../crd/drill-spec.ts';
-import type { Condition, Status } from '../../crd/status.ts';
-import { drainedNodes, howToUndrain } from '../../reconcilers/facts/drained-nodes.ts';
-import type { HeldUnit } from '../../reconcilers/facts/held-units.ts';
-import { heldUnits } from '../../reconcilers/facts/held-units.ts';
-import { wholeSecond } from '../../reconcilers/facts/iso-time.ts';
-import { operatorCommand } from '../../reconcilers/facts/operator-command.ts';
+import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
+import type { Status } from '../../crd/status.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
+import type { Advice } from '../../reconcilers/reasons.ts';
 import {
   attemptLines,
   copyLines,
@@ -20,76 +16,24 @@ import { isWatchStop, watchStopText } from '../../reconcilers/transition/watch-s
 /** A part of what status says, with its title. The command line and the page show the same. */
 export interface Section {
   readonly title: string;
-  readonly lines: readonly string[];
+  readonly lines: readonly (Advice | string)[];
 }
 
 /** How many changes before the last one are shown. */
 const shownHistory = 5;
 
-/** A cause of trouble, with every condition that it spoils. */
-export interface Cause {
-  readonly types: readonly string[];
-  readonly isUnknown: boolean;
-  readonly reason: string;
-  /** Absent: the headline says it already. */
-  readonly message?: string;
-}
+export const programSections = (recorded: Status): Section[] =>
+  titled('Recently hung programs', hungLines(recorded));
 
-/** Every condition that is not True; conditions with one cause are told together. The headline reports a pause. */
-export function causesOf(all: readonly Condition[], headline: string): Cause[] {
-  const causes = new Map<string, Condition[]>();
-  for (const condition of all) {
-    const { type, status, reason, message } = condition;
-    if (status === 'True' || type === 'Paused') continue;
-    const cause = `${status} ${reason} ${message}`;
-    causes.set(cause, [...(causes.get(cause) ?? []), condition]);
-  }
-  return [...causes.values()].flatMap((conditions) => {
-    const [first] = conditions;
-    if (first === undefined) return [];
-    const { status, reason, message } = first;
-    const types = conditions.map(({ type }) => type);
-    const isKnown = headline.includes(message);
-    return [{ types, isUnknown: status === 'Unknown', reason, ...(isKnown ? {} : { message }) }];
-  });
-}
-
-/** What an operator should not forget: programs that are held, and programs that hung lately. */
-export function programSections(recorded: Status, situation: Situation): Section[] {
-  return [
-    titled('Drained nodes', drainedLines(situation)),
-    titled('Programs that you keep stopped', heldLines(heldUnits(situation), situation)),
-    titled('Programs that hung lately', hungLines(recorded)),
-  ].flat();
-}
-
-const titled = (title: string, lines: readonly string[]): Section[] =>
+const titled = (title: string, lines: Section['lines']): Section[] =>
   lines.length === 0 ? [] : [{ title, lines }];
-
-function drainedLines(situation: Situation): string[] {
-  const drained = drainedNodes(situation);
-  return drained.map(({ name, until }) => {
-    const end = until === undefined ? '' : ` until ${formatTime(wholeSecond(until))}`;
-    return `${name}${end}. ${howToUndrain({ drained, commandOptions: situation.commandOptions }, name)}`;
-  });
-}
-
-function heldLines(held: readonly HeldUnit[], situation: Situation): string[] {
-  return held.map(({ name, until, bySpec }) => {
-    const end = until === undefined ? '' : ` until ${formatTime(wholeSecond(until))}`;
-    const release = bySpec
-      ? 'To let it run again, remove "hold: true" from it in spec.units'
-      : `To let it run again, run: ${operatorCommand(situation, `release ${name}`)}`;
-    return `${name}${end}. ${release}`;
-  });
-}
 
 /** A restart that helped hides what may come again. */
 function hungLines({ hungUnits = [] }: Status): string[] {
   const acted = hungUnits.filter(({ lastStep }) => lastStep !== undefined);
   return acted.map(({ name, since, restarts, moved }) => {
     const times = restarts === 1 ? 'once' : `${restarts} times`;
-    return `${name}, silent since ${formatTime(since)}: restarted ${times}${moved === true ? ', then the primary moved' : ''}`;
+    return `${name}, no heartbeat since ${formatTime(since)}: restarted ${times}${moved === true ? ', then the primary moved' : ''}`;
   });
 }
 
@@ -97,7 +41,7 @@ function hungLines({ hungUnits = [] }: Status): string[] {
 function drillLines({ drills }: Status, now: number): string[] {
   const { open, last } = drills ?? {};
   return [
-    ...(open === undefined ? [] : [`Under way for ${formatAge(open.startTime, now)}: ${open.kind}`]),
+    ...(open === undefined ? [] : [`Running for ${formatAge(open.startTime, now)}: ${open.kind}`]),
     ...(last === undefined
       ? []
       : [
@@ -108,8 +52,8 @@ function drillLines({ drills }: Status, now: number): string[] {
 
 function clientText({ clientGapSeconds: gap, lostWrites }: DrillRecord): string {
   if (gap === undefined) return '';
-  const lost = lostWrites === undefined ? '' : `, and lost ${lostWrites === 0 ? 'no' : lostWrites} writes`;
-  return ` A client stood still for ${formatSeconds(gap)}${lost}.`;
+  const lost = lostWrites === undefined ? '' : `; lost writes: ${lostWrites}`;
+  return ` Client downtime: ${formatSeconds(gap)}${lost}.`;
 }
 
 /** The change of primary in progress, the last ones, and the copies that they left. */
@@ -131,9 +75,9 @@ export function changeSections(
     titled('Last change', lastTransition === undefined ? [] : lastChangeLines(lastTransition, now)),
     titled('Earlier changes', changes.slice(1, 1 + shownHistory).map(historyLine)),
     titled(
-      'Programs that a node stopped because its lease expired',
+      'Programs stopped by the watchdog (lease expired)',
       history.filter(isWatchStop).slice(0, shownHistory).map(watchStopText),
     ),
-    titled('Copies of data that only one node had', copyLines(recorded)),
+    titled('Preserved snapshots', copyLines(recorded)),
   ].flat();
 }

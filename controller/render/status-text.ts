@@ -1,12 +1,13 @@
+import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, Status } from '../../crd/status.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
-import { conditionsOf } from './conditions.ts';
-import { type Headline, headlinesOf, headlineText } from './headline.ts';
+import { conditionsOf, findingsOf } from './conditions.ts';
+import { type Headline, headlinesOf } from './headline.ts';
 import type { Look } from './look.ts';
 import { nodeTable } from './node-table.ts';
 import type { Paint } from './paint.ts';
-import { causesOf, changeSections, programSections, type Section } from './sections.ts';
-import { wrap } from './wrap.ts';
+import { changeSections, programSections, type Section } from './sections.ts';
+import { widthFor, wrap } from './wrap.ts';
 
 export interface Page {
   readonly columns: number;
@@ -19,12 +20,13 @@ const indent = '  ';
 export function statusText(look: Look, page: Page): string {
   const { group } = look.document;
   const epoch = look.recorded.epoch === undefined ? '' : `, epoch ${look.recorded.epoch}`;
-  const title = `${page.paint.bold(group.metadata.name)}${page.paint.dim(`  ${look.document.file}${epoch}`)}`;
-  const programs = programSections(look.recorded, look.situation);
+  const title = `${page.paint.bold(group.metadata.name)}${page.paint.dim(`  ${look.document.location}${epoch}`)}`;
+  const programs = programSections(look.recorded);
   const blocks = [
     [title, ...headlineLines(look, page)],
     nodeTable(look, page.paint),
-    conditionLines(conditionsOf(look), headlineText(look), page),
+    findingLines(findingsOf(look), page),
+    conditionLines(conditionsOf(look), page),
     ...programs.map((section) => sectionLines(section, page)),
     changeLines(look.recorded, look.situation, page),
   ];
@@ -63,12 +65,27 @@ function controllerWarnings({ controllerRunning, controllers }: Look): string[] 
 export const notByThisFile = (controllers: readonly string[]): string =>
   `This group is managed by the controller at ${controllers.join(' and ')}, which uses another file.`;
 
-export function conditionLines(all: readonly Condition[], headline: string, page: Page): string[] {
-  const { columns, paint } = page;
-  return causesOf(all, headline).flatMap(({ types, isUnknown, reason, message }) => [
-    `${isUnknown ? 'Unknown' : 'Not'} ${paint.yellow(types.join(', '))}: ${paint.bold(reason)}`,
-    ...(message === undefined ? [] : wrap(message, columns, indent)),
-  ]);
+export const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: Page): string[] =>
+  findings.flatMap((finding) => {
+    const { reason, subject, severity, acknowledged } = finding;
+    const label = acknowledged === true ? 'acknowledged' : severity;
+    const colour = label === 'critical' ? paint.red : label === 'warning' ? paint.yellow : paint.dim;
+    return [
+      `${colour(label)}: ${paint.bold(reason)} (${subject})`,
+      ...wrap(finding, widthFor(reason, columns), indent),
+    ];
+  });
+
+/** The conditions that are not met, grouped by reason. The findings have the messages. */
+export function conditionLines(all: readonly Condition[], { paint }: Page): string[] {
+  const unmet = all.filter(({ type, status }) => status !== 'True' && type !== 'Paused');
+  const lines = unmet.map(({ status, reason }) => {
+    const types = unmet
+      .filter((one) => one.status === status && one.reason === reason)
+      .map(({ type }) => type);
+    return paint.dim(`${status === 'Unknown' ? 'Unknown' : 'Not'} ${types.join(', ')}: ${reason}`);
+  });
+  return [...new Set(lines)];
 }
 
 export const changeLines = (

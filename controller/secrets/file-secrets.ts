@@ -5,7 +5,9 @@ import type { SecretPlace, SecretsPort, SecretValue } from '../ports/secrets.ts'
 import { KeptPassword } from './kept-password.ts';
 import type { SecretSurroundings } from './resolve-secret.ts';
 import { resolveSecret, withoutNewline } from './resolve-secret.ts';
+import { decodeSecret } from './saved-secret.ts';
 import { SecretHistory } from './secret-history.ts';
+import { readablePath } from './secret-path.ts';
 import { connectionSecrets } from './secret-sources.ts';
 
 /** How often (ms) a file is checked for changes. The time and size of a link's target count, so a swapped link is noticed. */
@@ -46,7 +48,11 @@ export class FileSecrets implements SecretsPort {
       this.#watch(file, new SecretHistory(current.reveal(), place.isPassword ?? false, kept?.read()));
     history.note(current.reveal());
     await kept?.write(history.passwords);
-    return { current, ...history.former };
+    return history.valueFor(current);
+  }
+
+  differsInWhitespace({ file = '' }: SecretSource): boolean {
+    return this.#watched.get(resolve(this.#surroundings.folder, file))?.history.differsInWhitespace === true;
   }
 
   version({ spec }: FailoverGroup): string {
@@ -69,19 +75,20 @@ export class FileSecrets implements SecretsPort {
   }
 
   #watch(file: string, history: SecretHistory): Watched {
-    const look = (): void => this.#look(file);
-    watchFile(file, { interval: lookMs, persistent: false }, look);
-    const watched = { history, stop: () => unwatchFile(file, look) };
+    const path = readablePath(file, this.#surroundings.env);
+    const look = (): void => this.#look(file, path);
+    watchFile(path, { interval: lookMs, persistent: false }, look);
+    const watched = { history, stop: () => unwatchFile(path, look) };
     this.#watched.set(file, watched);
     return watched;
   }
 
-  #look(file: string): void {
+  #look(file: string, path: string): void {
     const watched = this.#watched.get(file);
-    const text = textIn(file);
+    const text = textIn(path);
     setTimeout(() => {
       // Closed meanwhile, or the file has changed again: then another look follows.
-      if (watched === undefined || this.#watched.get(file) !== watched || textIn(file) !== text) return;
+      if (watched === undefined || this.#watched.get(file) !== watched || textIn(path) !== text) return;
       if (watched.history.note(text)) this.#listener();
     }, settleMs).unref();
   }
@@ -90,7 +97,7 @@ export class FileSecrets implements SecretsPort {
 /** undefined when the file cannot be read. It may be back soon. */
 function textIn(file: string): string | undefined {
   try {
-    return withoutNewline(readFileSync(file, 'utf8'));
+    return withoutNewline(decodeSecret(readFileSync(file)));
   } catch {
     return undefined;
   }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { writeDurably } from '../file-store/durable-write.ts';
+import { writeDurably } from '../stores/file/durable-write.ts';
 
 const keptSchema = z.object({
   value: z.string().optional(),

@@ -5,6 +5,8 @@ import type { SecretsPort, SecretValue } from '../ports/secrets.ts';
 /** What the connections of a group to Redis are made with. */
 interface RedisSecrets {
   readonly password?: Secret;
+  /** All that is known about `password`. */
+  readonly source?: SecretValue;
   readonly formerPasswords: readonly Secret[];
   /** Certificate of the authority (PEM). */
   readonly authority?: Secret;
@@ -23,16 +25,13 @@ export async function readRedisSecrets(
     source === undefined
       ? {}
       : secrets.read(source, { field, isPassword, ...(namespace === undefined ? {} : { namespace }) });
-  const { current: password, former = [] } = await read(
-    redis.auth?.passwordFrom,
-    'spec.redis.auth.passwordFrom',
-    true,
-  );
+  const source = await read(redis.auth?.passwordFrom, 'spec.redis.auth.passwordFrom', true);
+  const { current: password, former = [] } = source;
   const before = await read(redis.auth?.formerPasswordFrom, 'spec.redis.auth.formerPasswordFrom', true);
   const { current: authority } = await read(redis.tls?.caFrom, 'spec.redis.tls.caFrom', false);
   const formerPasswords = [before.current ?? [], former].flat();
   return {
-    ...(password === undefined ? {} : { password }),
+    ...(password === undefined ? {} : { password, source: { ...source, current: password } }),
     formerPasswords,
     ...(authority === undefined ? {} : { authority }),
   };

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { SecretSource } from '../../crd/failover-group.ts';
@@ -5,6 +6,8 @@ import { codeOf } from '../ports/error-code.ts';
 import { Secret } from '../ports/secret.ts';
 import type { SecretPlace } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { decodeSecret, SavedSecret, withoutBom } from './saved-secret.ts';
+import { readablePath, secretOrigin } from './secret-path.ts';
 import { whyNoSecret } from './secret-text.ts';
 import { originOf, serviceOf, type UnitText } from './service-credentials.ts';
 
@@ -25,7 +28,7 @@ export async function resolveSecret(
 ): Promise<Secret> {
   const { field } = place;
   if (source.file !== undefined)
-    return new Secret(await fromFile(resolve(folder, source.file), place, unitText));
+    return new SavedSecret(await fromFile(resolve(folder, source.file), place, env, unitText));
   if (source.env !== undefined) return new Secret(fromEnvironment(source.env, place, env));
   throw new UnderstudyError(
     'NotSupported',
@@ -38,14 +41,20 @@ export function withoutNewline(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
 
-async function fromFile(file: string, place: SecretPlace, unitText?: UnitText): Promise<string> {
+async function fromFile(
+  named: string,
+  place: SecretPlace,
+  env: SecretSurroundings['env'],
+  unitText?: UnitText,
+): Promise<string> {
+  const loadedFrom =
+    unitText === undefined || existsSync(named) ? undefined : await originOf(named, unitText);
+  const file = loadedFrom ?? secretOrigin(named);
   let text: string;
   try {
-    text = await readFile(file, 'utf8');
+    text = decodeSecret(await readFile(readablePath(file, env)));
   } catch (cause) {
     const code = codeOf(cause);
-    const origin = code === 'ENOENT' && unitText !== undefined ? await originOf(file, unitText) : undefined;
-    if (origin !== undefined) return fromFile(origin, place, unitText);
     const message = `${place.field}: ${file} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
     throw new UnderstudyError('SecretUnavailable', message, { cause });
   }
@@ -55,6 +64,8 @@ async function fromFile(file: string, place: SecretPlace, unitText?: UnitText): 
 function remedyFor(file: string, code: string, isForPerson: boolean): string {
   const service = serviceOf(file);
   if (code === 'EACCES' && isForPerson) return 'Run this command as root, or fix its permissions.';
+  if (code === 'EACCES')
+    return 'Fix its permissions. The service reads secrets from /etc/understudy, which needs: systemctl status understudy-secrets';
   return service === undefined || code !== 'ENOENT'
     ? 'Fix its path or its permissions.'
     : `It exists only while ${service} runs. To start that, run: systemctl start ${service}`;
@@ -71,7 +82,7 @@ function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundin
 
 /** The text, if it can be the secret. Otherwise throws UnderstudyError, and open connections keep the previous secret. */
 export function usable(text: string, origin: string, { field, isPassword = false }: SecretPlace): string {
-  const why = whyNoSecret(text, isPassword);
+  const why = whyNoSecret(withoutBom(text), isPassword);
   if (why === undefined) return text;
   const service = serviceOf(origin);
   const remedy =

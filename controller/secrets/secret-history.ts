@@ -1,6 +1,7 @@
 import { Secret } from '../ports/secret.ts';
 import type { SecretValue } from '../ports/secrets.ts';
 import type { Passwords } from './kept-password.ts';
+import { withoutBom } from './saved-secret.ts';
 import { whyNoSecret } from './secret-text.ts';
 
 /** How many former values are kept: the controller can still log in to a node that missed this many changes. */
@@ -10,6 +11,8 @@ const maxFormer = 4;
 export class SecretHistory {
   readonly isPassword: boolean;
   #value: string | undefined;
+  /** The last usable text. For a password, a change of only its outer white space leaves `#value` alone. */
+  #text: string | undefined;
   /** The newest first. */
   #former: readonly string[];
   /** The present text is missing or cannot be the secret. */
@@ -35,18 +38,43 @@ export class SecretHistory {
     return { value: this.#value, former, ...(earlier.length === 0 ? {} : { earlier }) };
   }
 
+  get differsInWhitespace(): boolean {
+    return this.#text !== undefined && this.#text !== withoutBom(this.#value ?? '');
+  }
+
+  /** The value to use for a secret that was just read. */
+  valueFor(read: Secret): SecretValue {
+    const isRespelled = this.#isSame(read.reveal()) && read.reveal() !== this.#value;
+    const respell = (accepted: Secret): void => {
+      if (this.#isSame(accepted.reveal())) this.#value = accepted.reveal();
+    };
+    return {
+      current: isRespelled ? new Secret(this.#value ?? '') : read,
+      ...this.former,
+      saved: read,
+      respell,
+    };
+  }
+
   /** Takes the present text. True when something changed. */
-  note(text: string | undefined): boolean {
+  note(saved: string | undefined): boolean {
+    const text = saved === undefined ? undefined : withoutBom(saved);
     const isSpoilt = !this.#isSecret(text);
-    if (isSpoilt === this.#isSpoilt && (isSpoilt || text === this.#value)) return false;
+    const isSameText = text === this.#text;
+    if (!isSpoilt) this.#text = text;
+    if (isSpoilt === this.#isSpoilt && (isSpoilt || isSameText)) return false;
     this.#isSpoilt = isSpoilt;
-    if (!isSpoilt && text !== this.#value) {
+    if (!isSpoilt && !this.#isSame(text)) {
       const before = [this.#value ?? [], this.#former].flat();
       this.#former = before.filter((value) => value !== text).slice(0, maxFormer);
       this.#value = text;
     }
     this.changes += 1;
     return true;
+  }
+
+  #isSame(text: string | undefined): boolean {
+    return this.isPassword ? text?.trim() === this.#value?.trim() : text === this.#value;
   }
 
   #isSecret(text: string | undefined): boolean {

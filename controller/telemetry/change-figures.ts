@@ -7,11 +7,11 @@ const kinds: readonly TransitionKind[] = ['Switchover', 'Failover', 'Failback', 
 const buckets = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800];
 
 const parts: readonly (readonly [string, string, (record: TransitionRecord) => number | undefined])[] = [
-  ['understudy_write_gap_seconds', 'How long no node took writes', (record) => record.writeGapSeconds],
-  ['understudy_program_gap_seconds', 'How long the programs stood still', (record) => record.unitsSeconds],
+  ['understudy_write_gap_seconds', 'Write downtime', (record) => record.writeGapSeconds],
+  ['understudy_program_gap_seconds', 'Time until the programs were started', (record) => record.unitsSeconds],
   [
     'understudy_detection_seconds',
-    'From the last sign of life to the decision',
+    'Time from the last successful probe to the decision',
     (record) => record.detectSeconds,
   ],
 ];

@@ -62,7 +62,7 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_last_pass_timestamp_seconds',
-    help: 'When the controller last looked at the group',
+    help: 'When the controller last probed the group',
     labels: [],
     of: ({ at }) => [[{}, at / 1000]],
   },
@@ -74,13 +74,13 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_redis_up',
-    help: 'Whether the Redis of a node answers',
+    help: "Whether a node's Redis responds",
     labels: ['node'],
     of: perNode(({ redis }) => flag(redis.state === 'answers')),
   },
   {
     name: 'understudy_redis_role',
-    help: 'What the Redis of a node says it is: 1 for its role',
+    help: "1 for the role that a node's Redis reports, otherwise 0",
     labels: ['node', 'role'],
     of: ({ nodes }) =>
       nodes.flatMap(({ name: node, redis }) =>
@@ -101,7 +101,7 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_replica_lag_bytes',
-    help: 'Bytes by which a node is behind the primary; NaN while nobody can tell',
+    help: 'Bytes by which a node is behind the primary; NaN if unknown',
     labels: ['node'],
     of: perNode((node, known) => {
       if (isPrimary(node, known)) return 0;
@@ -111,7 +111,7 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_replica_lag_seconds',
-    help: 'Time since the primary passed the point that a node has reached; NaN while nobody can tell',
+    help: 'Time since the primary passed the point that a node has reached; NaN if unknown',
     labels: ['node'],
     of: perNode((node, known) => {
       if (isPrimary(node, known)) return 0;
@@ -120,13 +120,13 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_replica_last_io_seconds',
-    help: 'Seconds since a node last heard its primary; 0 for the primary itself',
+    help: 'Seconds since a node last received data from its primary; 0 for the primary itself',
     labels: ['node'],
     of: perRedis((redis) => (redis.role === 'primary' ? 0 : (redis.lastIoSeconds ?? unknown))),
   },
   {
     name: 'understudy_redis_memory_used_bytes',
-    help: 'Memory that the data of a Redis takes',
+    help: "Memory used by a node's Redis",
     labels: ['node'],
     of: perRedis(({ usedMemoryBytes }) => usedMemoryBytes),
   },
@@ -138,13 +138,13 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_host_up',
-    help: 'Whether the host of a node answers; NaN if the spec gives no way to it',
+    help: "Whether a node's host responds; NaN if the node has neither ssh nor local",
     labels: ['node'],
     of: perNode(({ host }) => (host.state === 'none' ? unknown : flag(host.state === 'answers'))),
   },
   {
     name: 'understudy_lease_margin_seconds',
-    help: 'How long the programs of a node may go on without the controller; NaN where no lease runs',
+    help: "Seconds until a node's lease expires; NaN without a lease",
     labels: ['node'],
     of: perNode(({ name, host }, { heardAt, leaseSeconds }, now) => {
       const at = heardAt.get(name);
@@ -156,7 +156,7 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_program_running',
-    help: 'Whether a program does its work on a node',
+    help: 'Whether a program is running on a node',
     labels: ['node', 'unit'],
     of: ({ nodes, units, status }) =>
       nodes.flatMap(({ name: node }) =>
@@ -168,7 +168,7 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_heartbeat_age_seconds',
-    help: 'Seconds since a program with a heartbeat was last seen to give a sign of life',
+    help: "Seconds since a program's last observed heartbeat",
     labels: ['unit'],
     of: ({ heartbeats = {} }, now) =>
       Object.entries(heartbeats).map(([unit, { movedAt }]) => [
@@ -178,7 +178,7 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_program_hangs',
-    help: 'Restarts of a program that hung lately; 0 once it has been well for a while',
+    help: 'Recent restarts of a hung program; 0 once it has been healthy for a while',
     labels: ['unit'],
     of: ({ status: { heartbeats = [], hungUnits = [] } }) =>
       heartbeats.map(({ name: unit }) => [
@@ -188,14 +188,14 @@ const figures: readonly Figure[] = [
   },
   {
     name: 'understudy_notifications_waiting',
-    help: 'Messages that a sink has not taken yet',
+    help: 'Notifications not yet delivered to a sink',
     labels: ['sink'],
     of: ({ sinks, status: { notices } }) =>
       sinks.map((sink) => [{ sink }, (notices?.outbox ?? []).filter(({ to }) => to.includes(sink)).length]),
   },
 ];
 
-/** The figures of all groups. Which series there are depends on the spec alone, not on what happens. */
+/** The figures of all groups. The set of series depends on the spec alone. */
 export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, Known>): void {
   for (const { name, help, labels, of } of figures)
     new Gauge({

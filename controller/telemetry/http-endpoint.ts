@@ -1,8 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { HealthAnswer } from '../clients/health.ts';
 import type { Certificate } from '../ports/certificate.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { limitConnections } from '../serve/clients/connection-limit.ts';
+import type { HealthAnswer } from '../serve/clients/health.ts';
+import { type HostPolicy, isAllowedHost, isLoopback } from '../serve/clients/host-check.ts';
 
 /** The answers for a cluster's probes, for Prometheus, and for people. */
 export interface Answers {
@@ -13,7 +15,11 @@ export interface Answers {
   readonly health?: (url: string) => HealthAnswer | undefined;
   /** Answers a request that is none of these; false: nor is it one of its own. */
   readonly page?: (request: IncomingMessage, response: ServerResponse) => Promise<boolean>;
+  /** Further names that the Host header may have. */
+  readonly hostNames?: readonly string[] | undefined;
 }
+
+const mostConnections = 1_024;
 
 interface Listening {
   readonly port: number;
@@ -30,13 +36,14 @@ export async function serveHttp(
   const [host, port] = [place.slice(0, at).replace(/^\[|\]$/g, ''), Number(place.slice(at + 1))];
   // Without a host Node listens on ::, which takes IPv4 too, and on 0.0.0.0 where the machine has no IPv6.
   const address = host === '::' ? { port } : { host, port };
-  const isLocal = /^(127\.|::1$|localhost$)/.test(host);
+  const policy = { listensOn: host, names: answers.hostNames ?? [], isTls: certificate !== undefined };
   const server = await serverWith(certificate, (request, response) => {
-    answer(request, response, { ...answers, isLocal }).catch(() => {
+    answer(request, response, answers, policy).catch(() => {
       if (!response.headersSent) response.writeHead(500);
       response.end();
     });
   });
+  limitConnections(server, mostConnections);
   await listening(server, address, place);
   return {
     port: (server.address() as AddressInfo).port,
@@ -63,7 +70,8 @@ async function serverWith(
 async function answer(
   request: IncomingMessage,
   response: ServerResponse,
-  { whyNotReady, metrics, health, page, isLocal }: Answers & { readonly isLocal: boolean },
+  { whyNotReady, metrics, health, page }: Answers,
+  policy: HostPolicy,
 ): Promise<void> {
   const plain = (status: number, text: string) =>
     response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`);
@@ -74,8 +82,14 @@ async function answer(
     else plain(asked.status, asked.text);
     return;
   }
-  if (isLocal && path !== '/healthz' && path !== '/readyz' && !isLocalName(request.headers.host)) {
-    plain(421, 'This server answers to localhost only. If you use a proxy, let it set Host to localhost.');
+  // Probes and scrapers come by whatever name their service discovery gives them.
+  const isOpen =
+    path === '/healthz' || path === '/readyz' || (path === '/metrics' && !isLoopback(policy.listensOn));
+  if (!isOpen && !isAllowedHost(request, policy)) {
+    plain(
+      421,
+      'This host name is not allowed. Use localhost or an IP address, or start the controller with --http-host NAME.',
+    );
     return;
   }
   switch (path) {
@@ -97,9 +111,6 @@ async function answer(
         plain(404, 'not found: use /, /healthz, /readyz or /metrics');
   }
 }
-
-/** Another site may give its own name this machine's address, and read what is meant for people on it (DNS rebinding). */
-const isLocalName = (host = ''): boolean => /^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/.test(host);
 
 function listening(server: Server, at: { host?: string; port: number }, place: string): Promise<void> {
   return new Promise((resolve, reject) => {

@@ -1,10 +1,11 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { Counter, Gauge, Registry } from 'prom-client';
-import { sinkNames } from '../../crd/notify-spec.ts';
+import { sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { ChangeFigures } from './change-figures.ts';
+import { addFindingFigures } from './finding-figures.ts';
 import { addGroupFigures, type Known } from './group-figures.ts';
 import { LagClock } from './lag-clock.ts';
 
@@ -28,6 +29,7 @@ export class Metrics {
   readonly #groups = new Map<string, Known>();
   /** Status as it is on record. */
   readonly #recorded = new Map<string, Status>();
+  readonly #findings = new Map<string, Readonly<Status['findings']>>();
   readonly #mirrors = new Map<string, Aged>();
 
   constructor() {
@@ -46,12 +48,12 @@ export class Metrics {
     });
     this.#passes = new Counter({
       name: 'understudy_passes_total',
-      help: 'Passes of the controller over its groups',
+      help: 'Reconcile passes over all groups',
       registers,
     });
     this.#errors = new Counter({
       name: 'understudy_pass_errors_total',
-      help: 'Passes that failed: the controller could not look at the group at all',
+      help: 'Reconcile passes that failed with an error',
       labelNames: ['reason'],
       registers,
     });
@@ -64,6 +66,7 @@ export class Metrics {
     this.#leader.set(0);
     this.#changes = new ChangeFigures(this.#registry);
     this.#addMirrorFigures();
+    addFindingFigures(this.#registry, this.#findings);
     addGroupFigures(this.#registry, this.#groups);
   }
 
@@ -79,12 +82,13 @@ export class Metrics {
   set leading(isLeading: boolean) {
     this.#leader.set(isLeading ? 1 : 0);
     // A replica that no longer leads does not know the state of the groups.
-    if (!isLeading) for (const group of [...this.#groups.keys()]) this.#forget(group);
+    if (!isLeading) for (const group of [...this.#findings.keys()]) this.#forget(group);
   }
 
   note(event: ControllerEvent): void {
     if (event.kind === 'decided') {
       this.#passes.inc();
+      this.#findings.set(event.key, event.decision.status.findings);
       if (!this.#groups.has(event.key)) this.#changes.begin(event.key);
       this.#groups.set(event.key, known(event, this.#groups.get(event.key)));
       this.#recorded.set(event.key, event.situation.status);
@@ -94,8 +98,10 @@ export class Metrics {
       this.#changes.note(event.key, this.#recorded.get(event.key) ?? {}, event.action.status);
       this.#recorded.set(event.key, event.action.status);
     } else if (event.kind === 'fault') {
+      this.#findings.set(event.key, event.findings);
       this.#errors.inc({ reason: event.cause instanceof UnderstudyError ? event.cause.code : 'Unexpected' });
-    } else if (event.kind === 'gone' || event.kind === 'retired') this.#forget(event.key);
+    } else if (event.kind === 'gone' || event.kind === 'retired' || event.kind === 'waiting')
+      this.#forget(event.key);
   }
 
   /** One metric at a time: with a thousand groups, all at once would keep the loop from its groups. */
@@ -111,6 +117,7 @@ export class Metrics {
   #forget(group: string): void {
     if (this.#groups.delete(group)) this.#changes.end(group);
     this.#recorded.delete(group);
+    this.#findings.delete(group);
   }
 
   #addMirrorFigures(): void {

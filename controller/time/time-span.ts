@@ -24,9 +24,10 @@ const longestSeconds = 3600;
 /** Reads a time span of systemd.time(7) (`5min 20s`, `100ms`, `10`) in seconds; undefined when it is invalid. */
 export function parseTimeSpan(text: string): number | undefined {
   if (text === 'infinity') return longestSeconds;
-  if (!/^(\s*\d+(\.\d+)?\s*[a-z]*)+\s*$/.test(text)) return undefined;
+  const part = /(\d+(?:\.\d+)?)\s*([a-z]*)/g;
+  if (text.trim() === '' || text.replace(part, '').trim() !== '') return undefined;
   let seconds = 0;
-  for (const [, number = '', unit = ''] of text.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]*)/g)) {
+  for (const [, number = '', unit = ''] of text.matchAll(part)) {
     const each = Object.hasOwn(unitSeconds, unit) ? unitSeconds[unit] : undefined;
     if (each === undefined) return undefined;
     seconds += Number(number) * each;

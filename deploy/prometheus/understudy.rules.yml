@@ -1,5 +1,5 @@
 # Alerts for Prometheus. Put this file beside prometheus.yml and name it under rule_files. docs/monitoring.md says what each
-# means, and test/prometheus plays the failures that they were tested on.
+# means, and test/deploy/prometheus plays the failures that they were tested on.
 groups:
   - name: understudy
     rules:
@@ -31,7 +31,11 @@ groups:
 
       - alert: UnderstudyNoFailoverPossible
         # Longer than failover.cooldownSeconds, during which there is none on purpose.
-        expr: understudy_group_condition{condition="FailoverReady"} == 0
+        expr: >-
+          understudy_group_condition{condition="FailoverReady"} == 0
+          unless on (group, condition) (
+          understudy_finding{acknowledged="true"}
+          unless on (group, condition) understudy_finding{acknowledged="false"})
         for: 6m
         labels: { severity: warning }
         annotations:

@@ -5,6 +5,20 @@ import { primaryAmong } from './surveyed-host.ts';
 /** Where the service has its secrets (deploy/systemd/understudy.service). */
 const credentials = '/run/credentials/understudy.service';
 
+/** What differs between a file for the service and a manifest for a cluster. */
+const targets = {
+  service: {
+    guide: 'docs/two-hosts.md',
+    password: `{file: ${credentials}/redis-password}`,
+    ssh: (key: string): string => `{file: ${credentials}/${key}}`,
+  },
+  cluster: {
+    guide: 'docs/kubernetes.md',
+    password: '{secret: {name: redis-auth, key: password}}',
+    ssh: (key: string): string => `{secret: {name: understudy-ssh, key: ${key}}}`,
+  },
+} as const;
+
 /** YAML reads some names as something else. */
 const word = (name: string): string =>
   /^[a-z][a-z0-9.-]*$/.test(name) && !/^(true|false|null|yes|no|on|off|y|n)$/.test(name)
@@ -17,46 +31,46 @@ const flow = (fields: Readonly<Record<string, string | number>>): string =>
     .join(', ')}}`;
 
 /** The group's file for machines that are at work already, with what a reader should know beside each line. */
-export function groupDraft(name: string, hosts: readonly SurveyedHost[]): string {
+export function groupDraft(name: string, hosts: readonly SurveyedHost[], namespace?: string): string {
+  const target = namespace === undefined ? targets.service : targets.cluster;
   const primary = primaryAmong(hosts) ?? hosts[0];
   return [
-    '# Written by understudy adopt from what the machines said. Nothing was changed there.',
-    '# How to go on: docs/two-hosts.md, from step 3',
+    `# Generated from the running hosts. See ${target.guide}.`,
     'apiVersion: understudy.dev/v1alpha1',
     'kind: FailoverGroup',
-    `metadata: {name: ${word(name)}}`,
+    `metadata: ${flow({ name: word(name), ...(namespace === undefined ? {} : { namespace: word(namespace) }) })}`,
     'spec:',
-    '  # The controller looks, but changes nothing. When its plan is what you expect, run: understudy resume',
+    '  # While paused, the controller only observes. See: understudy plan, understudy resume',
     '  paused: true',
     '  # Edit this line for a switchover.',
     `  primary: ${word(primary?.name ?? '')}`,
     '  nodes:',
     ...hosts.flatMap(nodeLines),
     '  redis:',
-    ...redisLines(primary),
+    ...redisLines(primary, target.password),
     '  ssh:',
-    `    privateKeyFrom: {file: ${credentials}/ssh-key}`,
-    `    knownHostsFrom: {file: ${credentials}/known-hosts}`,
+    `    privateKeyFrom: ${target.ssh('ssh-key')}`,
+    `    knownHostsFrom: ${target.ssh('known-hosts')}`,
     ...programLines(hosts),
     '',
   ].join('\n');
 }
 
-const nodeLines = ({ name, address, redis }: SurveyedHost): string[] => [
+const nodeLines = ({ name, address, redis, ssh = { host: address, port: 22 } }: SurveyedHost): string[] => [
   `    - name: ${word(name)}`,
   `      redis: ${flow({ host: address, port: redis?.port ?? 6379 })}`,
   `      # The controller gets a login of its own there.`,
-  `      ssh: ${flow({ host: address, user: 'understudy' })}`,
+  `      ssh: ${flow({ host: ssh.host, ...(ssh.port === 22 ? {} : { port: ssh.port }), user: 'understudy' })}`,
 ];
 
-function redisLines(primary: SurveyedHost | undefined): string[] {
+function redisLines(primary: SurveyedHost | undefined, passwordFrom: string): string[] {
   const { unit = '', password, settings = {} } = primary?.redis ?? {};
   const said = Object.entries(settings).filter(([name, value]) => name !== 'maxmemory' || value !== '0');
   return [
     ...(unit === '' || unit === 'redis-server.service' ? [] : [`    unit: ${unit}`]),
     ...(password === undefined
       ? ['    # Redis has no password. Once it has: auth: {passwordFrom: {file: …}}']
-      : [`    auth: {passwordFrom: {file: ${credentials}/redis-password}}`]),
+      : [`    auth: {passwordFrom: ${passwordFrom}}`]),
     '    # As the primary has them now. Every node gets the same.',
     '    config:',
     ...said.map(([name, value]) => `      ${name}: ${JSON.stringify(value)}`),

@@ -98,13 +98,14 @@ const twoPrimaries: Obstacle = (host, hosts) => {
 
 const hidden: Obstacle = ({ name, address, redis }) => {
   if (redis === undefined || !isKnown(redis) || !redis.listens.every(isLocal)) return undefined;
-  const ask = `redis-cli -p ${redis.port}${redis.password === undefined ? '' : ' --askpass'}`;
+  const cli = redis.info?.version?.startsWith('Valkey') === true ? 'valkey-cli' : 'redis-cli';
+  const ask = `${cli} -p ${redis.port}${redis.password === undefined ? '' : ' --askpass'}`;
   return {
     subject: 'listens',
     urgency: 1,
-    message: `Redis on ${name} listens for programs on its own machine only: no replica and no controller can reach it.`,
+    message: `Redis on ${name} listens for programs on its own machine only: no replica and no controller can reach it. The command needs no restart. Also add ${address} to the bind line of its config file.`,
     on: name,
-    command: `${ask} CONFIG SET bind "127.0.0.1 ${address}" && ${ask} CONFIG REWRITE`,
+    command: `${ask} CONFIG SET bind "127.0.0.1 ${address}"`,
   };
 };
 
@@ -114,7 +115,7 @@ const openDoor: Obstacle = ({ name, redis }) =>
     : {
         subject: 'no-password',
         urgency: 1,
-        message: `Redis on ${name} has no password, so it answers nobody from outside (protected-mode). Give every node the same one, as step 1 of docs/two-hosts.md has it, and your programs too.`,
+        message: `Redis on ${name} has no password, so it answers nobody from outside (protected-mode). Give every node the same one, as in docs/two-hosts.md, and your programs too.`,
       };
 
 const otherPassword: Obstacle = ({ name, redis }, [first]) =>
@@ -136,8 +137,8 @@ const restartsItself: Obstacle = ({ name, redis }) => {
     '[Unit]\\nWants=network-online.target\\nAfter=network-online.target\\n[Service]\\nRestart=no\\n';
   return {
     subject: 'restarts-itself',
-    urgency: 2,
-    message: `systemd starts Redis on ${name} again after a crash (Restart=${restart}): it may be back with an old snapshot before the other node takes over. The command restarts nothing.`,
+    urgency: 3,
+    message: `systemd starts Redis on ${name} again after a crash (Restart=${restart}): the resync guard protects the standby's data, but programs may read an old snapshot until the failover. Restart=no is optional, and avoids that. The command restarts nothing.`,
     on: name,
     command: `mkdir -p ${folder} && printf '${lines}' >${folder}/restart.conf && systemctl daemon-reload`,
   };
@@ -150,6 +151,15 @@ const byHand: Obstacle = ({ name, redis }) =>
         subject: 'redis-without-unit',
         urgency: 2,
         message: `Redis on ${name} is no service of systemd: after a reboot nobody starts it, and Understudy cannot tell a crash from a cut network.`,
+      };
+
+const otherUnit: Obstacle = ({ name, redis }, [first]) =>
+  !redis?.unit || !first?.redis?.unit || first.redis.unit === redis.unit
+    ? undefined
+    : {
+        subject: 'units-differ',
+        urgency: 2,
+        message: `Redis runs as ${redis.unit} on ${name}, but as ${first.redis.unit} on ${first.name}. A group needs the same unit name on every node.`,
       };
 
 const otherAgents: Obstacle = ({ name, agents: [agent] }) =>
@@ -179,6 +189,7 @@ const obstacles: readonly Obstacle[] = [
   otherAgents,
   cutOff,
   byHand,
+  otherUnit,
   restartsItself,
 ];
 

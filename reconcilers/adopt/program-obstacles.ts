@@ -54,7 +54,20 @@ const fixedAddress: Obstacle = (program, hosts) => {
   return [{ subject: 'fixed-address', urgency: 2, message }];
 };
 
-const obstacles: readonly Obstacle[] = [runsTwice, missing, atBoot, fixedAddress];
+const onStandby: Obstacle = (program, hosts) => {
+  const primary = primaryAmong(hosts);
+  if (!isSingle(program) || primary === undefined || program.on.every((host) => host === primary)) return [];
+  const message = `${program.unit} runs on ${names(program.on)}, but ${primary.name} is the primary. The controller would stop it and start it there.`;
+  return [{ subject: 'on-standby', urgency: 2, message }];
+};
+
+const notConnected: Obstacle = ({ unit, on, peers }) => {
+  if (peers !== undefined || on.length !== 1) return [];
+  const message = `${unit} runs on ${names(on)} but is not connected to Redis, perhaps because it is still loading. It is not protected until you add it to spec.units.`;
+  return [{ subject: 'not-connected', urgency: 2, message }];
+};
+
+const obstacles: readonly Obstacle[] = [runsTwice, missing, atBoot, fixedAddress, onStandby, notConnected];
 
 /** Programs that no unit of the system has: somebody's session, a container. */
 const strays = (hosts: readonly SurveyedHost[]): Ailment[] =>

@@ -46,6 +46,8 @@ export interface SurveyedHost {
   readonly name: string;
   /** Where the others reach it. */
   readonly address: string;
+  /** Where the controller reaches its sshd; by default, port 22 of `address`. */
+  readonly ssh?: { readonly host: string; readonly port: number };
   /** Ports of the Redis servers there, when somebody must choose one. */
   readonly ports: readonly number[];
   readonly redis: SurveyedRedis | undefined;

@@ -1,14 +1,14 @@
+import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { shellWord } from '../facts/shell-word.ts';
 import type { Ailment, ExaminedNode, Patient } from './patient.ts';
+import { fixedBy } from './patient.ts';
 
 type MachineCheck = (node: ExaminedNode, patient: Patient) => Ailment | undefined;
 
 /** How far (s) two clocks may differ: the logs of both are read side by side. */
 const clockSeconds = 5;
 const fullDisk = 0.1;
-const controller = 'the controller';
 
 const overcommit: MachineCheck = ({ facts: { name }, machine }) =>
   machine?.overcommitMemory !== '0'
@@ -17,8 +17,14 @@ const overcommit: MachineCheck = ({ facts: { name }, machine }) =>
         subject: 'overcommit-memory',
         urgency: 2,
         message: `The kernel of ${name} may refuse Redis the memory for a snapshot (vm.overcommit_memory 0): then nothing is saved, and no replica gets a copy. If ${name} is a container, run the command on the host below it.`,
-        on: name,
-        command: 'sysctl -w vm.overcommit_memory=1 && echo vm.overcommit_memory=1 >/etc/sysctl.d/redis.conf',
+        ...fixedBy(
+          runOn(
+            name,
+            'sh',
+            '-c',
+            'sysctl -w vm.overcommit_memory=1 && echo vm.overcommit_memory=1 >/etc/sysctl.d/redis.conf',
+          ),
+        ),
       };
 
 const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
@@ -28,8 +34,7 @@ const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
         subject: 'huge-pages',
         urgency: 3,
         message: `The kernel of ${name} uses huge pages for everything: Redis takes more memory, and stands still at times while it saves. If ${name} is a container, run the command on the host below it.`,
-        on: name,
-        command: 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled',
+        ...fixedBy(runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')),
       };
 
 const clock: MachineCheck = ({ facts: { name }, machine }) => {
@@ -39,8 +44,7 @@ const clock: MachineCheck = ({ facts: { name }, machine }) => {
     subject: 'clock',
     urgency: 3,
     message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong.`,
-    on: name,
-    command: 'timedatectl set-ntp true',
+    ...fixedBy(runOn(name, 'timedatectl', 'set-ntp', 'true')),
   };
 };
 
@@ -51,8 +55,7 @@ const disk: MachineCheck = ({ facts: { name }, machine }) =>
         subject: 'disk',
         urgency: 2,
         message: `The disk under Redis's data on ${name} is almost full: soon Redis cannot save, and then refuses writes. The command shows what takes the room.`,
-        on: name,
-        command: 'du -xhd2 / 2>/dev/null | sort -h | tail -n 20',
+        ...fixedBy(runOn(name, 'sh', '-c', 'du -xhd2 / 2>/dev/null | sort -h | tail -n 20')),
       };
 
 const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
@@ -64,8 +67,7 @@ const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
         subject: 'handover-unit',
         urgency: 2,
         message: `Redis on ${name} does not wait for another primary before it stops: a reboot of ${name} could cost writes.`,
-        on: controller,
-        command: installNode(group, name),
+        ...fixedBy(installNode(group, name)),
       };
 
 const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
@@ -74,10 +76,28 @@ const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
     : {
         subject: 'script',
         urgency: 3,
-        message: `The script of Understudy on ${name} is of another version than the controller.`,
-        on: controller,
-        command: installNode(group, name),
+        message: `The script of Understudy on ${name} is of another version than the controller. An old script lacks the checks and fixes made since.`,
+        ...fixedBy(installNode(group, name)),
       };
+
+/** A host that does not answer at all has a finding of its own. */
+const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { group }) => {
+  if (examFailure === undefined || host.state !== 'answers') return undefined;
+  const skipped = 'its kernel, clock, disk and network were not checked';
+  // That is how a script refuses a command that it does not have.
+  if (examFailure.reason !== 'InvalidArgument')
+    return {
+      subject: 'not-examined',
+      urgency: 3,
+      message: `${name} could not be examined, so ${skipped}: ${examFailure.message}`,
+    };
+  return {
+    subject: 'script',
+    urgency: 2,
+    message: `The script of Understudy on ${name} is older than the controller, so ${skipped}.`,
+    ...fixedBy(installNode(group, name)),
+  };
+};
 
 const outdated: MachineCheck = ({ facts: { name }, machine }) => {
   const { installed, candidate } = machine?.package ?? {};
@@ -86,8 +106,7 @@ const outdated: MachineCheck = ({ facts: { name }, machine }) => {
     subject: 'update',
     urgency: 3,
     message: `An update of Redis waits for ${name} (${candidate}), maybe one that closes a hole. Upgrade the standby first.`,
-    on: name,
-    command: 'apt-get install --only-upgrade -y redis-server',
+    ...fixedBy(runOn(name, 'apt-get', 'install', '--only-upgrade', '-y', 'redis-server')),
   };
 };
 
@@ -100,20 +119,19 @@ const reach: MachineCheck = ({ facts, machine }, patient) => {
     subject: 'reach',
     urgency: 1,
     message: `${facts.name} cannot connect to Redis on ${other}: it could not replicate from there. Let Redis listen on ${host}, and let the firewall of ${other} admit ${facts.name}.`,
-    on: other,
-    command: redisCommand(patient.group.spec, at ?? facts, `CONFIG SET bind "127.0.0.1 ${host}"`),
+    ...fixedBy(redisCommand(patient.group.spec, at ?? facts, ['CONFIG', 'SET', 'bind', `127.0.0.1 ${host}`])),
   };
 };
 
-const startsAtBoot: MachineCheck = ({ facts: { name, host } }) => {
+const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
-  if (unit === undefined || unit.enabledAtBoot) return undefined;
+  // The controller starts the Redis of a local host itself.
+  if (unit === undefined || unit.enabledAtBoot || spec?.local !== undefined) return undefined;
   return {
     subject: 'redis-at-boot',
     urgency: 2,
     message: `Redis does not start when ${name} boots: after a reboot there is no standby.`,
-    on: name,
-    command: `systemctl enable ${shellWord(unit.name)}`,
+    ...fixedBy(runOn(name, 'systemctl', 'enable', unit.name)),
   };
 };
 
@@ -134,10 +152,13 @@ const checks: readonly MachineCheck[] = [
   startsAtBoot,
   handover,
   script,
+  unexamined,
   hugePages,
   clock,
   outdated,
 ];
 
 export const machineAilments = (patient: Patient): Ailment[] =>
-  patient.nodes.flatMap((node) => checks.flatMap((check) => check(node, patient) ?? []));
+  patient.nodes.flatMap((node) =>
+    checks.flatMap((check) => check(node, patient) ?? []).map((one) => ({ ...one, about: node.facts.name })),
+  );

@@ -1,4 +1,7 @@
+import type { Remedy, ReportedFinding } from '../../crd/finding-status.ts';
+import { printed } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { StartupConfig } from '../plan/settings/config-rewrite.ts';
 
 /** What a machine says of itself when it is asked about everything (deploy/understudy-node, examine). */
 export interface MachineExam {
@@ -22,8 +25,12 @@ export interface ExaminedNode {
   readonly facts: NodeFacts;
   /** undefined: the host could not be asked. */
   readonly machine: MachineExam | undefined;
+  /** Why a host gave no `machine`. */
+  readonly examFailure?: { readonly reason: string; readonly message: string };
   /** Settings of its Redis; empty where it does not tell. */
   readonly settings: Readonly<Record<string, string>>;
+  /** Absent: Redis is unreachable. */
+  readonly config?: StartupConfig;
   /** Why the fence's own question failed. */
   readonly fenceProblem?: string;
   /** The last lines of programs that should run there and do not. */
@@ -35,6 +42,8 @@ export interface Patient {
   readonly group: GroupFacts;
   readonly primary: string | undefined;
   readonly nodes: readonly ExaminedNode[];
+  /** The running controller's findings. Those of a fresh probe are in `group.status`. */
+  readonly recorded?: readonly ReportedFinding[] | undefined;
   /** A controller looks after it. */
   readonly hasController: boolean;
   /** Programs whose password a node refused in the last minutes, each with its address. */
@@ -54,4 +63,15 @@ export interface Ailment {
   /** Where the command is run: a node, or the controller. */
   readonly on?: string;
   readonly command?: string;
+  /** The commands as data. `on` and `command` show the first. */
+  readonly remedies?: readonly Remedy[] | undefined;
+  /** Reason and subject as spec.acknowledge takes them. The default reason is `subject`. */
+  readonly reason?: string;
+  readonly about?: string;
 }
+
+export const fixedBy = (remedy: Remedy): Pick<Ailment, 'on' | 'command' | 'remedies'> => ({
+  on: remedy.on,
+  command: printed(remedy),
+  remedies: [remedy],
+});

@@ -1,5 +1,8 @@
 import { lastingRedisCommand } from '../facts/redis-command.ts';
+import { rewriteHazard } from '../plan/settings/config-rewrite.ts';
+import { configAilments } from './config-checks.ts';
 import type { Ailment, ExaminedNode, Patient } from './patient.ts';
+import { fixedBy } from './patient.ts';
 
 /** A setting of Redis that is a trap: what it does, and a value that is well. */
 interface Trap {
@@ -24,13 +27,6 @@ function backlogFor({ group }: Patient): number {
 const replicaBuffer = (value: string): number => Number(value.split(/\s+/)[5] ?? 0);
 
 const traps: readonly Trap[] = [
-  {
-    setting: 'save',
-    urgency: 2,
-    isTrap: (value, { settings }) => value === '' && settings.appendonly === 'no',
-    why: 'keeps nothing on its disk (save "" and appendonly no): if both machines lose power, all data is gone',
-    better: '"900 1"',
-  },
   {
     setting: 'appendfsync',
     urgency: 2,
@@ -57,7 +53,7 @@ const traps: readonly Trap[] = [
     urgency: 2,
     isTrap: (value) => replicaBuffer(value) > 0 && replicaBuffer(value) < 64 * mega,
     why: 'drops a replica that is a few megabytes behind (client-output-buffer-limit): it may never get in sync',
-    better: '"replica 268435456 67108864 60"',
+    better: 'replica 268435456 67108864 60',
   },
   {
     setting: 'repl-timeout',
@@ -106,7 +102,12 @@ const traps: readonly Trap[] = [
 /** The settings that the doctor asks for. None of them is a secret. */
 export const examinedSettings: readonly string[] = [...traps.map(({ setting }) => setting), 'appendonly'];
 
-export const redisAilments = (patient: Patient): Ailment[] =>
+export const redisAilments = (patient: Patient): Ailment[] => [
+  ...configAilments(patient),
+  ...trapAilments(patient),
+];
+
+const trapAilments = (patient: Patient): Ailment[] =>
   patient.nodes.flatMap((node) =>
     traps.flatMap((trap) => {
       const value = node.settings[trap.setting];
@@ -116,13 +117,16 @@ export const redisAilments = (patient: Patient): Ailment[] =>
   );
 
 function ailmentOf({ setting, urgency, why, better }: Trap, node: ExaminedNode, patient: Patient): Ailment {
-  const { facts } = node;
+  const { facts, config } = node;
+  const isRewriteUnsafe = config !== undefined && rewriteHazard(config) !== undefined;
   const value = typeof better === 'string' ? better : better(node, patient);
   return {
     subject: setting,
     urgency,
     message: `Redis on ${facts.name} ${why}.`,
-    on: facts.name,
-    command: lastingRedisCommand(patient.group.spec, facts, `CONFIG SET ${setting} ${value}`),
+    about: facts.name,
+    ...fixedBy(
+      lastingRedisCommand(patient.group.spec, facts, ['CONFIG', 'SET', setting, value], isRewriteUnsafe),
+    ),
   };
 }

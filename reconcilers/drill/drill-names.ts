@@ -1,4 +1,4 @@
-import type { DrillKind } from '../../crd/drill-spec.ts';
+import type { DrillKind } from '../../crd/spec/drill-spec.ts';
 
 /** What a drill is called at the beginning of a sentence. */
 export const drillNames: Readonly<Record<DrillKind, string>> = {

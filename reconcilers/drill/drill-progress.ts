@@ -1,4 +1,4 @@
-import type { Drill, DrillStep, Drills } from '../../crd/drill-spec.ts';
+import type { Drill, DrillStep, Drills } from '../../crd/spec/drill-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -40,6 +40,15 @@ function begun(group: GroupFacts, drills: Drills | undefined): Drills | undefine
 function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }): Drills {
   const { open } = drills;
   const { spec, status, now } = group;
+  const attempt = status.failedAttempt;
+  // First, because a rollback changes lastRequestedPrimary, too.
+  if (attempt !== undefined && Date.parse(attempt.time) >= Date.parse(open.startTime))
+    return ended(
+      group,
+      drills,
+      'Failed',
+      `The switchover to ${attempt.to} was rolled back: ${attempt.message}`,
+    );
   if (spec.paused || spec.primary !== status.lastRequestedPrimary)
     return ended(group, drills, 'Stopped', 'Somebody asked for something else meanwhile.');
   const drained = group.drained.find(({ name }) => name === open.from || name === open.to);
@@ -84,10 +93,8 @@ const goals: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
 };
 
 function whyFailed({ status, now }: GroupFacts, drill: Drill): string | undefined {
-  const { failedAttempt: attempt, lastTransition, history = [] } = status;
+  const { lastTransition, history = [] } = status;
   const begunAt = Date.parse(drill.startTime);
-  if (attempt !== undefined && Date.parse(attempt.time) >= begunAt)
-    return `The switchover to ${attempt.to} was rolled back: ${attempt.message}`;
   const real = [lastTransition, ...history].find(
     (record) =>
       record?.kind === 'Failover' && Date.parse(record.startTime) >= begunAt && record.from !== drill.from,

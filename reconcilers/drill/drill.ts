@@ -1,4 +1,4 @@
-import type { DrillKind, DrillStep } from '../../crd/drill-spec.ts';
+import type { DrillKind, DrillStep } from '../../crd/spec/drill-spec.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 
 /**

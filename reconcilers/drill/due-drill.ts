@@ -1,4 +1,4 @@
-import type { Drill, DrillKind } from '../../crd/drill-spec.ts';
+import type { Drill, DrillKind } from '../../crd/spec/drill-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';

@@ -1,16 +1,17 @@
 import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { drainedNodes } from './drained-nodes.ts';
-import { isBehindGate } from './gate.ts';
 import type { GroupFacts, NodeFacts } from './group-facts.ts';
-import { heldUnits } from './held-units.ts';
 import type { Memory } from './memory.ts';
 import type { HostView, NodeObservation, ReplicaView, UnitView } from './observation.ts';
 import { isItsRole } from './observation.ts';
-import { hasMoreReplicas } from './outside-replicas.ts';
 import { proofOfPowerOff } from './power-off.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
-import { hears, isInSync } from './replication-link.ts';
+import { isBehindGate } from './programs/gate.ts';
+import { heldUnits } from './programs/held-units.ts';
+import { integrityAfter } from './replication/integrity.ts';
+import { hasMoreReplicas } from './replication/outside-replicas.ts';
+import { hears, isInSync } from './replication/replication-link.ts';
 import type { Situation } from './situation.ts';
 
 /** A node that no look reached. */
@@ -43,16 +44,20 @@ export function derive(situation: Situation): GroupFacts {
     rehearsals: observation.rehearsals ?? {},
     drillDue: observation.drillDue,
     drillProbe: observation.drillProbe,
+    restoreJob: observation.restoreJob,
     backupDue: observation.backupDue,
     backup: observation.backup,
     problem: situation.problem,
+    contributed: observation.findings,
     commandOptions: situation.commandOptions,
     whyIdle: whyIdle(situation),
-    nodes: seen.map((node) =>
-      node.primary === undefined
-        ? node
-        : { ...node, hasOutsideReplica: hasMoreReplicas(node.primary, node, seen) },
-    ),
+    nodes: seen
+      .map((node) => withIntegrity(node, seen, situation))
+      .map((node) =>
+        node.primary === undefined
+          ? node
+          : { ...node, hasOutsideReplica: hasMoreReplicas(node.primary, node, seen) },
+      ),
     progress: undefined,
   };
   return recalled(group);
@@ -116,6 +121,7 @@ function looked(
     follows,
     hearsPrimary,
     inSyncWith: isSynced ? follows : undefined,
+    integrity: undefined,
     hasOutsideReplica: false,
     startsInOldRole: data === undefined || startsAs === undefined ? undefined : !isItsRole(startsAs, data),
     activeUnits: activeUnits(host, group),
@@ -135,10 +141,30 @@ function withoutIdleUnit(
   const { name, host, data } = node;
   const wasOutside = status.nodes?.find((known) => known.name === name)?.redisOutsideUnit === true;
   const { runBesideEndedUnit } = memory.nodes[name] ?? {};
+  // On the controller's own machine a closed port proves the exit, and the unit can be started again.
+  if (node.spec?.local !== undefined && node.redis.state === 'refused') return node;
   if (!runsOutsideUnit(host, data?.runId, { runBesideEndedUnit, wasOutside })) return node;
   if (host.state !== 'answers') return { ...node, runsOutsideUnit: true };
   const { redisUnit: _, ...rest } = host;
   return { ...node, runsOutsideUnit: true, host: rest };
+}
+
+/** A replica that lacks data is not in sync, whatever its offset. */
+function withIntegrity(
+  node: NodeFacts,
+  nodes: readonly NodeFacts[],
+  { status, memory }: Situation,
+): NodeFacts {
+  const { name, data, follows } = node;
+  const before = memory.nodes[name]?.integrity ?? status.nodes?.find((one) => one.name === name)?.integrity;
+  const source = nodes.find((one) => one.name === follows)?.primary;
+  const integrity = integrityAfter(before, {
+    data,
+    source,
+    isRecordedPrimary: status.currentPrimary === name,
+  });
+  if (integrity === undefined) return node;
+  return { ...node, integrity, inSyncWith: integrity.fault === undefined ? node.inSyncWith : undefined };
 }
 
 function nodeAt({ of }: ReplicaView, { nodes }: FailoverGroupSpec): string | undefined {

@@ -1,5 +1,7 @@
+import type { Advice } from '../reasons.ts';
+import { say } from './advice.ts';
 import { type InForce, inForce } from './in-force.ts';
-import { operatorCommand } from './operator-command.ts';
+import { understudy } from './operator-command.ts';
 import type { Situation } from './situation.ts';
 
 /** A node that an operator wants to switch off: the primary and the programs keep away from it. */
@@ -32,11 +34,11 @@ export const hasNoHeir = (
 
 /** How its drain ends, as a sentence. */
 export function howToUndrain(
-  group: { readonly drained: readonly DrainedNode[] } & Parameters<typeof operatorCommand>[0],
+  group: { readonly drained: readonly DrainedNode[] } & Parameters<typeof understudy>[0],
   node: string,
-): string {
+): Advice {
   const { bySpec } = group.drained.find(({ name }) => name === node) ?? {};
   return bySpec === true
-    ? `To end that, remove "drain: true" from it in spec.nodes.`
-    : `To end that, run: ${operatorCommand(group, `undrain ${node}`)}`;
+    ? say`To end that, remove "drain: true" from it in spec.nodes.`
+    : say`To end that, run: ${understudy(group, 'undrain', node)}`;
 }

@@ -2,7 +2,6 @@ import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
 import type { Fence, FencingProof, LastSeen, NodeStatus, Status } from '../../crd/status.ts';
 import type { Finding } from '../reasons.ts';
 import type { DrainedNode } from './drained-nodes.ts';
-import type { HeldUnit } from './held-units.ts';
 import type { Memory, NodeMemory, Progress } from './memory.ts';
 import type {
   HeartbeatView,
@@ -14,6 +13,8 @@ import type {
   ReplicaView,
   ServerView,
 } from './observation.ts';
+import type { HeldUnit } from './programs/held-units.ts';
+import type { KnownIntegrity } from './replication/integrity.ts';
 import type { Overrides } from './situation.ts';
 import { epochOf } from './situation.ts';
 
@@ -41,6 +42,8 @@ export interface NodeFacts {
   readonly hearsPrimary: boolean;
   /** The primary that it hears and whose data it holds, up to the lag that is tolerated. */
   readonly inSyncWith: string | undefined;
+  /** Whether it applied every write up to its offset. */
+  readonly integrity: KnownIntegrity | undefined;
   /** A replica that is no node of the group is attached to it, or was when it was last seen. */
   readonly hasOutsideReplica: boolean;
   /** Its config files have just been read, and would give it another role at the next start. undefined: nothing was read. */
@@ -76,11 +79,14 @@ export interface GroupFacts {
   readonly rehearsals: Readonly<Record<string, RehearsalView>>;
   readonly drillDue: Observation['drillDue'];
   readonly drillProbe: Observation['drillProbe'];
+  readonly restoreJob: Observation['restoreJob'];
   readonly backupDue: Observation['backupDue'];
   readonly backup: Observation['backup'];
   /** What the sources of the programs' heartbeats said last. */
   readonly heartbeats: readonly HeartbeatView[];
   readonly problem: Finding | undefined;
+  /** What the controller's other parts report. */
+  readonly contributed: Observation['findings'];
   readonly commandOptions: string | undefined;
   /** Why the plan is not carried out, for messages: 'the group is paused'. undefined: it is carried out. */
   readonly whyIdle: string | undefined;

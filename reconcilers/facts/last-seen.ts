@@ -5,7 +5,7 @@ import { isoTime } from './iso-time.ts';
 import type { NodeMemory, Pace } from './memory.ts';
 import type { PrimaryView } from './observation.ts';
 import { measured } from './pace.ts';
-import { historyOf, relate } from './replication-history.ts';
+import { historyOf, relate } from './replication/replication-history.ts';
 
 /** The position of the recorded primary, if that is the node. It may be hours old. */
 export function sightOnRecord(status: Status, node: string): LastSeen | undefined {
@@ -36,7 +36,7 @@ const nothing = {
  * record as the primary, the memory is kept: a promotion by hand is compared with it.
  */
 export function sightsNow(
-  { status, now }: Pick<GroupFacts, 'status' | 'now'>,
+  { status, now, nodes }: Pick<GroupFacts, 'status' | 'now' | 'nodes'>,
   node: NodeFacts,
 ): Partial<Sights> {
   const { memory: before, primary, replica, hasOutsideReplica } = node;
@@ -45,7 +45,7 @@ export function sightsNow(
   const pace = measured(before.pace, primary, now);
   // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
   const refuses = refusesAlone(primary) && !hasOutsideReplica;
-  const lastSeen = { ...seen(primary, pace, now), refusesAlone: refuses };
+  const lastSeen = { ...seen(primary, pace, now), ...replicaFiles(primary, nodes), refusesAlone: refuses };
   if (before.lastSeen === undefined || before.lastSeen.replicationId === lastSeen.replicationId)
     return { lastSeen, pace };
   const { aofBytes } = primary;
@@ -57,6 +57,18 @@ export function sightsNow(
     wholeReturns: wholeReturns(before, aofBytes),
     pace,
   };
+}
+
+function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<LastSeen, 'replicaFiles'> {
+  if (primary.aofBytes === undefined) return {};
+  const files = nodes.flatMap(({ replica }) => {
+    if (replica?.replicationId !== primary.replicationId) return [];
+    const { runId, offset, aofBytes, aofBaseBytes } = replica;
+    return aofBytes === undefined || aofBaseBytes === undefined
+      ? []
+      : [{ runId, offset, aofBytes, aofBaseBytes }];
+  });
+  return files.length === 0 ? {} : { replicaFiles: files };
 }
 
 /** It came back without most of its data. */

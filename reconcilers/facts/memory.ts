@@ -1,9 +1,11 @@
 import type { LastSeen } from '../../crd/status.ts';
-import type { HeartbeatMemory } from './heartbeat.ts';
-import type { ClosedData, Preserving } from './preserving.ts';
-import type { RehearsalMemory } from './rehearsal.ts';
-import type { History } from './replication-history.ts';
-import type { UnitRun } from './unit-run.ts';
+import type { ServerView } from './observation.ts';
+import type { HeartbeatMemory } from './programs/heartbeat.ts';
+import type { RehearsalMemory } from './programs/rehearsal.ts';
+import type { UnitRun } from './programs/unit-run.ts';
+import type { KnownIntegrity } from './replication/integrity.ts';
+import type { ClosedData, Preserving } from './replication/preserving.ts';
+import type { History } from './replication/replication-history.ts';
 import type { WitnessMemory } from './witness-memory.ts';
 
 /** The progress of a started change of primary. If the controller dies, this is lost, and the steps are done again. */
@@ -70,7 +72,18 @@ export interface Pace {
 /** For each other node: the last time (ms) that it may have acknowledged this node's writes, and whether it certainly stopped. */
 export type ReplicaContact = Readonly<Record<string, { readonly until: number; readonly isOver: boolean }>>;
 
+/** A change on a node that the controller did not make. `name` is the unit or the setting. */
+export interface ManualChange {
+  readonly kind: 'stop' | 'start' | 'promote' | 'set';
+  readonly name: string;
+}
+
 export interface NodeMemory extends WitnessMemory {
+  /** Its Redis at the previous probe. This and the next two are for findings only: no decision reads them. */
+  readonly previousView?: ServerView | undefined;
+  readonly manualChanges?: readonly ManualChange[] | undefined;
+  /** When (ms) it last refused writes for lack of memory. */
+  readonly outOfMemoryAt?: number | undefined;
   /** Since when its Redis has not answered (ms). */
   readonly redisDownSince?: number | undefined;
   /** Since when it has loaded its data set: whatever ran there before has ended (ms). */
@@ -103,6 +116,7 @@ export interface NodeMemory extends WitnessMemory {
   readonly pace?: Pace | undefined;
   /** The primary that it was last seen to hear as a replica, and when it last did (ms). */
   readonly heard?: { readonly of: string; readonly at: number } | undefined;
+  readonly integrity?: KnownIntegrity | undefined;
   /** Since when it has been a healthy replica in sync. */
   readonly inSyncSince?: number | undefined;
   /** When (ms) it was last seen to have lost sync. */
@@ -129,6 +143,12 @@ export interface NodeMemory extends WitnessMemory {
   readonly acceptedConfig?: Readonly<Record<string, AcceptedSetting>> | undefined;
   /** The server's answer when it refused to change its role. Cleared when it accepts such an order. */
   readonly roleRefusal?: string | undefined;
+  /** The last `setPasswordHash` that it carried out or refused. */
+  readonly newPassword?:
+    | { readonly hash: string; readonly isAccepted: boolean; readonly refusal?: string }
+    | undefined;
+  /** Start time of the rotation at whose end its clients were disconnected. */
+  readonly disconnectedFor?: string | undefined;
   /** Settings that its server refused together, and its message about the first wrong one. */
   readonly refusedConfig?: RefusedConfig | undefined;
   /** Whether its host could run the group's programs, as their checks have it. */
@@ -183,6 +203,8 @@ export interface NodeMemory extends WitnessMemory {
         /** The error of Redis when it could not write its config file, or the line of the included file. */
         readonly message: string;
         readonly includedFile?: string;
+        /** CONFIG REWRITE is unsafe there, and `message` says why. */
+        readonly isSkipped?: boolean;
         /** How often the file was written, or tried to be, since; and when last (ms). */
         readonly count: number;
         readonly at: number;

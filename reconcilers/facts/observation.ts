@@ -1,3 +1,6 @@
+import type { Finding } from '../reasons.ts';
+import type { RestoreJob } from './replication/restoring.ts';
+import type { GuardView } from './replication/resync-guard.ts';
 import type { LastDue } from './schedule-in-force.ts';
 
 /**
@@ -14,6 +17,12 @@ export interface AttachedReplica {
   readonly lagSeconds: number;
 }
 
+/** The validity period of a TLS certificate (ms). */
+export interface Validity {
+  readonly from: number;
+  readonly to: number;
+}
+
 /** The data of a Redis that answers. Offsets compare only within one replication id. */
 export interface RedisData {
   readonly runId: string;
@@ -26,11 +35,28 @@ export interface RedisData {
   readonly previousEndOffset?: number;
   readonly offset: number;
   readonly keys: number;
+  /** Keys without a TTL. */
+  readonly persistentKeys?: number;
+  /** Commands from its primary that failed (`unexpected_error_replies`); undefined in a brief probe. */
+  readonly errorReplies?: number;
+  /** Full resyncs that it has served (`sync_full`); undefined in a brief probe. */
+  readonly fullResyncs?: number;
+  /** Names of its loaded modules; undefined when there is none. */
+  readonly modules?: readonly string[];
   readonly usedMemoryBytes: number;
   /** The value of `maxmemory`; undefined: no limit. */
   readonly maxMemoryBytes?: number;
+  /** Memory that does not count towards `maxmemory`, such as replication buffers. */
+  readonly uncountedMemoryBytes?: number;
+  /** Commands that it has refused with OOM since its start. */
+  readonly oomErrors?: number;
+  /** Client connections, without replicas. */
+  readonly clients?: number;
+  readonly certificate?: Validity;
   /** Size of the append-only file, when one is kept. */
   readonly aofBytes?: number;
+  /** Size of that file after its last rewrite. */
+  readonly aofBaseBytes?: number;
   /** A snapshot (BGSAVE) is being written. */
   readonly isSaving?: boolean;
   /** Whether the last write to disk failed (`rdb_last_bgsave_status`, `aof_last_write_status`, MISCONF). */
@@ -46,6 +72,7 @@ export interface RedisData {
    * group has no password, or the server does not say.
    */
   readonly replicationLogin?: 'right' | 'wrong';
+  readonly guard?: GuardView;
   /**
    * Its progress in a rotation of the group's password. former: it accepts only the previous password. both: it accepts
    * the present one and a previous one that we know. accepted: it accepts the present one, and others too. only: it accepts only the present one. undefined: the group has no password, or the
@@ -79,6 +106,10 @@ export interface ReplicaView extends RedisData {
   readonly linkDownSeconds?: number;
   /** The link is down, but the primary's machine accepted a new connection. The replica may be waiting for a full copy. */
   readonly isInHandshake?: boolean;
+  /** The first offset in its replication backlog. A full resync starts a new backlog. */
+  readonly backlogStart?: number;
+  /** It gave up its replication state for a full resync, and the link is down again. */
+  readonly resyncFailed?: boolean;
 }
 
 /** The answers of a Redis that can be worked with, whatever its role. */
@@ -99,7 +130,8 @@ export type RedisView =
   | { readonly state: 'refused' }
   /** No answer in time; the port may be open. `detail`: why the connection failed, if that is known. */
   | { readonly state: 'silent'; readonly detail?: string }
-  | { readonly state: 'loading' }
+  /** `uptimeSeconds`: only if it has been loading since its start. */
+  | { readonly state: 'loading'; readonly uptimeSeconds?: number }
   /** A script has run for longer than Redis allows. Until it ends, Redis answers every command with BUSY. */
   | { readonly state: 'busy' }
   | { readonly state: 'unauthorised'; readonly detail: string }
@@ -263,7 +295,7 @@ export interface SinkReport {
   readonly failing?: { readonly since: number; readonly problem: string };
 }
 
-/** What the client of a drill saw (controller/loop/drill-client.ts). */
+/** What the client of a drill saw (controller/loop/watches/drill-client.ts). */
 export interface DrillProbe {
   /** The drill's, as status has it. */
   readonly startTime: string;
@@ -286,6 +318,8 @@ export interface Observation {
   /** When the look began (ms): what it found was so already then, or soon after. */
   readonly begunAt?: number;
   readonly nodes: readonly NodeObservation[];
+  /** What the controller's other parts report about this group. */
+  readonly findings?: readonly Finding[];
   /** One for each unit with a heartbeat, once its source was asked. */
   readonly heartbeats?: readonly HeartbeatView[];
   /** By the name of the sink. Absent: it was not tried yet. */
@@ -294,6 +328,7 @@ export interface Observation {
   readonly rehearsals?: Readonly<Record<string, RehearsalView>>;
   readonly drillDue?: LastDue;
   readonly drillProbe?: DrillProbe;
+  readonly restoreJob?: RestoreJob;
   readonly backupDue?: LastDue;
   /** The last backup of the schedule that this process made. */
   readonly backup?: BackupReport;

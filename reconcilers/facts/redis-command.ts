@@ -1,37 +1,43 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import type { Remedy } from '../../crd/finding-status.ts';
+import { runOn } from './advice.ts';
 import type { NodeFacts } from './group-facts.ts';
-import { shellWord } from './shell-word.ts';
 
 /** The group's own ACL user may lack the right to these (docs/redis-acl.md): the default user runs them. */
-const forAdministrator = /^(ACL|SHUTDOWN|SCRIPT) /;
+const forAdministrator: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT'];
 
 type Place = Pick<NodeFacts, 'spec' | 'data'>;
 
 /**
- * A command for the operator to run on the node's machine, ready to paste. redis-cli asks for the password where Redis
- * has one. All of its options are those of Redis 6.2 to 8 and of Valkey.
+ * A command for the operator to run on the node's machine. redis-cli asks for the password where Redis has one. All of its
+ * options are those of Redis 6.2 to 8 and of Valkey.
  */
 export function redisCommand(
   { redis: { auth, tls } }: Pick<FailoverGroupSpec, 'redis'>,
   { spec, data }: Place,
-  words: string,
-): string {
+  args: readonly string[],
+): Remedy {
   const port = spec?.redis.port ?? 6379;
-  const user = forAdministrator.test(words) ? undefined : auth?.username;
-  return [
+  const user = forAdministrator.includes(args[0] ?? '') ? undefined : auth?.username;
+  return runOn(
+    spec?.name ?? 'that node',
     data?.version?.startsWith('Valkey ') === true ? 'valkey-cli' : 'redis-cli',
-    ...(port === 6379 ? [] : [`-p ${port}`]),
+    ...(port === 6379 ? [] : ['-p', String(port)]),
     // The connection does not leave the machine, and the certificate's authority may not be known there.
-    ...(tls === undefined ? [] : ['--tls --insecure']),
-    ...(user === undefined ? [] : [`--user ${shellWord(user)}`]),
+    ...(tls === undefined ? [] : ['--tls', '--insecure']),
+    ...(user === undefined ? [] : ['--user', user]),
     ...(auth === undefined ? [] : ['--askpass']),
-    words,
-  ].join(' ');
+    ...args,
+  );
 }
 
-/** Sets something that a restart of Redis keeps. */
+/** Sets something that a restart of Redis keeps. Does not advise a CONFIG REWRITE that is known to be unsafe. */
 export const lastingRedisCommand = (
   spec: Pick<FailoverGroupSpec, 'redis'>,
-  node: Place,
-  words: string,
-): string => `${redisCommand(spec, node, words)} && ${redisCommand(spec, node, 'CONFIG REWRITE')}`;
+  node: Place & Partial<Pick<NodeFacts, 'memory'>>,
+  args: readonly string[],
+  isRewriteUnsafe: boolean = node.memory?.unwritable?.isSkipped === true,
+): Remedy => ({
+  ...redisCommand(spec, node, args),
+  ...(isRewriteUnsafe ? {} : { andThen: redisCommand(spec, node, ['CONFIG', 'REWRITE']).args }),
+});

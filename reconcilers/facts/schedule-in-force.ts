@@ -30,21 +30,13 @@ export function withOutcome<K extends 'drills' | 'backups'>(
   return outcome === undefined ? others : { ...others, [name]: outcome };
 }
 
-/** When something was last due by its schedule, and how long the period is (ms). */
+/** The last two times at which a schedule was due, in ms. */
 export interface LastDue {
   readonly at: number;
-  readonly periodMs: number;
+  readonly before: number;
 }
 
-/** So many periods of a schedule may pass without a good outcome. */
-const longestPeriods = 2;
-
-/** `from`, the time of the last good outcome, or since when the schedule is in force, if that is too long ago. */
-export function overdueSince(
-  from: string | undefined,
-  due: LastDue | undefined,
-  now: number,
-): string | undefined {
-  if (from === undefined || due === undefined) return undefined;
-  return now - Date.parse(from) > longestPeriods * due.periodMs ? from : undefined;
+/** Returns `from` (the last success, or the start of the schedule) if two runs have come due since then. */
+export function overdueSince(from: string | undefined, due: LastDue | undefined): string | undefined {
+  return from !== undefined && due !== undefined && Date.parse(from) < due.before ? from : undefined;
 }

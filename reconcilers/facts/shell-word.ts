@@ -7,3 +7,12 @@ export function shellQuote(word: string): string {
 export function shellWord(word: string): string {
   return /^[\w./@%+=:,-]+$/.test(word) ? word : shellQuote(word);
 }
+
+/** An argument list as a shell command. */
+export const commandLine = (args: readonly string[]): string => args.map(shellWord).join(' ');
+
+/** The inverse of `commandLine`. */
+export const argumentsOf = (line: string): string[] =>
+  (line.match(/(?:'[^']*'|\\'|[^ '])+/g) ?? []).map((word) =>
+    word.replaceAll(/'([^']*)'|\\'/g, (_all, quoted?: string) => quoted ?? "'"),
+  );

@@ -1,5 +1,7 @@
-import type { DrillKind } from '../../crd/drill-spec.ts';
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import type { PasswordRequest } from '../../crd/requests/password-request.ts';
+import type { RestoreRequest } from '../../crd/requests/restore-request.ts';
+import type { DrillKind } from '../../crd/spec/drill-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Finding } from '../reasons.ts';
 import type { Memory } from './memory.ts';
@@ -22,6 +24,8 @@ export interface Overrides {
   readonly drill?: { readonly kind: DrillKind; readonly at: number; readonly request: string };
   /** When a change of the password began whose former one an operator no longer wants accepted. */
   readonly endFormerOf?: string;
+  readonly newPassword?: PasswordRequest;
+  readonly restore?: RestoreRequest;
   /** Nodes that an operator wants to switch off, and until when (ms). */
   readonly drains?: readonly { readonly node: string; readonly until?: number }[];
 }

@@ -1,10 +1,11 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { NodeStatus } from '../../crd/status.ts';
-import { isBehindGate } from '../facts/gate.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import type { UnitView } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
+import { isBehindGate } from '../facts/programs/gate.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -80,6 +81,6 @@ function finding(
   { what, node }: Readonly<Record<'what' | 'node', string>>,
 ): Finding {
   const names = units.map(({ name }) => name).join(', ');
-  const message = `${names} ${units.length === 1 ? 'is' : 'are'} ${what}. To set ${units.length === 1 ? 'it' : 'them'} up, run: ${installNode(target, node)}`;
-  return { reason: Reason.UnitNotSetUp, message };
+  const advice = say`${names} ${units.length === 1 ? 'is' : 'are'} ${what}. To set ${units.length === 1 ? 'it' : 'them'} up, run: ${installNode(target, node)}`;
+  return { reason: Reason.UnitNotSetUp, ...advice };
 }

@@ -63,6 +63,8 @@ function heardUntil(node: NodeFacts, view: ServerView, from: NodeFacts, { now, m
 function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
   const ended = endedAt(from, now);
   if (ended !== undefined) return lostAt >= ended - roundingMs && lostAt <= ended + silentMs;
+  const restarted = restartedAt(from, now);
+  if (restarted !== undefined) return lostAt <= restarted + silentMs;
   // A closed port shows that the process has ended, not when.
   const { redis, host } = from;
   const isThere = host.state === 'answers' && host.redisUnit?.state === 'running';
@@ -90,6 +92,13 @@ function endedAt({ host }: NodeFacts, now: number): number | undefined {
   if (host.state !== 'answers' || host.redisUnit?.endedSeconds === undefined) return undefined;
   if (host.redisUnit.state === 'running') return undefined;
   return now - host.redisUnit.endedSeconds * 1000;
+}
+
+/** When (ms) the process started that still loads its data. The previous one had exited by then. */
+function restartedAt({ redis }: NodeFacts, now: number): number | undefined {
+  return redis.state === 'loading' && redis.uptimeSeconds !== undefined
+    ? now - redis.uptimeSeconds * 1000
+    : undefined;
 }
 
 /** When (ms) it was proved to be off. */

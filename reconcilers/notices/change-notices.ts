@@ -34,6 +34,7 @@ export function changeNotices(before: Status, after: Status, target: Target): re
     ...drilled(before, after, target),
     ...recounted(before, after),
     ...restarted(before, after),
+    ...exited(before, after),
     ...rolledBack(before, after, target),
   ];
 }
@@ -60,13 +61,13 @@ const sentence = (words: readonly string[]): string =>
 /** How long clients and programs stood still. */
 function standstill({ writeGapSeconds: writes, unitsSeconds: programs }: TransitionRecord): string {
   const parts = [
-    ...(writes === undefined ? [] : [`writes for ${formatSeconds(writes)}`]),
+    ...(writes === undefined ? [] : [`no writes for ${formatSeconds(writes)}`]),
     // Programs that run can do nothing without Redis, so a shorter time would mislead.
     ...(programs === undefined || programs < (writes ?? 0)
       ? []
-      : [`the programs for ${formatSeconds(programs)}`]),
+      : [`the programs were started after ${formatSeconds(programs)}`]),
   ];
-  return parts.length === 0 ? '' : `stood still: ${parts.join(', ')}`;
+  return parts.join(', ');
 }
 
 function changed(record: TransitionRecord, target: Target): News {
@@ -75,6 +76,13 @@ function changed(record: TransitionRecord, target: Target): News {
   const common = { kind: 'PrimaryChanged', subject: `epoch-${epoch}` } as const;
   if (isOwnRestart(record))
     return { ...common, severity: 'critical', title: `${to} restarted without its newest data`, text: costs };
+  if (record.cause === Reason.Restored)
+    return {
+      ...common,
+      severity: 'info',
+      title: `${to} is primary now, after a restore`,
+      text: 'Its data was loaded from a backup.',
+    };
   if (kind === 'Adoption')
     return {
       ...common,
@@ -168,6 +176,21 @@ function restarted({ hungUnits: known = [] }: Status, { hungUnits = [] }: Status
       },
     ];
   });
+}
+
+function exited({ unitExits: known = [] }: Status, { unitExits = [] }: Status): readonly News[] {
+  return unitExits
+    .filter((exit) => !known.some(({ name, time }) => name === exit.name && time === exit.time))
+    .map(({ name, node, result }) => ({
+      kind: 'ProgramTrouble',
+      subject: `exited-${name}`,
+      severity: 'warning',
+      title:
+        result === 'watchdog'
+          ? `${name} hung on ${node}, and systemd's watchdog killed it`
+          : `${name} exited unexpectedly on ${node}`,
+      text: `It does no work until it has restarted and loaded. For the cause, run on ${node}: journalctl -u ${shellWord(name)}`,
+    }));
 }
 
 function rolledBack(before: Status, { failedAttempt: attempt }: Status, target: Target): readonly News[] {

@@ -1,5 +1,5 @@
 import type { FailingSink, Notice } from '../../crd/notice-status.ts';
-import { kindOf, type SinkSpec, sinkNames } from '../../crd/notify-spec.ts';
+import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { SinkReport } from '../facts/observation.ts';

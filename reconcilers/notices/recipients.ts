@@ -1,5 +1,5 @@
-import type { SinkSpec } from '../../crd/notify-spec.ts';
-import { kindOf, type NoticeKind, sinkNames, wantedKinds } from '../../crd/notify-spec.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
+import { kindOf, type NoticeKind, sinkNames, wantedKinds } from '../../crd/spec/notify-spec.ts';
 
 /** A sink that gets messages, as far as it matters when and for whom one is written. */
 export interface Recipient {

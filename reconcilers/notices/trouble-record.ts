@@ -3,8 +3,9 @@ import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import type { Draft } from './draft.ts';
+import { rowsFor } from './finding-rows.ts';
 import type { Recipient } from './recipients.ts';
-import { type Finding, judgeRow, type Row, troubleTable } from './troubles.ts';
+import { type Finding, judgeRow, type Row } from './troubles.ts';
 
 /** It must be over for so long (ms) before that is told. If it comes back sooner, it was never over. */
 const calmMs = 30_000;
@@ -24,7 +25,7 @@ export function troublesAfter(
   status: Status,
   { recipients, now }: { readonly recipients: readonly Recipient[]; readonly now: number },
 ): Told {
-  const all = troubleTable.map((row): Told => {
+  const all = rowsFor(status, before).map((row): Told => {
     const known = before.find(({ subject }) => subject === row.subject);
     const judged = judgeRow(row, status);
     if (known?.told === undefined && (judged === 'unclear' || judged === 'well'))

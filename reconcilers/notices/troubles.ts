@@ -1,6 +1,7 @@
 import type { Notice } from '../../crd/notice-status.ts';
-import type { NoticeKind } from '../../crd/notify-spec.ts';
+import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { Condition, Status } from '../../crd/status.ts';
+import { withCause } from '../findings/current.ts';
 import type { ConditionType } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -25,12 +26,14 @@ export interface Row {
   readonly graceMs?: number;
   /** It is told again when it has another reason: then another command may help. */
   readonly toldAgain?: true;
+  /** Acknowledging every finding of this condition silences the row. */
+  readonly condition?: ConditionType;
   /** The message when it is over. */
   readonly over: string;
   readonly judge: (conditions: Conditions, status: Status) => Judgement;
 }
 
-const unusable: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected];
+const unusable: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected, Reason.OtherController];
 /** Units on their way. That ends by itself, or with another reason. */
 const inMotion: readonly string[] = [Reason.UnitsStarting, Reason.UnitsStopping];
 /** The change of primary tells these itself, or a person has just asked for them. */
@@ -82,13 +85,7 @@ export const troubleTable: readonly Row[] = [
       if (available.status === 'True') return 'well';
       const isRefused = available.reason === Reason.PrimaryIsolatedFromController;
       const title = isRefused ? 'Understudy cannot reach the primary' : 'No primary takes writes';
-      const why = ready?.message ?? '';
-      // The reason why nobody takes over often begins with what is wrong.
-      const text = why.startsWith(available.message)
-        ? why
-        : available.message.includes(why)
-          ? available.message
-          : `${available.message} ${why}`;
+      const text = withCause(available, ready ?? available).message;
       const reason = ready?.reason ?? available.reason;
       return { reason, kind: 'ActionNeeded', severity: 'critical', title, text };
     },
@@ -168,6 +165,7 @@ export const troubleTable: readonly Row[] = [
   },
   {
     subject: 'request',
+    condition: 'PrimaryAsRequested',
     graceMs: 60_000,
     toldAgain: true,
     over: 'No request waits any more',
@@ -182,6 +180,7 @@ export const troubleTable: readonly Row[] = [
   },
   {
     subject: 'protection',
+    condition: 'FailoverReady',
     toldAgain: true,
     over: 'Protected again: a failover would succeed now',
     judge: (conditions) => {
@@ -199,6 +198,7 @@ export const troubleTable: readonly Row[] = [
   },
   {
     subject: 'drills',
+    condition: 'DrillsPass',
     over: 'Drills pass again',
     judge: (conditions) => {
       const drills = conditions('DrillsPass');
@@ -210,6 +210,7 @@ export const troubleTable: readonly Row[] = [
   },
   {
     subject: 'backups',
+    condition: 'BackupsGood',
     over: 'There is a good backup again',
     judge: (conditions) => {
       const backups = conditions('BackupsGood');
@@ -220,6 +221,7 @@ export const troubleTable: readonly Row[] = [
   },
   {
     subject: 'sinks',
+    condition: 'NotificationsDelivered',
     // Most services are back by then.
     graceMs: 600_000,
     over: 'Messages arrive everywhere again',

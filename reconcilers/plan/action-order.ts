@@ -13,6 +13,8 @@ function restsOn(later: Action, failed: Action): boolean {
     case 'stopUnits':
       // Units must have stopped before they start elsewhere, and before writes move to the new primary.
       return later.kind === 'startUnits' || later.kind === 'handOver';
+    case 'admitReplicas':
+      return later.kind === 'setGuard' || later.kind === 'promote' || later.kind === 'handOver';
     case 'preserve':
     case 'repoint':
       return 'node' in later && later.node === failed.node && later.kind !== 'stopUnits';

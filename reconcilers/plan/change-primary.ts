@@ -9,9 +9,9 @@ import { isUnderWay, openTransition, stepOf } from '../transition/open-transitio
 import { failover } from './failover.ts';
 import type { Plan } from './plan.ts';
 import { whatKeeps, wouldBeWiped } from './preserve.ts';
+import { stopDuplicates } from './programs/unit-placement.ts';
 import { refusedRole } from './refused-role.ts';
 import { switchover } from './switchover.ts';
-import { stopDuplicates } from './unit-placement.ts';
 
 /** A change of primary, from its record to the last repointed replica. */
 export function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {

@@ -1,15 +1,16 @@
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { addressAndPrograms, withoutActive } from '../facts/part-of-units.ts';
-import { historyOf } from '../facts/replication-history.ts';
+import { addressAndPrograms, withoutActive } from '../facts/programs/part-of-units.ts';
+import { historyOf } from '../facts/replication/replication-history.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import type { Finding } from '../reasons.ts';
+import { admitForFailover, mayConnectUnasked } from './admission.ts';
 import { fenceOldPrimary } from './fence-old-primary.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
-import type { UnitStart } from './unit-placement.ts';
-import { startBeside, stopElsewhere } from './unit-placement.ts';
+import type { UnitStart } from './programs/unit-placement.ts';
+import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
 
 interface Terms {
   readonly from: NodeFacts;
@@ -33,15 +34,19 @@ export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one connects. So its
   // replicas are repointed before the promotion.
   const isBefore = fence.byRefusal;
+  const admission = admitForFailover(group, to);
+  const isAdmissionFirst = mayConnectUnasked(group, to);
   return {
     actions: [
       ...(lead?.first ?? []),
       ...fence.actions,
+      ...(isAdmissionFirst ? admission : []),
       ...(isBefore ? moved.map((action) => ({ ...action, beforePromotion: true })) : []),
       promotion(from, to),
       // Clients are led to the new primary before programs have stopped on the old one.
       ...(lead?.actions ?? []),
       ...start.actions,
+      ...(isAdmissionFirst ? [] : admission),
       ...(isBefore ? [] : moved),
       { kind: 'persistRole', node: to.name },
     ],

@@ -1,8 +1,10 @@
 import type { Effect } from '../action.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { confirmOff } from '../facts/operator-command.ts';
+import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { maxLagSeconds } from '../fencing/isolated-writes.ts';
 import { isKeptWriting, isWatched, refusesWritesInMs } from '../fencing/lease.ts';
 import { proofOfFence, proofOfStop } from '../fencing/proofs.ts';
@@ -44,7 +46,12 @@ export function fenceOldPrimary(
   from: NodeFacts,
   analysis: Analysis | undefined,
 ): Fencing | Finding {
-  const need = analysis?.fence ?? 'none';
+  // Guarded replicas cannot connect to a Redis that was restarted outside its unit, so only its host would notice one.
+  const mayBeBack =
+    analysis?.reason === Reason.PrimaryStopped &&
+    from.redis.state === 'silent' &&
+    group.nodes.some(isGuarded);
+  const need = mayBeBack ? 'stopRedis' : (analysis?.fence ?? 'none');
   const steps = need === 'none' ? [] : fenceSteps(group, from, need);
   if ('reason' in steps) return steps;
   return { actions: steps, byRefusal: need === 'everything' && steps.length === 0 && from.off === undefined };
@@ -102,8 +109,8 @@ export function fencesAgain(group: GroupFacts, primary: NodeFacts): Effect[] {
 
 function unproved(group: GroupFacts, from: NodeFacts): Finding {
   const why = whyUnproved(group.nodes, from);
-  const message = `${from.name} may still be running, and ${why}. Power it off, then run: ${confirmOff(group, from.name)}`;
-  return { reason: Reason.FencingMissing, message };
+  const advice = say`${from.name} may still be running, and ${why}. Power it off, then run: ${confirmOff(group, from.name)}`;
+  return { reason: Reason.FencingMissing, ...advice };
 }
 
 function whyUnproved(nodes: readonly NodeFacts[], from: NodeFacts): string {
@@ -141,6 +148,6 @@ function waitsForLease(group: GroupFacts, from: NodeFacts, retryInMs: number): F
   const { name } = from;
   const byWatch = group.now + (refusesWritesInMs(from, group.now) ?? 0);
   const end = wholeSecond(byWatch);
-  const message = `${name} may still take writes. Its lease ends that by ${end} at the latest. To fail over sooner, power ${name} off and run: ${confirmOff(group, name)}`;
-  return { reason: Reason.WaitingForLease, message, retryInMs };
+  const advice = say`${name} may still take writes. Its lease ends that by ${end} at the latest. To fail over sooner, power ${name} off and run: ${confirmOff(group, name)}`;
+  return { reason: Reason.WaitingForLease, ...advice, retryInMs };
 }

@@ -2,12 +2,13 @@ import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { closedIds, copyHolding } from '../facts/kept-copies.ts';
-import { holdsMoreThan } from '../facts/replication-history.ts';
+import { closedIds, copyHolding } from '../facts/replication/kept-copies.ts';
+import { holdsMoreThan } from '../facts/replication/replication-history.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
-import { mayBePaused, whatKeeps } from './preserve.ts';
+import { heldBack } from './admission.ts';
+import { type Keeping, mayBePaused, whatKeeps } from './preserve.ts';
 import { refusedRole } from './refused-role.ts';
 
 interface Takeover {
@@ -51,6 +52,11 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
   const actions: Effect[] = [];
   const notFollowing: Record<string, Finding> = {};
   const waits: number[] = [];
+  const preserveFirst = (name: string, { finding, action, retryInMs }: Keeping): void => {
+    notFollowing[name] = finding;
+    if (action !== undefined) actions.push(action);
+    if (retryInMs !== undefined) waits.push(retryInMs);
+  };
   const extra = extraPrimaries(nodes, primary.name);
   // Extra primaries come first, since they accept writes. Copying a replica's data can take long.
   const inOrder = [...extra, ...othersThan(nodes, primary).filter((node) => !extra.includes(node))];
@@ -60,6 +66,8 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     if (follows === primary.name) {
       if (isHalfDemoted(status, node, primary.name))
         actions.push({ kind: 'repoint', node: name, to: primary.name, wasPrimary: true });
+      const held = heldBack(group, node, primary);
+      if (held !== undefined) preserveFirst(name, held);
       continue;
     }
     const source = extra.find((other) => isCopyOf(node, other));
@@ -73,9 +81,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     const keep = hasOwnData ? whatKeeps(group, node, primary.name) : undefined;
     // The place of the copy is recorded first: once the node is a replica, nothing else shows it.
     if (keep !== undefined) {
-      notFollowing[name] = keep.finding;
-      if (keep.action !== undefined) actions.push(keep.action);
-      if (keep.retryInMs !== undefined) waits.push(keep.retryInMs);
+      preserveFirst(name, keep);
       continue;
     }
     const refused = refusedRole(node);

@@ -1,3 +1,4 @@
+import { lacksKeys } from '../facts/replication/integrity.ts';
 import { Reason } from '../reasons.ts';
 
 /**
@@ -17,6 +18,8 @@ interface Position {
   readonly role: 'primary' | 'replica';
   readonly replicationId: string;
   readonly offset: number;
+  readonly persistentKeys?: number;
+  readonly errorReplies?: number;
 }
 
 /** The reply to a command; `position` is there when the command asked for one. */
@@ -55,6 +58,8 @@ export interface HandOverState {
   readonly reserveMs: number;
   /** The replication id of the old primary at the last look. If it has restarted since, it has another one. */
   readonly history?: string | undefined;
+  /** A replica with more `errorReplies` has rejected a write since the last probe. */
+  readonly knownErrorReplies?: number | undefined;
   readonly target?: Position;
   readonly promotedAt?: number;
   readonly polls: number;
@@ -134,6 +139,11 @@ const unknown = (message: string): HandOverEnd => ({
   message,
 });
 
+const incomplete = refusal(
+  Reason.CandidateDataIncomplete,
+  'The replica rejected writes or has fewer keys than the primary, so it needs a full resync. Check the log of its Redis.',
+);
+
 /** Feeds the reply to the last command; `now` in ms of the clock that beginHandOver got. */
 export function advanceHandOver(state: HandOverState, reply: HandOverReply, now: number): HandOverStep {
   return stages[state.stage](state, reply, now);
@@ -161,6 +171,8 @@ const afterPoll: Advance = (state, reply, now) => {
   if (position.role !== 'replica')
     return rollBack(state, refusal(Reason.RoleChanged, 'The new primary is no longer a replica.'));
   const reached = position.replicationId === target.replicationId && position.offset >= target.offset;
+  const hasRejected = (position.errorReplies ?? 0) > (state.knownErrorReplies ?? 0);
+  if (hasRejected || (reached && lacksKeys(position, target))) return rollBack(state, incomplete);
   const polls = state.polls + 1;
   const waiting = polls % pollsPerWatch === 0 ? 'watch' : 'poll';
   return withinPause({ ...state, polls }, reached ? 'confirm' : waiting, now);

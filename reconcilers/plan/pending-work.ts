@@ -1,5 +1,6 @@
 import type { Effect } from '../action.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
+import { processEvidence } from '../facts/process-evidence.ts';
 
 /** Nodes whose Redis this plan ends, or an earlier one stopped, if they have not answered since. */
 export function stoppedRedis(
@@ -9,8 +10,11 @@ export function stoppedRedis(
   const before = (status.stoppedRedis ?? []).filter((name) =>
     nodes.some((node) => node.name === name && node.data === undefined),
   );
+  const byOperator = nodes
+    .filter(({ host }) => processEvidence(host) === 'stoppedCleanly')
+    .map(({ name }) => name);
   const ends = (action: Effect) =>
-    (action.kind === 'fence' && action.method === 'stopRedis') ||
+    (action.kind === 'fence' && action.method === 'stopRedis' && !byOperator.includes(action.node)) ||
     (action.kind === 'kill' && action.units.includes(spec.redis.unit));
   const begun = planned.flatMap((action) => (ends(action) && 'node' in action ? [action.node] : []));
   return [...new Set([...before, ...begun])].sort();

@@ -5,14 +5,16 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
 import { allowStop } from './allow-stop.ts';
 import { changePrimary } from './change-primary.ts';
-import { unsavedWrites } from './config-files.ts';
+import { withoutRescue } from './no-rescue.ts';
 import type { Plan } from './plan.ts';
-import { openReplicas, openWhilePaused } from './redis-config.ts';
+import { stopDuplicates } from './programs/unit-placement.ts';
+import { endUnits } from './programs/unit-stop.ts';
+import { releaseGuard } from './release-guard.ts';
+import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
+import { openReplicas, openWhilePaused } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
 import { strike } from './strike.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
-import { stopDuplicates } from './unit-placement.ts';
-import { endUnits } from './unit-stop.ts';
 
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const plan = planned(group, verdict);
@@ -21,14 +23,14 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     ...switchOnAfterDrill(group, plan.actions),
     ...allowStop(group, verdict, plan.actions),
   ];
-  return last.length === 0 ? plan : { ...plan, actions: [...plan.actions, ...last] };
+  return { ...plan, actions: [...withSharedRewrites(plan.actions), ...last] };
 }
 
 function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const { spec, nodes } = group;
-  const { current, change, settled, remedy } = verdict;
+  const { current, change, settled, remedy, analysis, blocked } = verdict;
   if (verdict.blocked?.reason === Reason.OtherFailoverAgent) return { actions: [] };
-  if (spec.paused) return { actions: whilePaused(group, current) };
+  if (spec.paused) return { actions: [...releaseGuard(group, 'paused'), ...whilePaused(group, current)] };
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
   if (settled && current !== undefined) return arrangeAround(group, nodeOf(group, current));
   const held = group.held.map(({ name }) => name);
@@ -37,11 +39,16 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     ...nodes.flatMap((node) => endUnits(node, held, group.now)),
     ...openReplicas(nodes),
   ];
+  const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
+  if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {
+    const plan = withoutRescue(group, nodeOf(group, current), blocked);
+    return { ...plan, actions: [...others, ...plan.actions, ...(remedy === undefined ? [] : [remedy])] };
+  }
   return { actions: remedy === undefined ? others : [...others, remedy] };
 }
 
 /**
- * The only actions for a paused group: its primary accepts writes without a replica, also after a restart. Roles that a person
+ * The primary of a paused group accepts writes without a replica, also after a restart. Roles that a person
  * changes meanwhile are left alone.
  */
 function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {

@@ -1,13 +1,14 @@
 import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { copyHolding, isWithin } from '../facts/kept-copies.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { HostView, ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
-import type { Preserving } from '../facts/preserving.ts';
-import { retryAt } from '../facts/preserving.ts';
-import { isAheadBy, relateFurther } from '../facts/replication-history.ts';
+import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
+import type { Preserving } from '../facts/replication/preserving.ts';
+import { retryAt } from '../facts/replication/preserving.ts';
+import { isAheadBy, relateFurther } from '../facts/replication/replication-history.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import type { Finding } from '../reasons.ts';
@@ -95,6 +96,8 @@ function whyNoCopy(
     readonly under: Preserving | undefined;
   },
 ): string | undefined {
+  if (host.state === 'none')
+    return `${hostTrouble(node, host)}, so its data cannot be copied there. Save it yourself with redis-cli --rdb.`;
   if (host.state !== 'answers')
     return `${hostTrouble(node, host)}, so its data cannot be copied there. Bring that host back.`;
   if (lacksRoom(host, view)) return "its host's disk has no room for a copy. Free space there (df -h).";
@@ -152,6 +155,6 @@ function notCopied(
   group: GroupFacts,
   { node, primary, why }: { readonly node: string; readonly primary: string; readonly why: string },
 ): Finding {
-  const message = `${node} has data that ${primary} does not have, and ${why} The controller tries again. To give that data up instead, run: ${acceptDataOf(group, primary)}`;
-  return { reason: Reason.PreserveImpossible, message, asksForData: true };
+  const advice = say`${node} has data that ${primary} does not have, and ${why} The controller tries again. To give that data up instead, run: ${acceptDataOf(group, primary)}`;
+  return { reason: Reason.PreserveImpossible, ...advice, asksForData: true };
 }

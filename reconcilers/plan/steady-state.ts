@@ -1,21 +1,24 @@
 import type { Effect } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
+import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isNeverStarted } from '../facts/never-started.ts';
+import { isNeverStarted } from '../facts/programs/never-started.ts';
 import { hungPrograms } from '../primary/hung-programs.ts';
 import { Reason } from '../reasons.ts';
 import { unfinishedSteps } from '../transition/unfinished-steps.ts';
-import { unsavedWrites } from './config-files.ts';
+import { guardActions } from './admission.ts';
 import { fencesAgain } from './fence-old-primary.ts';
 import { makeReplicas } from './followers.ts';
-import { rotationActions } from './password-rotation.ts';
 import type { Plan } from './plan.ts';
-import { configActions, refusedSetting } from './redis-config.ts';
-import { rehearsals } from './rehearsals.ts';
+import { rehearsals } from './programs/rehearsals.ts';
+import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
+import { endUnits } from './programs/unit-stop.ts';
+import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
+import { unsavedWrites } from './settings/config-files.ts';
+import { newPasswordActions } from './settings/new-password.ts';
+import { rotationActions } from './settings/password-rotation.ts';
+import { configActions, refusedSetting } from './settings/redis-config.ts';
 import { askWhetherOff, switchOn } from './switched-off.ts';
-import { startBeside, stopElsewhere } from './unit-placement.ts';
-import { endUnits } from './unit-stop.ts';
-import { warmStandbys } from './warm-standby.ts';
 
 /** Why programs wait for a node that does not answer. */
 const unproved: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotProvedStopped];
@@ -26,17 +29,24 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts): Plan {
   const start = startBeside(group, primary, stops);
   const replicas = makeReplicas(group, primary);
   const unfinished = unfinishedSteps(group, primary);
+  const settings = configActions(group, primary, replicas.actions);
+  // A restore leaves the primary closed, and programs must be able to write when they start.
+  const isClosed =
+    group.status.restores !== undefined && primary.data !== undefined && isClosedToWrites(primary.data);
   const arranged: readonly Effect[] = [
+    ...(isClosed ? settings : []),
     ...reopened(primary, group.now),
     ...unfinished.release,
     ...stops,
     ...start.actions,
     ...endUnits(primary, toEnd(group, primary), group.now),
+    ...guardActions(group, primary),
     ...replicas.actions,
     ...unfinished.persist,
     ...redisStarts(group),
-    ...rotationActions(group),
-    ...configActions(group, primary, replicas.actions),
+    ...withWaitingRestarted(group, primary, rotationActions(group)),
+    ...newPasswordActions(group),
+    ...(isClosed ? [] : settings),
     ...fencesAgain(group, primary),
   ];
   const waitsForProof = start.blocked !== undefined && unproved.includes(start.blocked.reason);

@@ -1,6 +1,8 @@
 import type { Effect } from '../action.ts';
+import { runOn, say, theController } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
+import { shellWord } from '../facts/shell-word.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -24,15 +26,15 @@ export function switchedOff(node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
   if (fence === undefined || !isSwitchedOff(node)) return undefined;
   const { ssh, command, powerOn } = fence;
-  const login = `ssh ${ssh.port === 22 ? '' : `-p ${ssh.port} `}${ssh.user}@${ssh.host}`;
+  const login = ['ssh', ...(ssh.port === 22 ? [] : ['-p', String(ssh.port)]), `${ssh.user}@${ssh.host}`];
   const start = powerOn ?? command.map((word) => (word === 'stop' ? 'start' : word));
   const how =
     powerOn === undefined && !command.includes('stop')
       ? 'Switch it on again.'
-      : `To switch it on${powerOn === undefined ? '' : ' now'}, run: ${login} ${start.join(' ')}`;
+      : say`To switch it on${powerOn === undefined ? '' : ' now'}, run: ${runOn(theController, ...login, ...start.map(shellWord))}`;
   const own = powerOn === undefined ? '' : 'The controller switches it on again by itself (fence.powerOn). ';
-  const message = `${node.name} is off: the controller switched it off to make sure that nothing runs there. ${own}${how}`;
-  return { reason: Reason.NodeSwitchedOff, message };
+  const advice = say`${node.name} is off: the controller switched it off to make sure that nothing runs there. ${own}${how}`;
+  return { reason: Reason.NodeSwitchedOff, ...advice };
 }
 
 /** Switches a fenced node on again, once another node is primary and its programs run. */

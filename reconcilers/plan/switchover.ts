@@ -3,13 +3,14 @@ import { firstAmong } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { addressAndPrograms } from '../facts/part-of-units.ts';
+import { addressAndPrograms } from '../facts/programs/part-of-units.ts';
 import { briefSilence } from '../primary/brief-silence.ts';
 import type { Finding } from '../reasons.ts';
+import { admitForSwitchover } from './admission.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
-import { startBeside, stopElsewhere } from './unit-placement.ts';
-import { stillStopping } from './unit-stop.ts';
+import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
+import { stillStopping } from './programs/unit-stop.ts';
 
 /**
  * Planned maintenance, as the runbook has it: stop the programs on the primary, wait until the replica has caught up,
@@ -26,6 +27,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
   const isSlow = haveSlowStart(to);
   return {
     actions: [
+      ...admitForSwitchover(group, from, to),
       ...(address === undefined ? [] : [{ kind: 'expectAddress' as const, node: to.name }]),
       ...stops,
       // One action pauses writes, waits for the replica and swaps the roles: no write is lost in between.
@@ -35,6 +37,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
         to: to.name,
         budgetMs: group.spec.switchover.catchUpTimeoutSeconds * 1000,
         ...(from.primary === undefined ? {} : { history: from.primary.replicationId }),
+        ...(to.integrity === undefined ? {} : { knownErrorReplies: to.integrity.errorReplies }),
       },
       ...(address === undefined ? [] : [moveOf(address, from, to)]),
       ...(isSlow ? [oldRole] : []),

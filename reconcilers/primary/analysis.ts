@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import { Reason } from '../reasons.ts';
+import { type Advice, Reason } from '../reasons.ts';
 import type { Evidence } from './evidence.ts';
 
 /** How the old primary must be fenced before another node may take writes. */
@@ -248,7 +248,7 @@ export const analysisTable: readonly Row[] = [
   },
 ];
 
-export interface Analysis {
+export interface Analysis extends Advice {
   readonly reason: Reason;
   readonly verdict: 'alive' | 'dead' | 'wait';
   readonly fence: FenceNeed;

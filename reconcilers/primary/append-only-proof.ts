@@ -1,7 +1,7 @@
 import type { LastSeen } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { pingBytes } from '../facts/replication-history.ts';
+import { pingBytes } from '../facts/replication/replication-history.ts';
 
 /** Size of a command that a clean stop sends to the replicas. Like the PING every second, it is in the stream but not in the file. */
 const getAckBytes = 37;
@@ -11,22 +11,33 @@ const getAckBytes = 37;
  * file, so the primary begins a history without a former one, as if it had lost everything. The file's size shows that it
  * has not: between two looks the file grows by as much as the replicas receive.
  */
-export function appendOnlyFileIsWhole(
-  { status, now }: Pick<GroupFacts, 'status' | 'now'>,
-  { name, memory, data }: Pick<NodeFacts, 'name' | 'memory' | 'data'>,
+export function appendOnlyFileIsWhole(group: Group, primary: Returned, replica: ServerView): boolean {
+  return (appendOnlySurplus(group, primary, replica) ?? -1) >= 0;
+}
+
+type Group = Pick<GroupFacts, 'status' | 'now'>;
+type Returned = Pick<NodeFacts, 'name' | 'memory' | 'data'>;
+
+/**
+ * Bytes in the primary's file beyond the writes that the replica received: negative if its tail is lost, undefined if the two
+ * cannot be compared. Only 0 is a proof, since writes after the restart may hide a lost tail.
+ */
+export function appendOnlySurplus(
+  { status, now }: Group,
+  { name, memory, data }: Returned,
   replica: ServerView,
-): boolean {
+): number | undefined {
   const { seenBefore, returnedAofBytes, wholeReturns = [] } = memory;
   const recorded = status.currentPrimary === name ? status.primaryLastSeen : undefined;
   const returned = returnedAofBytes ?? data?.aofBytes;
   // A controller that has just started never saw the primary before. Then the position in status counts.
   const before = seenBefore ?? recorded;
-  if (before === undefined || returned === undefined) return false;
-  if (heldOf(replica, before.replicationId) !== undefined) return holdsAll(before, returned, replica, now);
+  if (before === undefined || returned === undefined) return undefined;
+  if (heldOf(replica, before.replicationId) !== undefined) return surplus(before, returned, replica, now);
   // The primary restarted several times while the store accepted no writes, and its file never shrank.
   const first = wholeReturns.find(({ replicationId }) => heldOf(replica, replicationId) !== undefined);
   const size = first?.aofBytes ?? (wholeReturns.length === 1 ? sizeAtStart(before) : undefined);
-  return recorded !== undefined && size !== undefined && holdsAll(recorded, size, replica, now);
+  return recorded === undefined || size === undefined ? undefined : surplus(recorded, size, replica, now);
 }
 
 /**
@@ -46,12 +57,37 @@ function heldOf(
   return previousReplicationId === history ? previousEndOffset - 1 : undefined;
 }
 
-/** Whether the file has grown since `before` by at least as much as the replica received. */
-function holdsAll(before: LastSeen, returned: number, replica: ServerView, now: number): boolean {
+/** By how much more the file has grown since `before` than the writes that the replica received. */
+function surplus(before: LastSeen, returned: number, replica: ServerView, now: number): number | undefined {
   const held = heldOf(replica, before.replicationId);
-  if (before.aofBytes === undefined || held === undefined) return false;
-  const seconds = Math.max(0, now - Date.parse(before.time)) / 1000;
-  const notInFile = pingBytes * Math.ceil(seconds + 1) + getAckBytes;
-  const grown = Math.max(0, held - before.offset - notInFile);
-  return returned >= before.aofBytes + grown;
+  if (before.aofBytes === undefined || held === undefined) return undefined;
+  const grown = returned - before.aofBytes;
+  if (grown < 0) return grown;
+  const written = writtenSince(before, replica);
+  if (written !== undefined) return grown - written;
+  const notInFile = held - before.offset - grown;
+  return isOnlyProtocol(notInFile, linkedSeconds(before, replica, now)) ? 0 : -notInFile;
+}
+
+/** The exact size of the writes since `before`, from the replica's own file. That holds no PINGs either. */
+function writtenSince(before: LastSeen, replica: ServerView): number | undefined {
+  const { runId, role, aofBytes, aofBaseBytes } = replica;
+  const file = before.replicaFiles?.find((one) => one.runId === runId && one.aofBaseBytes === aofBaseBytes);
+  if (file === undefined || role !== 'replica' || aofBytes === undefined || aofBytes < file.aofBytes)
+    return undefined;
+  // No write is as short as a PING, so both files held the same writes then.
+  return Math.abs(before.offset - file.offset) <= pingBytes ? aofBytes - file.aofBytes : undefined;
+}
+
+/** For how long after `before` the replica can have received PINGs. A dead primary sends none. */
+function linkedSeconds({ time }: LastSeen, replica: ServerView, now: number): number {
+  const down = replica.role === 'replica' ? (replica.linkDownSeconds ?? 0) : 0;
+  return Math.max(0, (now - Date.parse(time)) / 1000 - down);
+}
+
+/** Whether whole PINGs, and the GETACK of a clean stop, add up to exactly this many bytes. */
+function isOnlyProtocol(bytes: number, seconds: number): boolean {
+  return [bytes, bytes - getAckBytes].some(
+    (rest) => rest >= 0 && rest % pingBytes === 0 && rest / pingBytes <= Math.ceil(seconds + 1),
+  );
 }

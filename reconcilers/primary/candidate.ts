@@ -1,11 +1,13 @@
 import type { Check } from '../checklist.ts';
 import { firstFinding } from '../checklist.ts';
+import { say } from '../facts/advice.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
-import { holdsMoreThan, relate } from '../facts/replication-history.ts';
+import { holdsMoreThan, relate } from '../facts/replication/replication-history.ts';
+import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isCurrentOverride } from '../facts/situation.ts';
 import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
@@ -13,6 +15,7 @@ import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { handedTo } from '../transition/handed-over.ts';
 import type { Candidacy, Succession } from './candidacy.ts';
+import { appliedEveryWrite, wasNotEmptied } from './complete-data.ts';
 import { heardEnough, isCloseBehind, orGiveUp } from './enough-data.ts';
 import { tooSmallFor } from './memory-limit.ts';
 import { howToStart, howToWake } from './remedy.ts';
@@ -22,16 +25,16 @@ const mayBePromoted: Check<Candidacy> = ({ group, node, data }) =>
   data.priority === 0
     ? {
         reason: Reason.CandidatePriorityZero,
-        message: `${node.name} has replica-priority 0, so it never becomes primary. To allow it, run on ${node.name}: ${lastingRedisCommand(group.spec, node, 'CONFIG SET replica-priority 100')}`,
+        ...say`${node.name} has replica-priority 0, so it never becomes primary. To allow it, run on ${node.name}: ${lastingRedisCommand(group.spec, node, ['CONFIG', 'SET', 'replica-priority', '100'])}`,
       }
     : undefined;
 
-/** Only for a switchover. In a failover a node with a failing disk is the last choice, but better than none. */
+/** Only for a switchover. In a failover a node with a failing disk takes over if it has the most data. */
 const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
   planned && data.diskFailing
     ? {
         reason: Reason.CandidateDiskFailing,
-        message: `${node.name} cannot write to its disk. Free space there, then run there: ${redisCommand(group.spec, node, 'BGSAVE')}`,
+        ...say`${node.name} cannot write to its disk. Free space there, then run there: ${redisCommand(group.spec, node, ['BGSAVE'])}`,
       }
     : undefined;
 
@@ -103,8 +106,19 @@ const wasInSync: Check<Candidacy> = (candidacy) => {
   return planned || data.keys === 0 ? finding : orGiveUp(candidacy, finding);
 };
 
-const linkIsUp: Check<Candidacy> = ({ node, planned, data }) => {
+const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   if (!planned || data.role !== 'replica' || data.link !== 'down') return undefined;
+  // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.
+  if (from.primary?.diskFailing === true) {
+    const { replicationId, offset } = from.primary;
+    if (data.replicationId === replicationId && data.offset >= offset) return undefined;
+    const advice = say`${node.name} is behind and disconnected: ${from.name} cannot write to its disk, and may refuse replicas (MISCONF). Free space there. If only snapshots fail, you can instead run on ${from.name}: ${redisCommand(group.spec, from, ['CONFIG', 'SET', 'stop-writes-on-bgsave-error', 'no'])}`;
+    return { reason: Reason.CandidateLinkDown, ...advice };
+  }
+  if (from.data !== undefined && isGuarded(node) && !admittedBy(from).includes(node.name)) {
+    const message = `The resync guard keeps ${node.name} from connecting to ${from.name} until a controller has compared their data. ${node.name} may have data that ${from.name} has lost: do not restart it or change its replication login.`;
+    return { reason: Reason.CandidateLinkDown, message };
+  }
   const message = `${node.name} is connecting to its primary. That takes a few seconds after a start. If it lasts, look at the log of its Redis: masterauth or the address may be wrong, or it may be an older Redis than the primary's.`;
   return { reason: Reason.CandidateLinkDown, message };
 };
@@ -114,6 +128,8 @@ const checks: readonly Check<Candidacy>[] = [
   isReplicaOfIt,
   holdsWhatWasLost,
   isNotSyncing,
+  wasNotEmptied,
+  appliedEveryWrite,
   linkIsUp,
   wasInSync,
   isCloseBehind,
@@ -132,13 +148,13 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   if (isDrained(group, node) && !isWayBack)
     return {
       reason: Reason.NodeDrained,
-      message: `${name} is drained: it may be switched off, so it does not take over. ${howToUndrain(group, name)}`,
+      ...say`${name} is drained: it may be switched off, so it does not take over. ${howToUndrain(group, name)}`,
     };
   if (data === undefined) {
     const trouble = `${name} ${redisTrouble(node.redis)}.`;
     const remedy = howToStart(node) ?? (from.primary === undefined ? undefined : howToWake(node));
-    const message = remedy === undefined ? trouble : `${trouble} ${remedy}`;
-    return { reason: Reason.CandidateUnreachable, message };
+    const advice = remedy === undefined ? { message: trouble } : say`${trouble} ${remedy}`;
+    return { reason: Reason.CandidateUnreachable, ...advice };
   }
   if (node.isLeaving && name !== from.name)
     return {

@@ -2,15 +2,15 @@ import type { Status } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { isAheadBy, relate } from '../facts/replication-history.ts';
+import { relate } from '../facts/replication/replication-history.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
 
 /**
  * The best node to take over from a dead `from` (or `from` itself, if it was only demoted). First counts who has the most
- * data, as far as it can be compared; then the target of the open change, then the requested node, then the order in the
- * spec. `asked` takes over instead if it may, unless another node has more data by more than maxLagBytes.
+ * data, as far as it can be compared: any write may have been confirmed to WAIT. Among equals `asked` wins, then a working
+ * disk, the target of the open change, the lower replica-priority, spec.primary, and the order in the spec.
  */
 export function chooseSuccessor(
   group: GroupFacts,
@@ -28,24 +28,16 @@ export function chooseSuccessor(
   const refusals = refused.map(({ finding }) => finding);
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
   const eligible = allowed.filter((node) => !stale.some((other) => isBehind(node, other.node)));
-  eligible.sort((a, b) => rank(group, a, from) - rank(group, b, from));
+  eligible.sort((a, b) => rank(group, a, from) - rank(group, b, from) || byPreference(group, a, b));
   const { status } = group;
-  const { maxLagBytes } = group.spec.failover;
   const most = withMostData(status, eligible);
   if (most === undefined) return { refusals };
-  const sound = withMostData(
-    status,
-    eligible.filter(({ data }) => data?.diskFailing !== true),
-  );
-  /** Whether preferring a requested node, or one with a working disk, would give up more data than the policy allows. */
-  const holdsTooMuchMore = (one: NodeFacts, other: NodeFacts) => {
-    if (one.name === other.name || one.data === undefined || other.data === undefined) return false;
-    const relation = relate(one.data, other.data);
-    return relation.kind === 'unrelated' ? holdsMore(status, one, other) : isAheadBy(relation, maxLagBytes);
-  };
-  const best = sound === undefined || holdsTooMuchMore(most, sound) ? most : sound;
-  const wanted = eligible.find(({ name }) => name === asked);
-  return { name: wanted !== undefined && !holdsTooMuchMore(best, wanted) ? wanted.name : best.name };
+  const equals = eligible.filter((node) => !holdsMore(status, most, node));
+  const best =
+    equals.find(({ name }) => name === asked) ??
+    equals.find(({ data }) => data?.diskFailing !== true) ??
+    most;
+  return { name: best.name };
 }
 
 /**
@@ -84,12 +76,12 @@ function isRecorded(status: Status, name: string, data: ServerView): boolean {
   return data.replicationId === own || data.previousReplicationId === own || wentOn;
 }
 
-function rank(
-  { status, spec }: Pick<GroupFacts, 'status' | 'spec'>,
-  { name }: NodeFacts,
-  from: NodeFacts,
-): number {
+function rank({ status }: Pick<GroupFacts, 'status'>, { name }: NodeFacts, from: NodeFacts): number {
   if (name === status.transition?.to) return 0;
-  if (name === from.name) return 1;
-  return name === spec.primary ? 2 : 3;
+  return name === from.name ? 1 : 2;
+}
+
+function byPreference({ spec }: Pick<GroupFacts, 'spec'>, one: NodeFacts, other: NodeFacts): number {
+  const byPriority = (one.data?.priority ?? 0) - (other.data?.priority ?? 0);
+  return byPriority || Number(other.name === spec.primary) - Number(one.name === spec.primary);
 }

@@ -1,4 +1,5 @@
 import { blockedBy } from '../checklist.ts';
+import { joined, runOn, say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -8,7 +9,7 @@ import { confirmOff } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
 import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Advice, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
 import { isPlanned } from '../transition/change.ts';
 import type { Analysis } from './analysis.ts';
@@ -45,9 +46,9 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const { status, spec } = group;
   const watched = group.nodes.find(({ data }) => data?.otherAgent === true);
   if (watched !== undefined) {
-    const message = `A Sentinel watches ${watched.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. For each Sentinel, with the name that it has for the group, run: redis-cli -p 26379 SENTINEL REMOVE NAME`;
+    const advice = say`A Sentinel watches ${watched.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. For each Sentinel, with the name that it has for the group, run: ${runOn(watched.name, 'redis-cli', '-p', '26379', 'SENTINEL', 'REMOVE', 'NAME')}`;
     const known = status.currentPrimary === undefined ? {} : { current: status.currentPrimary };
-    return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, message } };
+    return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, ...advice } };
   }
   const expected = expectedPrimary(group);
   if (expected.kind === 'none') {
@@ -85,14 +86,21 @@ const blocking = (finding: Finding): Answer => {
 function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
   const { name, host } = node;
   const why = analysis.reason === Reason.PrimaryHostDown ? whyHostTellsNothing(host) : undefined;
-  const message =
-    why === undefined
-      ? analysis.message
-          .replaceAll('{node}', name)
-          .replace('{trouble}', () => redisTrouble(node.redis))
-          .replaceAll(/\{([A-Z ]+)\}/g, (_all, words: string) => redisCommand(spec, node, words))
-      : `Redis on ${name} does not answer, and its replicas have lost contact. Its host answers, but ${why}`;
-  return { ...analysis, message };
+  if (why !== undefined) {
+    const message = `Redis on ${name} does not answer, and its replicas have lost contact. Its host answers, but ${why}`;
+    return { ...analysis, message };
+  }
+  const filled = (field: string) =>
+    field === 'node'
+      ? name
+      : field === 'trouble'
+        ? redisTrouble(node.redis)
+        : redisCommand(spec, node, field.split(' '));
+  const { message: template } = analysis;
+  return {
+    ...analysis,
+    ...joined(template.split(/[{}]/).map((part, at) => (at % 2 === 0 ? part : filled(part)))),
+  };
 }
 
 function whyHostTellsNothing(host: HostView): string | undefined {
@@ -112,11 +120,12 @@ function aliveThere({ name, memory }: NodeFacts, now: number): Answer | undefine
   return { blocked: { reason: Reason.PrimaryIsolated, message }, decidesInMs: left };
 }
 
-function whileWaiting(group: GroupFacts, current: NodeFacts, { reason, message }: Analysis): Answer {
-  if (reason !== Reason.PrimaryUnreachable) return { blocked: { reason, message } };
+function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis): Answer {
+  const { reason } = analysis;
+  if (reason !== Reason.PrimaryUnreachable) return { blocked: { reason, ...say`${analysis}` } };
   const remedy = redisToStart(group, current);
   const back = wayBack(group, current, remedy);
-  const blocked = { reason, message: `${message}${back === '' ? wayOn(group, current) : back}` };
+  const blocked = { reason, ...say`${analysis}${back.message === '' ? wayOn(group, current) : back}` };
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }
 
@@ -124,11 +133,11 @@ function whileWaiting(group: GroupFacts, current: NodeFacts, { reason, message }
  * Another node has data, but does not follow the silent primary, so it cannot tell whether that one is alive. Example: the
  * new primary dies right after a failover, and the old one is back.
  */
-function wayOn(group: GroupFacts, { name, host }: NodeFacts): string {
+function wayOn(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
   const heir = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
   if (heir === undefined || host.state !== 'silent')
     return ` Start ${name} or its replica, or repair the network.`;
-  return ` Start ${name}. To continue with the data of ${heir.name} instead, power ${name} off and run: ${confirmOff(group, name)}`;
+  return say` Start ${name}. To continue with the data of ${heir.name} instead, power ${name} off and run: ${confirmOff(group, name)}`;
 }
 
 /** The primary is alive: does somebody request another one, and can it take over? */
@@ -197,10 +206,10 @@ function nobody(
   from: NodeFacts,
   { analysis, refusals }: { readonly analysis: Analysis; readonly refusals: readonly Finding[] },
 ): Answer {
-  const why = refusals.map((finding) => finding.message).join('\n');
+  const why = joined(refusals, '\n');
   const remedy = redisToStart(group, from);
-  const message = `${analysis.message} No node can take over. ${why}${wayBack(group, from, remedy)}`;
-  const blocked = { reason: Reason.NoEligibleCandidate, message };
+  const advice = say`${analysis} No node can take over. ${why}${wayBack(group, from, remedy)}`;
+  const blocked = { reason: Reason.NoEligibleCandidate, ...advice };
   return remedy === undefined ? { blocked } : { blocked, remedy };
 }
 

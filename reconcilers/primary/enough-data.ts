@@ -1,10 +1,11 @@
 import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
-import { isAheadBy, relate } from '../facts/replication-history.ts';
+import { isAheadBy, relate } from '../facts/replication/replication-history.ts';
 import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -87,7 +88,7 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
   const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
   return {
     reason: lacks ? Reason.CandidateTooFarBehind : Reason.CandidateHistoryUnknown,
-    message: `${name} restarted without ${missing}. To continue with ${name} without that, run: ${acceptDataOf(group, name)}`,
+    ...say`${name} restarted without ${missing}. To continue with ${name} without that, run: ${acceptDataOf(group, name)}`,
     asksForData: true,
   };
 }
@@ -129,15 +130,15 @@ function lostWhatItWasHanded(
 }
 
 /** Adds the operator's choices to the finding. While the primary is alive there are none: its replica will catch up. */
-export function orGiveUp(candidacy: Candidacy, { reason, message }: Finding): Finding {
+export function orGiveUp(candidacy: Candidacy, finding: Finding): Finding {
   const { group, node, from } = candidacy;
-  if (asItWas(group, from) !== undefined && !candidacy.isStale) return { reason, message };
+  if (asItWas(group, from) !== undefined && !candidacy.isStale) return finding;
   const command = acceptDataOf(group, node.name);
   const wayOut =
     from.data === undefined
-      ? `Start ${from.name} with its data. To give that data up instead, run: ${command}`
-      : `To continue with the data of ${node.name}, run: ${command}`;
-  return { reason, message: `${message} ${wayOut}`, asksForData: true };
+      ? say`Start ${from.name} with its data. To give that data up instead, run: ${command}`
+      : say`To continue with the data of ${node.name}, run: ${command}`;
+  return { ...finding, ...say`${finding} ${wayOut}`, asksForData: true };
 }
 
 /** The candidate lost contact only recently. However close it was then, the primary may have accepted many writes since. */
@@ -145,11 +146,12 @@ export const heardEnough: Check<Candidacy> = ({ group, node, from, accepted }) =
   const { name } = node;
   if (accepted || name === from.name || from.data !== undefined) return undefined;
   const { maxLagBytes } = group.spec.failover;
-  const tolerated = toleratedMs(group.spec);
+  // Otherwise a long wait for another replica would itself disqualify every candidate.
+  const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
   if (unreplicatedMs(node, from, { now: group.now, maxLagBytes }) <= tolerated) return undefined;
   return {
     reason: Reason.CandidateStalenessUnknown,
-    message: `${name} may be missing recent writes: ${from.name} may have taken some after ${name} lost contact with it. Start ${from.name}. To give those writes up and continue with ${name}, run: ${acceptDataOf(group, name)}`,
+    ...say`${name} may be missing recent writes: ${from.name} may have taken some after ${name} lost contact with it. Start ${from.name}. To give those writes up and continue with ${name}, run: ${acceptDataOf(group, name)}`,
     asksForData: true,
   };
 };

@@ -1,11 +1,12 @@
 import type { Transition } from '../../crd/status.ts';
+import { joined, say } from '../facts/advice.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { askedEpoch, highestEpoch, othersThan } from '../facts/group-facts.ts';
 import type { ReplicaView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
-import { relate } from '../facts/replication-history.ts';
+import { relate } from '../facts/replication/replication-history.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
 import type { Finding } from '../reasons.ts';
@@ -116,8 +117,8 @@ function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaV
     replica.link === 'up'
       ? 'That server is running. To give it up instead, first stop the programs and Redis there, then run'
       : 'If it is gone for good, run';
-  const message = `${name} replicates from ${host}:${port}, which is not in spec.nodes, so no node here is promoted. If that server is in use, add it to spec.nodes, switch over, then remove it. ${otherwise}: ${acceptDataOf(group, name)}`;
-  return { reason: Reason.FollowsUnknownServer, message, asksForData: true };
+  const advice = say`${name} replicates from ${host}:${port}, which is not in spec.nodes, so no node here is promoted. If that server is in use, add it to spec.nodes, switch over, then remove it. ${otherwise}: ${acceptDataOf(group, name)}`;
+  return { reason: Reason.FollowsUnknownServer, ...advice, asksForData: true };
 }
 
 /** The operator's own answer, for the present epoch. */
@@ -154,10 +155,10 @@ function firstPrimary(group: GroupFacts): Expected {
 
 function undecided(group: GroupFacts): Finding {
   const choices = group.nodes.map(
-    ({ name }) => `\nTo keep the data of ${name}, run: ${acceptDataOf(group, name)}`,
+    ({ name }) => say`\nTo keep the data of ${name}, run: ${acceptDataOf(group, name)}`,
   );
-  const message = `Several nodes have data, and none has all of it. Choose the node whose data to keep; the data of the others is copied aside first.${choices.join('')}`;
-  return { reason: Reason.SplitBrainUndecided, message, asksForData: true };
+  const advice = say`Several nodes have data, and none has all of it. Choose the node whose data to keep; the data of the others is copied aside first.${joined(choices)}`;
+  return { reason: Reason.SplitBrainUndecided, ...advice, asksForData: true };
 }
 
 /** Every other node is empty, copies this one, or has a history that is a part of this one's. */

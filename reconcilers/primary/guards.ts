@@ -1,10 +1,12 @@
 import type { Check } from '../checklist.ts';
 import { firstFinding } from '../checklist.ts';
 import { isOfDrill } from '../drill/drill.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
-import { operatorCommand } from '../facts/operator-command.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
@@ -14,6 +16,7 @@ import { Reason } from '../reasons.ts';
 import { longestRetryMs } from '../transition/failed-attempt.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { isWatchStop } from '../transition/watch-stops.ts';
+import { awaitedReplica } from './awaited-replica.ts';
 import { briefSilence } from './brief-silence.ts';
 import { whyNotTakeOver } from './candidate.ts';
 import { askedInstead } from './request.ts';
@@ -61,6 +64,12 @@ const hasCooledDown: Check<Failover> = (failover) => {
   return { reason, message, retryInMs };
 };
 
+const replicasAnswer: Check<Failover> = (failover) => {
+  const { group, from, to } = failover;
+  if (from === undefined || to?.primary !== undefined || isAsked(failover)) return undefined;
+  return awaitedReplica(group, from);
+};
+
 /**
  * Guards of the operator's policy: they hold until a person edits the spec. FailoverReady runs both lists without `to`, so a
  * check of the node that takes over belongs in candidate.ts.
@@ -68,7 +77,7 @@ const hasCooledDown: Check<Failover> = (failover) => {
 export const policyGuards: readonly Check<Failover>[] = [modeAllows];
 
 /** Guards that end by themselves. They say when, by retryInMs, if that is known. */
-export const passingGuards: readonly Check<Failover>[] = [hasCooledDown];
+export const passingGuards: readonly Check<Failover>[] = [hasCooledDown, replicasAnswer];
 
 /**
  * Why a failover that is due waits, with the command that does not wait. The guards do not apply when the primary restarted
@@ -81,10 +90,10 @@ export function whyNotFailOver(
   if (isStale(group, from)) return undefined;
   const finding = firstFinding([...policyGuards, ...passingGuards], failover);
   if (finding === undefined) return undefined;
-  const command = operatorCommand(group, `switchover ${to.name}`);
+  const command = understudy(group, 'switchover', to.name);
   return {
     ...finding,
-    message: `${from.name} is down. ${finding.message} To fail over now, run: ${command}`,
+    ...say`${from.name} is down. ${finding.message} To fail over now, run: ${command}`,
   };
 }
 
@@ -125,8 +134,16 @@ const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
 const oldPrimaryWillRefuseWrites: Check<Switchover> = ({ group, from }) => {
   const { name, data } = from;
   if (data?.config['replica-read-only'] !== 'no') return undefined;
-  const message = `${name} has replica-read-only no: as a replica it would accept writes and then drop them. The controller sets it to yes first. If this lasts, run on ${name}: ${redisCommand(group.spec, from, 'CONFIG SET replica-read-only yes')}`;
-  return { reason: Reason.ReplicaWritable, message };
+  const advice = say`${name} has replica-read-only no: as a replica it would accept writes and then drop them. The controller sets it to yes first. If this lasts, run on ${name}: ${redisCommand(group.spec, from, ['CONFIG', 'SET', 'replica-read-only', 'yes'])}`;
+  return { reason: Reason.ReplicaWritable, ...advice };
+};
+
+/** Healthy programs are not stopped for a node where they would fail. In a shutdown or a rollback they are down anyway. */
+const checksPass: Check<Switchover> = ({ group, from, to }) => {
+  const failed = failedChecks(group, to);
+  if (failed.length === 0 || from.isLeaving || group.status.failedAttempt?.back === to.name) return undefined;
+  const advice = say`${failed.join(', ')} failed on ${to.name}, so the programs would not run there. Fix the cause, then run: ${understudy(group, 'rehearse')}`;
+  return { reason: Reason.CheckFailed, ...advice };
 };
 
 const switchoverGuards: readonly Check<Switchover>[] = [
@@ -134,6 +151,7 @@ const switchoverGuards: readonly Check<Switchover>[] = [
   targetCanTakeOver,
   unitsCanBeStopped,
   oldPrimaryWillRefuseWrites,
+  checksPass,
 ];
 
 /** The guards that also stop a switchover in progress. */

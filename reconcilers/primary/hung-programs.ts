@@ -2,9 +2,9 @@ import type { HeartbeatSpec } from '../../crd/failover-group.ts';
 import type { HungUnit } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { type HeartbeatMemory, isUnreadable, sharedSource, sourceOf } from '../facts/heartbeat.ts';
-import { isHeld } from '../facts/held-units.ts';
-import { hasFailedCheck } from '../facts/rehearsal.ts';
+import { type HeartbeatMemory, isUnreadable, sharedSource, sourceOf } from '../facts/programs/heartbeat.ts';
+import { isHeld } from '../facts/programs/held-units.ts';
+import { startedUpProcess } from '../facts/programs/started-up.ts';
 import { proofsElsewhere } from '../fencing/proofs.ts';
 import { Reason } from '../reasons.ts';
 import { whyNotSwitchOver } from './guards.ts';
@@ -29,8 +29,10 @@ interface Watched {
   readonly known: HeartbeatMemory;
 }
 
-/** The programs that run on the node for longer than their start may take, and whose sources answer. */
-function watched({ spec, memory, now, ...group }: GroupFacts, { host, memory: node }: NodeFacts): Watched[] {
+/** The programs on the node that have started up or had the time to, and whose sources answer. */
+function watched(group: GroupFacts, primary: NodeFacts): Watched[] {
+  const { spec, memory, now } = group;
+  const { host, memory: node } = primary;
   if (host.state !== 'answers') return [];
   return spec.units.flatMap(({ name, heartbeat }) => {
     const known = memory.heartbeats?.[name];
@@ -38,7 +40,10 @@ function watched({ spec, memory, now, ...group }: GroupFacts, { host, memory: no
     if (heartbeat === undefined || known === undefined || !isRunning || isHeld(group, name)) return [];
     if (isUnreadable(known, heartbeat, now)) return [];
     const startedAt = node.unitRuns?.[name]?.upSince ?? now;
-    return now < startedAt + heartbeat.startupSeconds * 1000 ? [] : [{ name, spec: heartbeat, known }];
+    const isStarting =
+      now < startedAt + heartbeat.startupSeconds * 1000 &&
+      startedUpProcess(group, primary, name) === undefined;
+    return isStarting ? [] : [{ name, spec: heartbeat, known }];
   });
 }
 
@@ -104,7 +109,7 @@ export function requestForHung(group: GroupFacts, from: NodeFacts): Request | un
   if (open?.cause === cause && open.from === from.name) return { kind: 'Switchover', to: open.to, cause };
   if (group.spec.paused || !hungPrograms(group, from).some(({ next }) => next === 'move')) return undefined;
   const to = othersThan(group.nodes, from).find(
-    (node) => !hasFailedCheck(node) && whyNotSwitchOver({ group, from, to: node }) === undefined,
+    (node) => whyNotSwitchOver({ group, from, to: node }) === undefined,
   );
   return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
 }

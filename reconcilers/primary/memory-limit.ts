@@ -1,3 +1,4 @@
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastingRedisCommand } from '../facts/redis-command.ts';
 import type { Finding } from '../reasons.ts';
@@ -20,10 +21,12 @@ export function tooSmallFor(
   const limit = data?.maxMemoryBytes;
   if (limit === undefined || present === undefined) return undefined;
   if (limit >= (present.maxMemoryBytes ?? Number.POSITIVE_INFINITY)) return undefined;
-  const wasTooSmall = status.conditions?.some(({ reason }) => reason === Reason.CandidateTooSmall);
+  const wasTooSmall = [...(status.conditions ?? []), ...(status.findings ?? [])].some(
+    ({ reason }) => reason === Reason.CandidateTooSmall,
+  );
   if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? roomAgain : 1)) return undefined;
   const wanted = present.maxMemoryBytes ?? 0;
-  const command = lastingRedisCommand(spec, node, `CONFIG SET maxmemory ${wanted}`);
-  const message = `${name}'s data takes more memory than its maxmemory allows (${limit} bytes; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. Set spec.redis.config.maxmemory, or run on ${name}: ${command}`;
-  return { reason: Reason.CandidateTooSmall, message };
+  const command = lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'maxmemory', String(wanted)]);
+  const advice = say`${name}'s data takes more memory than its maxmemory allows (${limit} bytes; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. Set spec.redis.config.maxmemory, or run on ${name}: ${command}`;
+  return { reason: Reason.CandidateTooSmall, ...advice };
 }

@@ -1,9 +1,11 @@
+import { backoffMs } from '../backoff.ts';
+import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { isNeverStarted } from '../facts/never-started.ts';
 import type { UnitView } from '../facts/observation.ts';
-import { shellWord } from '../facts/shell-word.ts';
-import { recordFile } from '../facts/unit-folders.ts';
+import { isNeverStarted } from '../facts/programs/never-started.ts';
+import { recordFile } from '../facts/programs/unit-folders.ts';
+import type { Advice } from '../reasons.ts';
 
 /** An action that may bring Redis back on a node without a change of primary. */
 export interface Remedy {
@@ -62,7 +64,7 @@ export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): R
 }
 
 function isPausing({ memory: { redisStarts: starts } }: NodeFacts, now: number): boolean {
-  return starts !== undefined && now < starts.at + Math.min(1000 * 2 ** (starts.count - 1), longestPauseMs);
+  return starts !== undefined && now < starts.at + backoffMs(starts.count, 1000, longestPauseMs);
 }
 
 /**
@@ -83,32 +85,32 @@ export function wayBack(
   { whyIdle }: Pick<GroupFacts, 'whyIdle'>,
   primary: NodeFacts,
   remedy: Remedy | undefined,
-): string {
+): Advice {
   if (remedy !== undefined && whyIdle === undefined)
-    return `\nThe controller starts Redis on ${remedy.node} again.`;
+    return say`\nThe controller starts Redis on ${remedy.node} again.`;
   const { name, spec } = primary;
   const unit = endedUnit(primary);
-  if (unit === undefined) return '';
+  if (unit === undefined) return { message: '' };
   // No systemd starts it there. Without a record it counts as never started, and the controller starts it.
   if (spec?.local !== undefined)
-    return `\nTo have the controller start Redis on ${name} again, run: rm ${shellWord(recordFile(spec.local.directory, unit.name))}`;
-  return `\n${howToStart(primary)}`;
+    return say`\nTo have the controller start Redis on ${name} again, run: ${runOn(name, 'rm', recordFile(spec.local.directory, unit.name))}`;
+  return say`\n${howToStart(primary) ?? ''}`;
 }
 
 /** The command by which a person starts a Redis that has ended, or nothing. It may come back with an old copy of the data. */
-export function howToStart(node: NodeFacts): string | undefined {
+export function howToStart(node: NodeFacts): Advice | undefined {
   const unit = node.spec?.local === undefined ? endedUnit(node) : undefined;
   if (unit === undefined) return undefined;
-  return `To start Redis on ${node.name} with the data on its disk, run there: systemctl start ${shellWord(unit.name)}`;
+  return say`To start Redis on ${node.name} with the data on its disk, run there: ${runOn(node.name, 'systemctl', 'start', unit.name)}`;
 }
 
 /** The next step for a standby that is silent. Its data comes from the primary, so Redis may be restarted there. */
-export function howToWake({ redis, host, spec }: NodeFacts): string | undefined {
+export function howToWake({ name, redis, host, spec }: NodeFacts): Advice | undefined {
   if (redis.state === 'silent' && host.state === 'silent')
-    return 'Nor does its machine: switch it on, or look at its network.';
+    return say`Nor does its machine: switch it on, or look at its network.`;
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   if (redis.state !== 'silent' || unit?.state !== 'running' || spec?.local !== undefined) return undefined;
-  return `Its machine answers. If Redis stays silent, run there: systemctl restart ${shellWord(unit.name)}`;
+  return say`Its machine answers. If Redis stays silent, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
 }
 
 function endedUnit({ redis, host }: NodeFacts): UnitView | undefined {

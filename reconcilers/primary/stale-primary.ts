@@ -2,8 +2,8 @@ import type { Status } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
-import type { History } from '../facts/replication-history.ts';
-import { holdsMoreThan, relate } from '../facts/replication-history.ts';
+import type { History } from '../facts/replication/replication-history.ts';
+import { holdsMoreThan, relate } from '../facts/replication/replication-history.ts';
 import { appendOnlyFileIsWhole } from './append-only-proof.ts';
 
 /** The server was a replica of the recorded primary `name` and is a primary now: its history continues the recorded one. */

@@ -1,11 +1,12 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Check } from '../checklist.ts';
 import { firstAmong } from '../checklist.ts';
+import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { lastingRedisCommand } from '../facts/redis-command.ts';
 import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Advice, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
 
 /** What `bind` has for every address of a kind: neither stands for those of the other. */
@@ -24,12 +25,12 @@ function unserved({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string
 }
 
 /** For every node at once: each needs the same. */
-function howToListen({ spec, nodes }: GroupFacts): readonly string[] {
+function howToListen({ spec, nodes }: GroupFacts): readonly Advice[] {
   return nodes.flatMap((node) => {
     const missing = unserved(node, spec);
     if (missing.length === 0) return [];
     const bind = [node.data?.config.bind, ...missing].join(' ');
-    return `To let Redis on ${node.name} listen there, run on ${node.name}: ${lastingRedisCommand(spec, node, `CONFIG SET bind "${bind}"`)}`;
+    return say`To let Redis on ${node.name} listen there, run on ${node.name}: ${lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'bind', bind])}`;
   });
 }
 
@@ -39,8 +40,8 @@ export const doesNotListen: Check<{ readonly group: GroupFacts }> = ({ group }) 
   if (deaf.length === 0) return undefined;
   const names = deaf.map(({ name }) => name).join(' and ');
   const missing = addressesOf(spec).filter((ip) => deaf.some((node) => unserved(node, spec).includes(ip)));
-  const message = `Redis on ${names} does not listen on ${missing.join(' and ')}, so clients find nobody there.\n${howToListen(group).join('\n')}`;
-  return { reason: Reason.AddressNotServed, message };
+  const advice = say`Redis on ${names} does not listen on ${missing.join(' and ')}, so clients find nobody there.\n${joined(howToListen(group), '\n')}`;
+  return { reason: Reason.AddressNotServed, ...advice };
 };
 
 /** What a host was told of the address, as `node install` writes it down. */
@@ -57,10 +58,10 @@ export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group 
   if (untold.length === 0) return undefined;
   const isPrimary = ({ name }: NodeFacts): number => Number(name === status.currentPrimary);
   const inOrder = untold.toSorted((one, two) => isPrimary(one) - isPrimary(two));
-  const commands = inOrder.map(({ name }) => `To tell ${name}, run: ${installNode(group, name)}`);
+  const commands = inOrder.map(({ name }) => say`To tell ${name}, run: ${installNode(group, name)}`);
   const names = inOrder.map(({ name }) => name).join(' and ');
-  const message = `spec.address has changed, and ${names} ${untold.length === 1 ? 'does' : 'do'} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${[...howToListen(group), ...commands].join('\n')}`;
-  return { reason: Reason.AddressNotServed, message };
+  const advice = say`spec.address has changed, and ${names} ${untold.length === 1 ? 'does' : 'do'} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${joined([...howToListen(group), ...commands], '\n')}`;
+  return { reason: Reason.AddressNotServed, ...advice };
 };
 
 /** Two machines with one address: some clients find the one, some the other. */

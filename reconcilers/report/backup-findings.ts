@@ -1,6 +1,7 @@
 import type { Status } from '../../crd/status.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { operatorCommand } from '../facts/operator-command.ts';
+import { understudy } from '../facts/operator-command.ts';
 import { overdueSince, scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -19,13 +20,13 @@ export function withBackup({ spec, status, backup: last, now }: GroupFacts): Sta
 /** Why there is no good backup of late. */
 export function whyNoBackup(group: GroupFacts): Finding | undefined {
   const { last, lastGoodTime, since } = group.status.backups ?? {};
-  const again = operatorCommand(group, 'backup');
+  const again = understudy(group, 'backup');
   if (last?.problem !== undefined) {
-    const message = `The backup of ${formatTime(last.time)} is not good: ${last.problem} To make one now, run: ${again}`;
-    return { reason: Reason.BackupFailed, message };
+    const advice = say`The backup of ${formatTime(last.time)} is not good: ${last.problem} To make one now, run: ${again}`;
+    return { reason: Reason.BackupFailed, ...advice };
   }
-  const from = overdueSince(lastGoodTime ?? since, group.backupDue, group.now);
+  const from = overdueSince(lastGoodTime ?? since, group.backupDue);
   if (from === undefined) return undefined;
-  const message = `There was no good backup since ${formatTime(from)}. To make one now, run: ${again}`;
-  return { reason: Reason.BackupOverdue, message };
+  const advice = say`There was no good backup since ${formatTime(from)}. To make one now, run: ${again}`;
+  return { reason: Reason.BackupOverdue, ...advice };
 }

@@ -1,6 +1,8 @@
 import type { FailedAttempt, Status, Transition, TransitionRecord } from '../../crd/status.ts';
-import { operatorCommand } from '../facts/operator-command.ts';
+import { say } from '../facts/advice.ts';
+import { understudy } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
+import type { Advice } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { formatAge, formatBytes, formatCount, formatSeconds, formatTime } from './quantities.ts';
 
@@ -12,17 +14,17 @@ export function inProgressLine(open: Transition, now: number): string {
 export function attemptLines(
   attempt: FailedAttempt,
   situation: Pick<Situation, 'now' | 'commandOptions'>,
-): string[] {
+): Advice[] {
   const { now } = situation;
   const times = attempt.count === 1 ? '' : ` (attempt ${attempt.count})`;
   const due = waitsForPerson(attempt)
-    ? `To try again, run: ${operatorCommand(situation, `switchover ${attempt.to}`)}`
+    ? say`To try again, run: ${understudy(situation, 'switchover', attempt.to)}`
     : Date.parse(attempt.retryTime) > now
       ? `Next attempt at ${formatTime(attempt.retryTime)}`
       : 'The next attempt is due';
   return [
-    `Switchover to ${attempt.to}${times}, ${formatAge(attempt.time, now)} ago. ${due}`,
-    `${attempt.reason}: ${attempt.message}`,
+    say`Switchover to ${attempt.to}${times}, ${formatAge(attempt.time, now)} ago. ${due}`,
+    say`${attempt.reason}: ${attempt}`,
   ];
 }
 
@@ -30,10 +32,10 @@ export function attemptLines(
 export function passwordLine(
   { startTime, formerUntil }: NonNullable<Status['passwordRotation']>,
   { now, ...target }: Pick<Situation, 'now' | 'commandOptions'>,
-): string {
+): Advice | string {
   return formerUntil === undefined
     ? `Started ${formatAge(startTime, now)} ago. The old password works too, until every node uses the new one`
-    : `The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${operatorCommand(target, 'rotate-password --finish')}`;
+    : say`The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${understudy(target, 'rotate-password', '--finish')}`;
 }
 
 /** A finished change of primary in full: its kind, its cost, its losses. */
@@ -61,7 +63,7 @@ function costText(record: TransitionRecord): string {
     ['detection', record.detectSeconds],
     ['fencing', record.fenceSeconds],
     ['promotion', record.promoteSeconds],
-    ['programs', record.unitsSeconds],
+    ['programs started after', record.unitsSeconds],
   ];
   return parts
     .filter(([, seconds]) => seconds !== undefined)

@@ -1,13 +1,19 @@
+import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, Status } from '../../crd/status.ts';
+import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { isoTime, wholeSecond } from '../facts/iso-time.ts';
-import { operatorCommand } from '../facts/operator-command.ts';
+import { isoTime } from '../facts/iso-time.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { findingList, type Judgement, type Pass } from '../findings/finding-list.ts';
+import { failingSinks, pausedFinding } from '../findings/group-state.ts';
+import { outOfMemory } from '../findings/redis-limits.ts';
+import { isAcknowledged } from '../findings/reported.ts';
 import type { Plan } from '../plan/plan.ts';
+import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { switchedOff } from '../plan/switched-off.ts';
-import { unitsFinding } from '../plan/unit-placement.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { ConditionType } from '../reasons.ts';
@@ -16,10 +22,11 @@ import { isPlanned } from '../transition/change.ts';
 import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
 import { whyNoBackup } from './backup-findings.ts';
 import { whyNotDrilled } from './drill-findings.ts';
-import { whyNotReadyToFailOver } from './failover-readiness.ts';
+import { everyObstacle } from './failover-readiness.ts';
+import { whyUnguarded } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
-import type { Judge, Judgement, Pass } from './judgement.ts';
-import { no, yes } from './judgement.ts';
+import type { Judge } from './judgement.ts';
+import { no, noBecauseOf, yes } from './judgement.ts';
 import { primaryAsRequested } from './primary-as-requested.ts';
 import { formatTime } from './quantities.ts';
 import { settingsAlike } from './settings-alike.ts';
@@ -34,7 +41,7 @@ const primaryAvailable: Judge = ({ verdict: { current, analysis, blocked } }) =>
       status: 'Unknown',
       ...(blocked ?? { reason: Reason.NoPrimaryKnown, message: 'No primary is known.' }),
     };
-  const finding = { reason: analysis.reason, message: analysis.message };
+  const finding = { reason: analysis.reason, ...say`${analysis}` };
   return analysis.reason === Reason.PrimaryIsolatedFromController
     ? { status: 'Unknown', ...finding }
     : no(finding);
@@ -52,19 +59,21 @@ const replicaInSync: Judge = ({ group, primary, plan }) => {
   const others = othersThan(group.nodes, primary);
   const lacking = others.filter(({ inSyncWith }) => inSyncWith !== primary.name);
   if (lacking.length === 0) return yes(Reason.InSync, 'Every replica is connected and in sync.');
-  const why = lacking.map(
-    (node) =>
-      plan.notFollowing?.[node.name]?.message ??
-      switchedOff(node)?.message ??
-      whyNotTakeOver({ group, node, from: primary, planned: true })?.message ??
-      `${node.name} is not in sync yet.`,
-  );
+  const why = lacking.map((node) => ({
+    subject: node.name,
+    ...(plan.notFollowing?.[node.name] ??
+      switchedOff(node) ??
+      whyNotTakeOver({ group, node, from: primary, planned: true }) ?? {
+        reason: Reason.ReplicaLagging,
+        message: `${node.name} is not in sync yet.`,
+      }),
+  }));
   const reason = lacking.every((node) => isDrained(group, node))
     ? Reason.NodeDrained
     : lacking.length === others.length
       ? Reason.NoReplica
       : Reason.ReplicaLagging;
-  return no({ reason, message: why.join('\n') });
+  return noBecauseOf(reason, why);
 };
 
 const unitsPlaced: Judge = ({ group, verdict, primary, plan }) => {
@@ -87,17 +96,25 @@ function heldOnes({ held }: GroupFacts): string {
 
 const programsAlive: Judge = ({ group, primary }) => {
   const why = primary === undefined ? undefined : whyNotAlive(group, primary);
-  return why === undefined
-    ? yes(Reason.ProgramsAlive, 'Every program with a heartbeat gives signs of life.')
-    : { status: why.status, ...why.finding };
+  return why ?? yes(Reason.ProgramsAlive, 'Every program with a heartbeat gives signs of life.');
 };
 
 const failoverReady: Judge = ({ group, primary }) => {
-  const finding = whyNotReadyToFailOver(group, primary);
-  return finding === undefined ? yes(Reason.WouldSucceed, 'A failover would succeed now.') : no(finding);
+  const all = everyObstacle(group, primary);
+  const finding = all.find((one) => !isAcknowledged(group.spec, one)) ?? all[0];
+  return finding === undefined
+    ? yes(Reason.WouldSucceed, 'A failover would succeed now.')
+    : { ...no(finding), all };
 };
 
 const alike: Judge = ({ group, verdict }) => settingsAlike(group, verdict.current);
+
+const resyncGuarded: Judge = ({ group }) => {
+  const all = whyUnguarded(group);
+  return all.length === 0
+    ? yes(Reason.ResyncGuardAvailable, 'Replicas resync only from a primary that the controller has checked.')
+    : noBecauseOf(Reason.ResyncGuardUnavailable, all);
+};
 
 const drillsPass: Judge = ({ group }) => {
   const finding = whyNotDrilled(group);
@@ -118,22 +135,15 @@ const backupsGood: Judge = ({ group }) => {
 };
 
 const notified: Judge = ({ group }) => {
-  const [sink, ...more] = group.status.notices?.failing ?? [];
-  if (sink === undefined) return yes(Reason.Delivered, 'Every sink takes its messages.');
-  const { name, since, problem, dropped } = sink;
-  const lost = dropped === undefined ? '' : ` Messages that it will not get: ${dropped}.`;
-  const others =
-    more.length === 0 ? '' : ` Nor do these take any: ${more.map((one) => one.name).join(', ')}.`;
-  const message = `The sink ${name} (spec.notify) has taken nothing since ${wholeSecond(Date.parse(since))}: ${problem}${lost}${others} To try it, run: ${operatorCommand(group, 'notify test')}`;
-  return no({ reason: Reason.SinkFailing, message });
+  const failing = failingSinks(group);
+  return failing.length === 0
+    ? yes(Reason.Delivered, 'Every sink takes its messages.')
+    : noBecauseOf(Reason.SinkFailing, failing);
 };
 
 const paused: Judge = ({ group }) =>
   group.spec.paused
-    ? yes(
-        Reason.Paused,
-        `The group is paused: the controller watches it and changes nothing. To resume it, run: ${operatorCommand(group, 'resume')}`,
-      )
+    ? { status: 'True', ...pausedFinding(group) }
     : no({ reason: Reason.NotPaused, message: 'The group is not paused.' });
 
 const judges: readonly (readonly [ConditionType, Judge])[] = [
@@ -144,6 +154,7 @@ const judges: readonly (readonly [ConditionType, Judge])[] = [
   ['ProgramsAlive', programsAlive],
   ['FailoverReady', failoverReady],
   ['SettingsAlike', alike],
+  ['ResyncGuarded', resyncGuarded],
   ['DrillsPass', drillsPass],
   ['BackupsGood', backupsGood],
   ['NotificationsDelivered', notified],
@@ -155,13 +166,18 @@ const judges: readonly (readonly [ConditionType, Judge])[] = [
  * refuses a whole status because of the type SettingsAlike. It drops the field primaryLastSeen, so that type is used once the
  * server has returned the field.
  */
-function judgesFor({ spec, status }: GroupFacts): typeof judges {
+function judgesFor({ spec, status, nodes }: GroupFacts, { actions }: Plan): typeof judges {
   const isKnown = status.primaryLastSeen !== undefined;
   const hasSinks = (spec.notify ?? []).length > 0;
   const hasHeartbeats = spec.units.some(({ heartbeat }) => heartbeat !== undefined);
+  // `pause` waits for the condition to go: replication then works without the controller.
+  const showsGuard = spec.paused
+    ? actions.some(({ kind }) => kind === 'setGuard')
+    : nodes.some(({ data }) => data?.guard !== undefined);
   return judges.filter(
     ([type]) =>
       (type !== 'SettingsAlike' || isKnown) &&
+      (type !== 'ResyncGuarded' || (isKnown && showsGuard)) &&
       (type !== 'ProgramsAlive' || (isKnown && hasHeartbeats)) &&
       (type !== 'DrillsPass' || (isKnown && spec.drill !== undefined)) &&
       (type !== 'BackupsGood' || (isKnown && spec.backup?.schedule !== undefined)) &&
@@ -185,7 +201,7 @@ function ready(
   if (changing && spec.paused)
     return no({
       reason: Reason.Paused,
-      message: `A change of primary is due, but the group is paused. To resume it, run: ${operatorCommand(group, 'resume')}`,
+      ...say`A change of primary is due, but the group is paused. To resume it, run: ${understudy(group, 'resume')}`,
     });
   // An old CRD is not urgent, since everything still works. Every other problem comes first.
   const isUrgent = problem?.reason !== Reason.CrdTooOld;
@@ -200,7 +216,8 @@ function ready(
   const alive = parts.find(([name]) => name === 'ProgramsAlive')?.[1];
   // A source that cannot be read says nothing against the programs.
   if (alive?.status === 'False') return no(alive);
-  if (plan.blocked !== undefined) return no(plan.blocked);
+  const blocked = plan.blocked ?? outOfMemory(group, primary);
+  if (blocked !== undefined) return no(blocked);
   const unreached = primary === undefined ? undefined : whyNotReached(group, primary);
   if (unreached !== undefined) return no(unreached);
   if (changing) return no({ reason: Reason.SwitchoverInProgress, message: underWay(status, verdict) });
@@ -216,10 +233,10 @@ export function conditionsOf(
   group: GroupFacts,
   verdict: PrimaryVerdict,
   plan: Plan,
-): { readonly conditions: Condition[]; readonly asksForData: boolean } {
+): { readonly conditions: Condition[]; readonly findings: ReportedFinding[]; readonly asksForData: boolean } {
   const primary = verdict.current === undefined ? undefined : nodeOf(group, verdict.current);
   const pass = { group, verdict, primary, plan };
-  const parts = judgesFor(group).map(([type, judge]) => [type, judge(pass)] as const);
+  const parts = judgesFor(group, plan).map(([type, judge]) => [type, judge(pass)] as const);
   const all = [['Ready', ready(parts, pass)] as const, ...parts];
   const asksForData = all.some(([, judgement]) => judgement.asksForData === true);
   const conditions = all.map(([type, judgement]) => {
@@ -235,5 +252,5 @@ export function conditionsOf(
       lastTransitionTime: kept,
     };
   });
-  return { conditions, asksForData };
+  return { conditions, findings: findingList(pass, all), asksForData };
 }

@@ -108,7 +108,7 @@ function completion(last: TransitionRecord): GroupEvent {
   const details = figures.length === 0 ? '' : `: ${figures.join(', ')}`;
   const change =
     last.kind === 'Adoption'
-      ? `${last.to} was promoted by hand${last.from === undefined ? '' : ` instead of ${last.from}`} and is now the recorded primary,`
+      ? `${last.to} was promoted by ${last.cause === Reason.Restored ? 'a restore' : 'hand'}${last.from === undefined ? '' : ` instead of ${last.from}`} and is now the recorded primary,`
       : `${last.kind} ${path(last)} is done`;
   const message = `${change} in epoch ${last.epoch}${details}.`;
   const lossless = last.lostBytes === 0 && last.lostBytesExact === true;

@@ -1,12 +1,13 @@
 import type { Check } from '../checklist.ts';
-import { firstAmong, firstFinding } from '../checklist.ts';
+import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { installNode, operatorCommand } from '../facts/operator-command.ts';
+import { installNode, understudy } from '../facts/operator-command.ts';
+import { recordFile } from '../facts/programs/unit-folders.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { shellWord } from '../facts/shell-word.ts';
+import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
-import { whyNotWritten } from '../plan/config-files.ts';
+import { whyNotWritten } from '../plan/settings/config-files.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
 import { passingGuards, policyGuards } from '../primary/guards.ts';
@@ -27,38 +28,54 @@ interface Rehearsal {
   readonly from: NodeFacts | undefined;
 }
 
-const anyNode =
-  (check: Check<Place>): Check<Rehearsal> =>
-  ({ group }) =>
-    firstAmong(group.nodes, (node) => check({ group, node }));
+type Checks<Input> = (input: Input) => Finding | readonly Finding[] | undefined;
 
-const anyStandby =
-  (check: Check<Place>): Check<Rehearsal> =>
-  ({ group, from }) =>
-    firstAmong(othersThan(group.nodes, { name: from?.name ?? '' }), (node) => check({ group, node }));
+/** Runs a check on some nodes. Each is the default subject of its findings. */
+const on =
+  (isChosen: (isPrimary: boolean) => boolean) =>
+  (check: Checks<Place & Rehearsal>): Checks<Rehearsal> =>
+  ({ group, from }) => {
+    let all: Finding[] | undefined;
+    for (const node of group.nodes) {
+      const found = isChosen(node.name === from?.name) ? check({ group, node, from }) : undefined;
+      if (found !== undefined)
+        all = (all ?? []).concat([found].flat().map((one) => ({ subject: node.name, ...one })));
+    }
+    return all;
+  };
 
-const thePrimary =
-  (check: Check<Place>): Check<Rehearsal> =>
-  ({ group, from }) =>
-    from === undefined ? undefined : check({ group, node: from });
+const anyNode = on(() => true);
+const anyStandby = on((isPrimary) => !isPrimary);
+const thePrimary = on((isPrimary) => isPrimary);
+
+/** Repeats a check that stops at the first faulty unit for each unit. */
+const eachUnit =
+  (check: (group: GroupFacts, node: NodeFacts) => Finding | undefined): Checks<Place> =>
+  ({ group, node }) =>
+    check(group, node) &&
+    group.spec.units.flatMap((unit) => {
+      const finding = check({ ...group, spec: { ...group.spec, units: [unit] } }, node);
+      return finding === undefined ? [] : { subject: `${node.name}/${unit.name}`, ...finding };
+    });
 
 const isPaused: Check<Rehearsal> = ({ group }) =>
   group.spec.paused
     ? {
         reason: Reason.Paused,
-        message: `The group is paused, so no failover would happen. To resume it, run: ${operatorCommand(group, 'resume')}`,
+        ...say`The group is paused, so no failover would happen. To resume it, run: ${understudy(group, 'resume')}`,
       }
     : undefined;
 
-const somebodyTakesOver: Check<Rehearsal> = ({ group, from }) => {
+const somebodyTakesOver: Checks<Rehearsal> = ({ group, from }) => {
   if (from === undefined) return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.' };
-  const findings = othersThan(group.nodes, from).map(
-    (node) =>
+  const findings = othersThan(group.nodes, from).map((node) => {
+    const finding =
       switchedOff(node) ??
       whyNotTakeOver({ group, node, from, planned: false }) ??
-      notSynced({ group, node, from }),
-  );
-  return findings.every((finding) => finding !== undefined) ? findings[0] : undefined;
+      notSynced({ group, node, from });
+    return finding && { ...finding, subject: node.name };
+  });
+  return findings.every((finding) => finding !== undefined) ? findings : undefined;
 };
 
 /** Not in sync, with the reason where it is known. */
@@ -74,12 +91,12 @@ const otherAgent: Check<Place> = ({ node: { name, data } }) => {
   return { reason: Reason.OtherFailoverAgent, message };
 };
 
-/** A standby with a failing disk takes over only if no other can, and might refuse writes then (redis.conf: stop-writes-on-bgsave-error). */
+/** A standby with a failing disk takes over only if no other has as much data, and might refuse writes then (redis.conf: stop-writes-on-bgsave-error). */
 const failingDisk: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
   if (data?.diskFailing !== true) return undefined;
-  const message = `${name} could not write its last snapshot to disk, and may refuse writes as a primary. Free space there, then run there: ${redisCommand(group.spec, node, 'BGSAVE')}`;
-  return { reason: Reason.CandidateDiskFailing, message };
+  const advice = say`${name} could not write its last snapshot to disk, and may refuse writes as a primary. Free space there, then run there: ${redisCommand(group.spec, node, ['BGSAVE'])}`;
+  return { reason: Reason.CandidateDiskFailing, ...advice };
 };
 
 const silentHost: Check<Place> = ({ group, node: { name, host } }) => {
@@ -94,9 +111,9 @@ const unusableHost: Check<Place> = ({ group, node: { name, host } }) => {
   const remedy =
     host.refusesKey === true ? ' Or, to set the login up again' : ' To install the present version there';
   const isByInstall = host.refusesKey === true || host.isOutdated === true;
-  const command = isByInstall ? `${remedy}, run: ${installNode(group, name)}` : '';
-  const message = `${name}'s host cannot be used: ${host.detail}${command}`;
-  return { reason: Reason.HostUnusable, message };
+  const command = isByInstall ? say`${remedy}, run: ${installNode(group, name)}` : '';
+  const advice = say`${name}'s host cannot be used: ${host.detail}${command}`;
+  return { reason: Reason.HostUnusable, ...advice };
 };
 
 /** The password must work in both directions: each node accepts the group's password, and would use it as a replica. */
@@ -114,24 +131,28 @@ const wrongLogin: Check<Place> = ({ group, node: { name, redis } }) => {
   return { reason: Reason.LoginWrong, message };
 };
 
-const smallStandby: Check<Rehearsal> = ({ group, from }) =>
-  from === undefined
-    ? undefined
-    : firstAmong(othersThan(group.nodes, from), (node) => tooSmallFor(node, from, group));
+/** A missing unit is a finding per unit; the other reasons concern the whole node. */
+const cannotRunUnits: Checks<Place> = (place) => {
+  const finding = whyNotRunUnits(place.group, place.node);
+  return finding?.reason === Reason.CandidateUnitMissing ? eachUnit(whyNotRunUnits)(place) : finding;
+};
 
 /** The last switchover there was rolled back, since a program did not stay up. A failover would not roll back. */
 const programsFail: Check<Place> = ({ group: { status }, node: { name } }) => {
   const attempt = status.failedAttempt;
   if (attempt?.to !== name || attempt.reason !== Reason.UnitsNotRunning) return undefined;
-  const message = `The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt.message}`;
-  return { reason: Reason.UnitsNotRunning, message };
+  const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}`;
+  return { reason: Reason.UnitsNotRunning, ...advice };
 };
 
-const enabledAtBoot: Check<Place> = ({ node: { name, host } }) => {
-  const unit = host.state === 'answers' ? host.units.find((seen) => seen.enabledAtBoot) : undefined;
-  if (unit === undefined) return undefined;
-  const message = `${unit.name} is enabled at boot on ${name}: after a reboot it would start though ${name} is not the primary. Run there: systemctl disable ${shellWord(unit.name)}`;
-  return { reason: Reason.UnitEnabledAtBoot, message };
+const enabledAtBoot: Checks<Place> = ({ node: { name, host } }) => {
+  const enabled = host.state === 'answers' ? host.units.filter((seen) => seen.enabledAtBoot) : [];
+  if (enabled.length === 0) return undefined;
+  return enabled.map((unit) => ({
+    reason: Reason.UnitEnabledAtBoot,
+    subject: `${name}/${unit.name}`,
+    ...say`${unit.name} is enabled at boot on ${name}: after a reboot it would start though ${name} is not the primary. Run there: ${runOn(name, 'systemctl', 'disable', unit.name)}`,
+  }));
 };
 
 /** Diverged data is copied before a node becomes a replica. A copy needs about as much disk as the data needs memory. */
@@ -145,14 +166,15 @@ const lacksRoom: Check<Place> = ({ node: { name, host, data } }) => {
 
 const mayNotCopy: Check<Place> = ({ group, node: { name, host } }) => {
   if (host.state !== 'answers' || host.dataNotSetUp === undefined) return undefined;
-  const message = `${name} keeps its data in ${host.dataNotSetUp}, which is not set up: after a failover its diverged data could not be copied aside, and it could not become a replica. To set it up, run: ${installNode(group, name)}`;
-  return { reason: Reason.PreserveImpossible, message };
+  const advice = say`${name} keeps its data in ${host.dataNotSetUp}, which is not set up: after a failover its diverged data could not be copied aside, and it could not become a replica. To set it up, run: ${installNode(group, name)}`;
+  return { reason: Reason.PreserveImpossible, ...advice };
 };
 
-const restartsItself: Check<Place> = ({ node: { name, host } }) => {
+/** Matters only without the resync guard: then the restart races against the failover. */
+const restartsItself: Check<Place> = ({ group, node: { name, host } }) => {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
-  if (unit?.restartsItself !== true) return undefined;
-  const message = `${unit.name} on ${name} restarts by itself: after a crash it may come back with an old snapshot before another node takes over. Set Restart=no for it, as step 1 of docs/two-hosts.md shows.`;
+  if (unit?.restartsItself !== true || !group.nodes.some(cannotAdmit)) return undefined;
+  const message = `${unit.name} on ${name} restarts by itself: after a crash it may come back with an old snapshot before another node takes over. Set Restart=no for it, or grant the permissions that the condition ResyncGuarded names.`;
   return { reason: Reason.RedisRestartsItself, message };
 };
 
@@ -161,15 +183,24 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
   if (!runsOutsideUnit) return undefined;
   const { unit } = group.spec.redis;
   if (spec?.local !== undefined) {
-    const message = `Redis on ${name} runs, but there is no record of its start in ${spec.local.directory}: the controller cannot tell whether it has ended, or stop it when it hangs. If ${name} is a standby, run: ${redisCommand(group.spec, node, 'SHUTDOWN')}. The controller then starts it again.`;
-    return { reason: Reason.RedisOutsideUnit, message };
+    const restart = {
+      ...runOn(name, 'rm', '-f', recordFile(spec.local.directory, unit)),
+      andThen: redisCommand(group.spec, node, ['SHUTDOWN']).args,
+    };
+    // Any other node may hold the only copy of some data.
+    const remedy =
+      node.inSyncWith === undefined
+        ? ' Restart it only while it is a standby in sync.'
+        : say` To have the controller restart it, run: ${restart}`;
+    const advice = say`Redis on ${name} runs, but there is no record of its start in ${spec.local.directory}: the controller cannot tell whether it has ended, or stop it when it hangs.${remedy}`;
+    return { reason: Reason.RedisOutsideUnit, ...advice };
   }
-  const message = `Redis on ${name} runs, but not as ${unit}: its host cannot tell whether it has ended, or stop it when it hangs. Name the unit that runs it in spec.redis.unit. Or pause the group, stop that Redis, and run there: systemctl start ${unit}`;
-  return { reason: Reason.RedisOutsideUnit, message };
+  const advice = say`Redis on ${name} runs, but not as ${unit}: its host cannot tell whether it has ended, or stop it when it hangs. Name the unit that runs it in spec.redis.unit. Or pause the group, stop that Redis, and run there: ${runOn(name, 'systemctl', 'start', unit)}`;
+  return { reason: Reason.RedisOutsideUnit, ...advice };
 };
 
-/** In this order: the first thing that would keep a failover from succeeding now. */
-const checks: readonly Check<Rehearsal>[] = [
+/** In order of importance. */
+const checks: readonly Checks<Rehearsal>[] = [
   isPaused,
   ...policyGuards,
   somebodyTakesOver,
@@ -180,16 +211,16 @@ const checks: readonly Check<Rehearsal>[] = [
   anyNode(wrongLogin),
   anyNode(({ group, node }) => missingCommand(node, group.spec)),
   anyNode(({ group, node }) => whyNotWritten(node, group.status)),
-  smallStandby,
+  anyStandby(({ group, node, from }) => from && tooSmallFor(node, from, group)),
   thePrimary(unfenced),
   thePrimary(besideStandby),
   isSetUpOtherwise,
   anyNode(isTaken),
   doesNotListen,
   ...passingGuards,
-  anyStandby(({ group, node }) => whyNotRunUnits(group, node)),
-  anyStandby(({ group, node }) => whyNotRehearsed(group, node)),
-  anyStandby(({ group, node }) => whyNotWarm(group, node)),
+  anyStandby(cannotRunUnits),
+  anyStandby(eachUnit(whyNotRehearsed)),
+  anyStandby(eachUnit(whyNotWarm)),
   anyStandby(programsFail),
   anyNode(enabledAtBoot),
   anyNode(lacksRoom),
@@ -198,13 +229,12 @@ const checks: readonly Check<Rehearsal>[] = [
   thePrimary(restartsItself),
 ];
 
-/** Why a failover would not succeed now; undefined when it would. The condition FailoverReady always shows this. */
-export function whyNotReadyToFailOver(group: GroupFacts, from: NodeFacts | undefined): Finding | undefined {
-  return firstFinding(checks, { group, from });
-}
-
-/** Everything that would keep a failover from succeeding, for whoever wants to fix it all. */
+/** Everything that would keep a failover from succeeding now. */
 export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): readonly Finding[] {
-  const found = checks.flatMap((check) => check({ group, from }) ?? []);
-  return [...new Map(found.map((finding) => [finding.message, finding])).values()];
+  let all: readonly Finding[] = [];
+  for (const check of checks) {
+    const found = check({ group, from });
+    if (found !== undefined) all = all.concat(found);
+  }
+  return all;
 }

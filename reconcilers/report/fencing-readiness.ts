@@ -1,4 +1,6 @@
 import type { Check } from '../checklist.ts';
+import { runOn, say } from '../facts/advice.ts';
+import { hasNoHeir } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
@@ -23,12 +25,15 @@ export const unfenced: Check<Place> = ({ group, node }) => {
   if (spec.local !== undefined || beside !== undefined) return beside;
   if (spec.fence !== undefined) return undefined;
   if (isWatched(node)) return keptGoing(group, node);
+  // The lease is off on purpose.
+  if (failover.leaseSeconds > 0 && (group.spec.paused || hasNoHeir(group.nodes, group.drained, name)))
+    return undefined;
   const how =
     failover.leaseSeconds === 0
       ? `Give it spec.nodes[].fence, or set spec.failover.leaseSeconds.`
-      : `Its watch is not running yet; the controller starts it. If this lasts, run on ${name}: systemctl status 'understudy-lease-*'`;
-  const message = `If ${name}'s machine fails, its units cannot start on another node, because nothing would prove that they have stopped on ${name}. ${how}`;
-  return { reason: Reason.FencingMissing, message };
+      : say`Its watchdog is not running yet; the controller starts it. If this lasts, run on ${name}: ${runOn(name, 'systemctl', 'status', 'understudy-lease-*')}`;
+  const advice = say`If ${name}'s machine fails, its units cannot start on another node, because nothing would prove that they have stopped on ${name}. ${how}`;
+  return { reason: Reason.FencingMissing, ...advice };
 };
 
 /** A watch stops nothing while a replica acknowledges writes, and a replica that the controller cannot see might do so. */
@@ -37,11 +42,11 @@ function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const missing = missingNode(othersThan(group.nodes, node));
   if (missing !== undefined) {
     const message = `If ${name}'s machine fell silent, its watch would prove nothing: ${missing} does not answer and might still be its replica. Bring ${missing} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
-    return { reason: Reason.FencingMissing, message };
+    return { reason: Reason.FencingMissing, subject: missing, message };
   }
   if (!isKeptWriting(node)) return undefined;
-  const message = `${name} has a replica that is not in spec.nodes. If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over. Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
-  return { reason: Reason.FencingMissing, message };
+  const advice = say`${name} has a replica that is not in spec.nodes. If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over. Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
+  return { reason: Reason.FencingMissing, ...advice };
 }
 
 /** A controller on the primary's machine dies with it. That does not matter if the whole group is on one machine. */

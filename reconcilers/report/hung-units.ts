@@ -1,11 +1,13 @@
 import type { HungUnit, Status } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
+import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isUnreadable, sourceOf } from '../facts/heartbeat.ts';
-import { isHeld } from '../facts/held-units.ts';
 import { isoTime, wholeSecond } from '../facts/iso-time.ts';
-import { shellWord } from '../facts/shell-word.ts';
-import { unitLog } from '../facts/unit-log.ts';
+import { isUnreadable, sourceOf } from '../facts/programs/heartbeat.ts';
+import { isHeld } from '../facts/programs/held-units.ts';
+import { startedUpProcess } from '../facts/programs/started-up.ts';
+import { unitLog } from '../facts/programs/unit-log.ts';
+import type { Judgement } from '../findings/finding-list.ts';
 import { type HungProgram, hungPrograms } from '../primary/hung-programs.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -27,7 +29,9 @@ export function hungOnRecord(
   const hung = primary === undefined ? [] : hungPrograms(group, primary);
   const isMoving = change?.cause === Reason.ProgramHung;
   const lastStep = isoTime(now);
-  const ended = actions.flatMap((action) => (action.kind === 'beginStop' ? action.units : []));
+  const ended = actions.flatMap((action) =>
+    action.kind === 'beginStop' && action.node === primary?.name ? action.units : [],
+  );
   const hungUnits = spec.units.flatMap(({ name, heartbeat }): HungUnit[] => {
     const program = hung.find((one) => one.name === name);
     const before = status.hungUnits?.find((unit) => unit.name === name);
@@ -39,22 +43,28 @@ export function hungOnRecord(
     if (ended.includes(name)) return [{ ...entry, restarts: entry.restarts + 1, lastStep }];
     return [isMoving && program.next === 'move' ? { ...entry, moved: true, lastStep } : entry];
   });
-  const heartbeats = workingHeartbeats(group);
+  const heartbeats = workingHeartbeats(group, primary);
   return {
     ...(hungUnits.length === 0 ? {} : { hungUnits }),
     ...(heartbeats.length === 0 ? {} : { heartbeats }),
   };
 }
 
-/** Those that were seen to move on, since they were set up this way. */
-function workingHeartbeats({ spec, status, memory }: GroupFacts): NonNullable<Status['heartbeats']> {
+/** The heartbeats that are proven to work with their current source. */
+function workingHeartbeats(
+  group: GroupFacts,
+  primary: NodeFacts | undefined,
+): NonNullable<Status['heartbeats']> {
+  const { spec, status, memory } = group;
   return spec.units.flatMap(({ name, heartbeat }) => {
     if (heartbeat === undefined) return [];
     const source = sourceOf(heartbeat);
     const known = memory.heartbeats?.[name];
-    const isSeen = known?.source === source && known.beatenAt !== undefined;
-    const wasSeen = status.heartbeats?.some((one) => one.name === name && one.source === source) === true;
-    return isSeen || wasSeen ? [{ name, source }] : [];
+    const isSeen = known?.source === source && known.isProven === true;
+    const recorded = status.heartbeats?.find((one) => one.name === name && one.source === source);
+    if (!isSeen && recorded === undefined) return [];
+    const writer = (primary && startedUpProcess(group, primary, name)) ?? recorded?.writer;
+    return [{ name, source, ...(writer === undefined ? {} : { writer }) }];
   });
 }
 
@@ -66,20 +76,20 @@ function isOver({ memory, now }: GroupFacts, { name, lastStep }: HungUnit): bool
 }
 
 /** Why the programs beside the primary may not be working. Unknown: nobody can tell, and so nothing is done. */
-export function whyNotAlive(
-  group: GroupFacts,
-  primary: NodeFacts,
-): { readonly status: 'False' | 'Unknown'; readonly finding: Finding } | undefined {
+export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Judgement | undefined {
   const silent = hungPrograms(group, primary);
-  const hung = silent.find(({ next }) => next !== 'doubt');
-  if (hung !== undefined) return { status: 'False', finding: hungFinding(group, primary, hung) };
-  const restarted = notYetBack(group, primary);
-  if (restarted !== undefined) return { status: 'False', finding: restarted };
-  const stranger = secondCopy(group, primary);
-  if (stranger !== undefined) return { status: 'False', finding: stranger };
-  const [doubted] = silent;
-  const finding = doubted === undefined ? unreadable(group) : neverSeen(doubted);
-  return finding === undefined ? undefined : { status: 'Unknown', finding };
+  const faults = [
+    ...silent.filter(({ next }) => next !== 'doubt').map((hung) => hungFinding(group, primary, hung)),
+    ...notYetBack(group, primary),
+    ...secondCopies(group, primary),
+  ];
+  const all = [
+    ...faults,
+    ...silent.filter(({ next }) => next === 'doubt').map(neverSeen),
+    ...unreadable(group),
+  ];
+  const [first] = all;
+  return first === undefined ? undefined : { status: faults.length > 0 ? 'False' : 'Unknown', ...first, all };
 }
 
 function hungFinding({ whyIdle }: GroupFacts, primary: NodeFacts, hung: HungProgram): Finding {
@@ -91,57 +101,61 @@ function hungFinding({ whyIdle }: GroupFacts, primary: NodeFacts, hung: HungProg
     wait: `The controller ${(record?.restarts ?? 0) === 0 ? 'restarts it' : 'does more'} if that lasts.`,
     tell: `Restarts did not help${record?.moved === true ? ', nor did a switchover' : ''}, so the controller does nothing more.`,
   };
-  const step = whyIdle === undefined ? steps[next] : `Nobody restarts it: ${whyIdle}.`;
-  return { reason: Reason.ProgramHung, message: `${fact} ${step} ${unitLog(primary, name)}` };
+  const step = whyIdle === undefined ? (steps[next] ?? '') : `Nobody restarts it: ${whyIdle}.`;
+  return { reason: Reason.ProgramHung, subject: name, ...say`${fact} ${step} ${unitLog(primary, name)}` };
 }
 
 /** A program that was restarted, or moved, because it hung: whether that helped shows with its next sign of life. */
-function notYetBack(group: GroupFacts, primary: NodeFacts): Finding | undefined {
+function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory } = group;
   // It was well before: this process has only not seen it yet.
   const wasWell = status.conditions?.some(
     ({ type, status: is }) => type === 'ProgramsAlive' && is === 'True',
   );
-  const waits = (status.hungUnits ?? []).find(
+  const waits = (status.hungUnits ?? []).filter(
     ({ name, lastStep }) =>
       lastStep !== undefined &&
       !isHeld(group, name) &&
       (memory.heartbeats?.[name]?.beatenAt ?? 0) < Date.parse(lastStep),
   );
-  if (waits === undefined || wasWell === true) return undefined;
-  const message = `${waits.name} hung and was restarted. It has given no sign of life since. ${unitLog(primary, waits.name)}`;
-  return { reason: Reason.ProgramHung, message };
+  return (wasWell === true ? [] : waits).map(({ name }) => ({
+    reason: Reason.ProgramHung,
+    subject: name,
+    ...say`${name} hung and was restarted. It has given no sign of life since. ${unitLog(primary, name)}`,
+  }));
 }
 
 /** Signs of life from another node: somebody runs a second copy there, outside of what Understudy starts and sees. */
-function secondCopy({ spec, memory, now }: GroupFacts, { name: primary, memory: node }: NodeFacts) {
-  for (const { name, heartbeat } of spec.units) {
+function secondCopies(
+  { spec, memory, now }: GroupFacts,
+  { name: primary, memory: node }: NodeFacts,
+): Finding[] {
+  return spec.units.flatMap(({ name, heartbeat }) => {
     const { elsewhere } = memory.heartbeats?.[name] ?? {};
-    if (heartbeat === undefined || elsewhere === undefined || elsewhere.node === primary) continue;
+    if (heartbeat === undefined || elsewhere === undefined || elsewhere.node === primary) return [];
     const staleMs = heartbeat.staleAfterSeconds * 1000;
     // The last word from before a change of primary is no second copy.
     const startedAt = node.unitRuns?.[name]?.upSince ?? now;
-    if (elsewhere.at < startedAt + staleMs || now - elsewhere.at > 2 * staleMs) continue;
-    const message = `A second copy of ${name} runs on ${elsewhere.node}: its heartbeat comes from there, though ${primary} is the primary. Stop it there. To find it, run on ${elsewhere.node}: systemctl status ${shellWord(name)}`;
-    return { reason: Reason.RunsElsewhere, message };
-  }
-  return undefined;
+    if (elsewhere.at < startedAt + staleMs || now - elsewhere.at > 2 * staleMs) return [];
+    const advice = say`A second copy of ${name} runs on ${elsewhere.node}: its heartbeat comes from there, though ${primary} is the primary. Stop it there. To find it, run on ${elsewhere.node}: ${runOn(elsewhere.node, 'systemctl', 'status', name)}`;
+    return { reason: Reason.RunsElsewhere, subject: name, ...advice };
+  });
 }
 
 const neverSeen = ({ name }: HungProgram): Finding => ({
   reason: Reason.HeartbeatUnreadable,
+  subject: name,
   message: `The heartbeat of ${name} has never shown a sign of life, so it is not known whether ${name} works. Nothing is done because of that. Check units[].heartbeat, and whether the program writes it.`,
 });
 
-function unreadable(group: GroupFacts): Finding | undefined {
+function unreadable(group: GroupFacts): Finding[] {
   const { spec, memory, now } = group;
-  for (const { name, heartbeat } of spec.units) {
+  return spec.units.flatMap(({ name, heartbeat }) => {
     const known = memory.heartbeats?.[name];
-    if (heartbeat === undefined || known === undefined || isHeld(group, name)) continue;
-    if (!isUnreadable(known, heartbeat, now)) continue;
+    if (heartbeat === undefined || known === undefined || isHeld(group, name)) return [];
+    if (!isUnreadable(known, heartbeat, now)) return [];
     const why = known.problem ?? 'its source does not answer.';
     const message = `It is not known whether ${name} works, and nothing is done because of that: ${why}`;
-    return { reason: Reason.HeartbeatUnreadable, message };
-  }
-  return undefined;
+    return { reason: Reason.HeartbeatUnreadable, subject: name, message };
+  });
 }

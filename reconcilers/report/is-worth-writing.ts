@@ -1,4 +1,5 @@
 import type { NodeStatus, Status } from '../../crd/status.ts';
+import { isSameFinding } from '../findings/reported.ts';
 import { isSightDue } from './primary-sight.ts';
 
 /**
@@ -9,16 +10,26 @@ export function isWorthWriting(before: Status, after: Status): boolean {
   return (
     !sameFields(before, after, notCompared) ||
     !sameNodes(before.nodes ?? [], after.nodes ?? []) ||
+    // A write would delay the change of primary, whose end is recorded anyway.
+    (after.transition === undefined && !sameFindings(before, after)) ||
     isSightDue(before, after)
   );
 }
 
-const notCompared: ReadonlySet<string> = new Set<keyof Status>(['nodes', 'primaryLastSeen']);
+const notCompared: ReadonlySet<string> = new Set<keyof Status>(['nodes', 'primaryLastSeen', 'findings']);
 const moving: ReadonlySet<string> = new Set<keyof NodeStatus>([
   'lagBytes',
   'lastIoSecondsAgo',
   'usedMemoryBytes',
 ]);
+
+/** A past event has its expiry on record, so its removal can wait for another write. */
+function sameFindings({ findings: before = [] }: Status, { findings: after = [] }: Status): boolean {
+  const kept = before.filter(
+    (one) => one.until === undefined || after.some((other) => isSameFinding(one, other)),
+  );
+  return same(kept, after);
+}
 
 function sameNodes(before: readonly NodeStatus[], after: readonly NodeStatus[]): boolean {
   return (

@@ -1,7 +1,7 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { say } from '../facts/advice.ts';
 import type { NodeFacts } from '../facts/group-facts.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { shellWord } from '../facts/shell-word.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -16,8 +16,8 @@ export function missingCommand(node: NodeFacts, spec: FailoverGroupSpec): Findin
   }
   if (deniedCommands.length === 0) return undefined;
   const user = spec.redis.auth?.username ?? 'default';
-  const rules = deniedCommands.map((command) => `'+${command}'`).join(' ');
-  const command = redisCommand(spec, node, `ACL SETUSER ${shellWord(user)} ${rules}`);
-  const message = `The Redis user ${user} may not run ${deniedCommands.join(', ')} on ${name}: a failover would fail there. To allow it, run on ${name}: ${command}\nTo keep that after a restart, then run ACL SAVE in the same way, or CONFIG REWRITE if Redis has no aclfile.`;
-  return { reason, message };
+  const rules = deniedCommands.map((command) => `+${command}`);
+  const command = redisCommand(spec, node, ['ACL', 'SETUSER', user, ...rules]);
+  const advice = say`The Redis user ${user} may not run ${deniedCommands.join(', ')} on ${name}: a failover would fail there. To allow it, run on ${name}: ${command}\nTo keep that after a restart, then run ACL SAVE in the same way, or CONFIG REWRITE if Redis has no aclfile.`;
+  return { reason, ...advice };
 }

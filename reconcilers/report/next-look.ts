@@ -1,6 +1,6 @@
 import { firstFinding } from '../checklist.ts';
-import { isCrashLooping } from '../facts/crash-loop.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { isCrashLooping } from '../facts/programs/crash-loop.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { passingGuards } from '../primary/guards.ts';

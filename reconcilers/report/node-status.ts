@@ -1,8 +1,10 @@
 import type { NodeStatus } from '../../crd/status.ts';
-import { isCrashLooping } from '../facts/crash-loop.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { lagBytes } from '../facts/replication-link.ts';
+import { isCrashLooping } from '../facts/programs/crash-loop.ts';
+import { failedChecks } from '../facts/programs/failed-checks.ts';
+import { integrityOnRecord } from '../facts/replication/integrity.ts';
+import { lagBytes } from '../facts/replication/replication-link.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
 import { holdsLostData } from '../primary/stale-primary.ts';
 
@@ -12,6 +14,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
   return group.nodes.map((node) => {
     const inSync =
       primary === undefined || node.name === primary.name ? undefined : syncVerdict(group, node, primary);
+    const failed = failedChecks(group, node);
     return {
       ...(node.host.state === 'answers' ? {} : unmanagedUnits(node.recorded)),
       ...picture(node),
@@ -20,6 +23,8 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
       ...(node.runsOutsideUnit ? { redisOutsideUnit: true } : {}),
       ...(inSync === undefined ? {} : { inSync }),
       ...lagOf(node, primary),
+      ...(failed.length === 0 ? {} : { failedChecks: failed }),
+      ...integrityOnRecord(node.integrity, node.recorded?.integrity),
     };
   });
 }

@@ -1,8 +1,9 @@
+import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { hasNoHeir, howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { operatorCommand } from '../facts/operator-command.ts';
+import { understudy } from '../facts/operator-command.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Finding } from '../reasons.ts';
@@ -25,7 +26,7 @@ export const primaryAsRequested: Judge = ({ group, verdict, plan }) => {
   if (change !== undefined && spec.paused)
     return no({
       reason: Reason.Paused,
-      message: `${change.to} would take over from ${change.from} now (${change.cause}), but the group is paused. To resume it, run: ${operatorCommand(group, 'resume')}`,
+      ...say`${change.to} would take over from ${change.from} now (${change.cause}), but the group is paused. To resume it, run: ${understudy(group, 'resume')}`,
     });
   if (change !== undefined && plan.blocked !== undefined) return no(plan.blocked);
   if (change !== undefined)
@@ -39,16 +40,16 @@ export const primaryAsRequested: Judge = ({ group, verdict, plan }) => {
   if (verdict.blocked !== undefined) return no(verdict.blocked);
   const attempt = status.failedAttempt;
   if (attempt?.to === wanted && waitsForPerson(attempt)) {
-    const again = operatorCommand(group, `switchover ${wanted}`);
-    const message = `The switchover to ${wanted} failed and was rolled back: ${attempt.message}\nThe controller does not try again by itself. Fix this, then run: ${again}`;
-    return no({ reason: Reason.SwitchoverFailed, message });
+    const again = understudy(group, 'switchover', wanted);
+    const advice = say`The switchover to ${wanted} failed and was rolled back: ${attempt}\nThe controller does not try again by itself. Fix this, then run: ${again}`;
+    return no({ reason: Reason.SwitchoverFailed, ...advice });
   }
-  const again = `run: ${operatorCommand(group, 'failback')}`;
+  const again = say`run: ${understudy(group, 'failback')}`;
   const hindrance = current === undefined ? undefined : lastingHindrance(group, current, wanted);
   const byCommand =
     hindrance === undefined
-      ? `To make ${wanted} primary again, ${again}`
-      : `${wanted} cannot be primary again yet: ${hindrance}\nOnce it can, ${again}`;
+      ? say`To make ${wanted} primary again, ${again}`
+      : say`${wanted} cannot be primary again yet: ${hindrance}\nOnce it can, ${again}`;
   const how =
     spec.failback.policy === 'Automatic'
       ? `${wanted} becomes primary again when it has been in sync for failback.stableSeconds.`
@@ -56,7 +57,7 @@ export const primaryAsRequested: Judge = ({ group, verdict, plan }) => {
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
   return no({
     reason: Reason.FailedOver,
-    message: `${current ?? 'No node'} is primary ${since}. ${how}`,
+    ...say`${current ?? 'No node'} is primary ${since}. ${how}`,
   });
 };
 
@@ -65,16 +66,19 @@ function whyNotDrained(group: GroupFacts, current: string, { blocked }: PrimaryV
   if (!isDrained(group, { name: current })) return undefined;
   const attempt = group.status.failedAttempt;
   if (attempt !== undefined && waitsForPerson(attempt)) {
-    const again = `${operatorCommand(group, `undrain ${current}`)} && ${operatorCommand(group, `drain ${current} --wait`)}`;
-    const message = `${current} is drained, but the switchover to ${attempt.to} failed and was rolled back: ${attempt.message}\nFix this, then run: ${again}`;
-    return { reason: Reason.SwitchoverFailed, message };
+    const again = {
+      ...understudy(group, 'undrain', current),
+      andThen: understudy(group, 'drain', current, '--wait').args,
+    };
+    const advice = say`${current} is drained, but the switchover to ${attempt.to} failed and was rolled back: ${attempt}\nFix this, then run: ${again}`;
+    return { reason: Reason.SwitchoverFailed, ...advice };
   }
   if (!hasNoHeir(group.spec.nodes, group.drained, current)) return blocked;
   const others = othersThan(group.nodes, { name: current });
   const [other] = others;
   const names = others.map(({ name }) => name).join(' and ');
-  const message = `${current} is drained, and so ${others.length === 1 ? 'is' : 'are'} ${names}: no node is left for the primary. ${other === undefined ? '' : howToUndrain(group, other.name)}`;
-  return { reason: Reason.NodeDrained, message };
+  const advice = say`${current} is drained, and so ${others.length === 1 ? 'is' : 'are'} ${names}: no node is left for the primary. ${other === undefined ? '' : howToUndrain(group, other.name)}`;
+  return { reason: Reason.NodeDrained, ...advice };
 }
 
 /** What a person has to fix on the node first. Other reasons pass by themselves. */
@@ -87,8 +91,8 @@ const forPerson: readonly Reason[] = [
   Reason.NodeDrained,
 ];
 
-function lastingHindrance(group: GroupFacts, current: string, wanted: string): string | undefined {
+function lastingHindrance(group: GroupFacts, current: string, wanted: string): Finding | undefined {
   const [from, node] = [nodeOf(group, current), nodeOf(group, wanted)];
   const finding = whyNotTakeOver({ group, node, from, planned: true });
-  return finding !== undefined && forPerson.includes(finding.reason) ? finding.message : undefined;
+  return finding !== undefined && forPerson.includes(finding.reason) ? finding : undefined;
 }

@@ -1,6 +1,6 @@
+import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { shellWord } from '../facts/shell-word.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -10,7 +10,11 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
   if (rehearsal === undefined) return undefined;
   const { checks, problem } = rehearsal;
   if (problem !== undefined)
-    return { reason: Reason.CheckNotRun, message: `The checks on ${node.name} cannot be run: ${problem}` };
+    return {
+      reason: Reason.CheckNotRun,
+      subject: node.name,
+      message: `The checks on ${node.name} cannot be run: ${problem}`,
+    };
   for (const { name, check } of group.spec.units) {
     const last = check === undefined ? undefined : checks[check];
     if (last?.state === 'missing') {
@@ -19,9 +23,9 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
     }
     if (last?.state !== 'failed') continue;
     const log = last.log === undefined || last.log.trim() === '' ? '' : ` Its last words: ${last.log}`;
-    const again = `systemctl start ${shellWord(check ?? '')}`;
-    const message = `${name} could not run on ${node.name}: ${check} failed there.${log}\nTo run it again, run on ${node.name}: ${again}`;
-    return { reason: Reason.CheckFailed, message };
+    const again = runOn(node.name, 'systemctl', 'start', check ?? '');
+    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, run on ${node.name}: ${again}`;
+    return { reason: Reason.CheckFailed, ...advice };
   }
   return undefined;
 }
@@ -33,7 +37,7 @@ const deploymentMs = 600_000;
 export function fileDifferences(
   { nodes, spec, now }: Pick<GroupFacts, 'nodes' | 'spec' | 'now'>,
   primary: NodeFacts,
-): string[] {
+): Omit<Finding, 'reason'>[] {
   const paths = [...new Set(spec.units.flatMap(({ sameFiles = [] }) => sameFiles))];
   return paths.flatMap((path) => {
     const wanted = primary.memory.rehearsal?.files[path];
@@ -44,12 +48,14 @@ export function fileDifferences(
     });
     const isLasting = ({ since }: { since: number }) => now - Math.max(since, wanted.since) > deploymentMs;
     if (wanted.digest === null && others.every(({ digest }) => digest === null))
-      return others.some(isLasting) ? [`${path} (units[].sameFiles) is on no node. Correct the path.`] : [];
+      return others.some(isLasting)
+        ? [{ subject: path, message: `${path} (units[].sameFiles) is on no node. Correct the path.` }]
+        : [];
     return others
       .filter((held) => held.digest !== wanted.digest && isLasting(held))
-      .map(
-        ({ name }) =>
-          `${path} on ${name} is not what ${primary.name} has. Deploy the same version to ${name}: the programs would start with the other one there.`,
-      );
+      .map(({ name }) => ({
+        subject: `${name}/${path}`,
+        message: `${path} on ${name} is not what ${primary.name} has. Deploy the same version to ${name}: the programs would start with the other one there.`,
+      }));
   });
 }

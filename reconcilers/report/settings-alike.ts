@@ -1,13 +1,20 @@
-import type { Condition, Status } from '../../crd/status.ts';
+import type { Status } from '../../crd/status.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
-import { shellWord } from '../facts/shell-word.ts';
-import { comparedSettings } from '../plan/compared-settings.ts';
+import { missingModules } from '../facts/replication/integrity.ts';
+import type { Judgement } from '../findings/finding-list.ts';
+import { comparedSettings } from '../plan/settings/compared-settings.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
+import { noBecauseOf } from './judgement.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
+
+type Difference = Omit<Finding, 'reason'>;
+
+const asFinding = (difference: Difference): Finding => ({ ...difference, reason: Reason.SettingsDiffer });
 
 interface Pair {
   readonly primary: string;
@@ -23,7 +30,7 @@ interface Pair {
 export function settingsAlike(
   group: Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now'>,
   primary: string | undefined,
-): { readonly status: Condition['status'] } & Finding {
+): Judgement {
   const { nodes, spec, status } = group;
   const silent = nodes.filter(({ data }) => data === undefined).map(({ name }) => name);
   const from = nodes.find(({ name }) => name === primary);
@@ -34,10 +41,15 @@ export function settingsAlike(
     const { name: node, data: shown } = other;
     if (shown === undefined) return [];
     const pair = { primary, node, wanted, shown, from, other };
-    return [...versionDifference(pair), ...settingDifferences(spec, pair), ...userDifferences(spec, pair)];
+    return [
+      ...versionDifference(pair).map((message) => ({ subject: `${node}/version`, message })),
+      ...moduleDifferences(pair),
+      ...settingDifferences(spec, pair),
+      ...userDifferences(spec, pair),
+    ];
   });
   const all = [...differences, ...fileDifferences(group, from)];
-  if (all.length > 0) return { status: 'False', reason: Reason.SettingsDiffer, message: all.join('\n') };
+  if (all.length > 0) return noBecauseOf(Reason.SettingsDiffer, all.map(asFinding));
   return {
     status: 'True',
     reason: Reason.SettingsSame,
@@ -47,6 +59,8 @@ export function settingsAlike(
 
 function asBefore(status: Status, silent: readonly string[]): ReturnType<typeof settingsAlike> {
   const before = status.conditions?.find(({ type }) => type === 'SettingsAlike');
+  const all = (status.findings ?? []).filter(({ reason }) => reason === Reason.SettingsDiffer).map(asFinding);
+  if (all.length > 0) return noBecauseOf(Reason.SettingsDiffer, all);
   // Only this file judges the condition, so a known status always has a reason from here.
   if (before !== undefined && before.status !== 'Unknown')
     return { status: before.status, reason: before.reason as Reason, message: before.message };
@@ -78,6 +92,21 @@ function versionDifference({ primary, node, wanted, shown }: Pair): string[] {
   ];
 }
 
+/** Different releases bundle different modules, and are reported already. */
+function moduleDifferences(pair: Pair): Difference[] {
+  if (versionDifference(pair).length > 0) return [];
+  const { primary, node, wanted, shown } = pair;
+  const lacking = (name: string, modules: readonly string[]): Difference[] =>
+    modules.map((module) => ({
+      subject: `${name}/module/${module}`,
+      message: `The module ${module} is missing on ${name}. As a replica, ${name} drops that module's writes. Add its loadmodule line to ${name}'s redis.conf and restart Redis there.`,
+    }));
+  return [
+    ...lacking(node, missingModules(shown, wanted)),
+    ...lacking(primary, missingModules(wanted, shown)),
+  ];
+}
+
 /** 'Redis 7.2.4' is release 7.002 of Redis. */
 function releaseOf({
   version = '',
@@ -90,7 +119,7 @@ function releaseOf({
 function settingDifferences(
   spec: GroupFacts['spec'],
   { primary, node, wanted, shown, other: at }: Pair,
-): string[] {
+): Difference[] {
   return comparedSettings.flatMap((name) => {
     const [one, other] = [wanted.config[name], shown.config[name]];
     if (one === undefined || other === undefined || one === other || Object.hasOwn(spec.redis.config, name))
@@ -98,8 +127,13 @@ function settingDifferences(
     const remedy =
       name === 'databases'
         ? `Set it in ${node}'s redis.conf and restart Redis there.`
-        : `To change that, run on ${node}: ${lastingRedisCommand(spec, at, `CONFIG SET ${name} ${quoted(one)}`)}`;
-    return [`${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}. ${remedy}`];
+        : say`To change that, run on ${node}: ${lastingRedisCommand(spec, at, ['CONFIG', 'SET', name, one])}`;
+    return [
+      {
+        subject: `${node}/${name}`,
+        ...say`${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}. ${remedy}`,
+      },
+    ];
   });
 }
 
@@ -109,23 +143,30 @@ const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? value : `"${
 function userDifferences(
   spec: GroupFacts['spec'],
   { primary, node, wanted, shown, from, other }: Pair,
-): string[] {
+): Difference[] {
   const [ones, theirs] = [wanted.users, shown.users];
   if (ones === undefined || theirs === undefined) return [];
   const own = spec.redis.auth?.username ?? 'default';
   const names = [...new Set([...Object.keys(ones), ...Object.keys(theirs)])].sort();
   return names.flatMap((name) => {
     if (name === own || ones[name] === theirs[name]) return [];
+    const subject = `${node}/user/${name}`;
     if (ones[name] === undefined)
       return [
-        `The ACL user ${name} is missing on ${primary}. Add it there, or remove it on ${node} by running there: ${redisCommand(spec, other, `ACL DELUSER ${shellWord(name)}`)}`,
+        {
+          subject,
+          ...say`The ACL user ${name} is missing on ${primary}. Add it there, or remove it by running on ${node}: ${redisCommand(spec, other, ['ACL', 'DELUSER', name])}`,
+        },
       ];
     const what =
       theirs[name] === undefined
         ? `The ACL user ${name} is missing on ${node}.`
         : `The ACL user ${name} has other rules or passwords on ${node} than on ${primary}.`;
     return [
-      `${what} Set it there with ACL SETUSER, as on ${primary}. To see its rules, run on ${primary}: ${redisCommand(spec, from, 'ACL LIST')}`,
+      {
+        subject,
+        ...say`${what} Set it there with ACL SETUSER, as on ${primary}. To see its rules, run on ${primary}: ${redisCommand(spec, from, ['ACL', 'LIST'])}`,
+      },
     ];
   });
 }

@@ -6,13 +6,14 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { askedEpoch } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
-import { preservedCopies } from '../facts/kept-copies.ts';
+import { unitExits } from '../facts/programs/unit-exits.ts';
+import { preservedCopies } from '../facts/replication/kept-copies.ts';
 import type { Overrides } from '../facts/situation.ts';
 import { currentFences } from '../fencing/proofs.ts';
-import { unsavedNodes } from '../plan/config-files.ts';
-import { passwordRotation } from '../plan/password-rotation.ts';
 import { demotionsUnderWay, stoppedRedis } from '../plan/pending-work.ts';
 import type { Plan } from '../plan/plan.ts';
+import { unsavedNodes } from '../plan/settings/config-files.ts';
+import { passwordRotation } from '../plan/settings/password-rotation.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchStops } from '../transition/watch-stops.ts';
@@ -29,9 +30,10 @@ interface Decided {
 
 /** Status as it should read now: the record, with everything that this pass found and plans. */
 export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
-  const { conditions, asksForData } = conditionsOf(group, verdict, plan);
+  const { conditions, findings, asksForData } = conditionsOf(group, verdict, plan);
   const {
     fences: _before,
+    findings: _found,
     demoting: _begun,
     stoppedRedis: _down,
     configNotSaved: _unwritten,
@@ -42,6 +44,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     drainedNodes: _drained,
     hungUnits: _hung,
     heartbeats: _working,
+    unitExits: _exits,
     failedAttempt,
     ...status
   } = group.status;
@@ -65,8 +68,10 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     epoch: askedEpoch(group),
     replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),
     conditions,
+    ...(findings.length === 0 ? {} : { findings }),
     ...heldOnRecord(group),
     ...drainedOnRecord(group),
+    ...unitExits(group, primary),
     ...hungOnRecord(group, primary, { actions: plan.actions, change: verdict.change }),
     ...(fences.length === 0 ? {} : { fences }),
     ...(demoting.length === 0 ? {} : { demoting }),

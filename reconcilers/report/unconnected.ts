@@ -1,5 +1,6 @@
 import type { Condition, Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { reported } from '../findings/reported.ts';
 import type { Finding } from '../reasons.ts';
 
 /** The status of a group whose nodes cannot be checked: everything except the reason is unknown. */
@@ -11,12 +12,20 @@ export function unconnectedStatus(
   const judge = (type: Condition['type'], verdict: Condition['status']): Condition => {
     const before = status.conditions?.find((condition) => condition.type === type);
     const lastTransitionTime = before?.status === verdict ? before.lastTransitionTime : isoTime(at.now);
-    return { type, status: verdict, ...why, observedGeneration: at.generation, lastTransitionTime };
+    return {
+      type,
+      status: verdict,
+      reason: why.reason,
+      message: why.message,
+      observedGeneration: at.generation,
+      lastTransitionTime,
+    };
   };
   const others = (status.conditions ?? []).filter((condition) => condition.type !== 'Ready');
   return {
     ...status,
     observedGeneration: at.generation,
+    findings: [reported({}, { ...why, severity: 'critical', condition: 'Ready' })],
     conditions: [judge('Ready', 'False'), ...others.map((condition) => judge(condition.type, 'Unknown'))],
   };
 }

@@ -1,10 +1,10 @@
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
-import { isCrashLooping } from '../facts/crash-loop.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { Progress } from '../facts/memory.ts';
+import { isCrashLooping } from '../facts/programs/crash-loop.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';

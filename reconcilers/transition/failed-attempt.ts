@@ -1,12 +1,14 @@
 import type { FailedAttempt, Status } from '../../crd/status.ts';
+import { backoffMs } from '../backoff.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import type { Advice } from '../reasons.ts';
 
 const firstRetryMs = 5_000;
 export const longestRetryMs = 300_000;
 
-/** Refusals by a Redis server (controller/redis/refusals.ts) that last until a person changes something there. */
-const lasting: readonly string[] = ['CommandRefused', 'NotAuthorised'];
+/** Refusals by a Redis server (controller/redis/refusals.ts) or by the handover that last until a person acts. */
+const lasting: readonly string[] = ['CommandRefused', 'NotAuthorised', 'CandidateDataIncomplete'];
 
 export const isLasting = (reason: string): boolean => lasting.includes(reason);
 
@@ -17,28 +19,34 @@ export const isLasting = (reason: string): boolean => lasting.includes(reason);
 export const waitsForPerson = ({ time, retryTime }: FailedAttempt): boolean => time === retryTime;
 
 /** Why a change was given up: the reason of an action or of a finding. */
-export interface Cause {
+export interface Cause extends Advice {
   readonly reason: string;
-  readonly message: string;
 }
 
 /** Status without its transition, with the reason for the reader. The next try comes later, or when somebody asks for it. */
 export function withFailedAttempt(
   { status, now }: Pick<GroupFacts, 'status' | 'now'>,
-  { reason, message }: Cause,
+  { reason, message, remedies }: Cause,
   next: 'later' | 'asked',
 ): Status {
   const { transition, ...rest } = status;
   if (transition === undefined) return status;
   const before = status.failedAttempt?.to === transition.to ? status.failedAttempt.count : 0;
-  const attempt = { to: transition.to, count: before + 1, reason, message, time: isoTime(now) };
+  const attempt = {
+    to: transition.to,
+    count: before + 1,
+    reason,
+    message,
+    ...(remedies && { remedies: [...remedies] }),
+    time: isoTime(now),
+  };
   if (next === 'asked')
     return {
       ...rest,
       lastRequestedPrimary: transition.to,
       failedAttempt: { ...attempt, retryTime: attempt.time },
     };
-  const retryTime = isoTime(now + Math.min(firstRetryMs * 2 ** before, longestRetryMs));
+  const retryTime = isoTime(now + backoffMs(before + 1, firstRetryMs, longestRetryMs));
   return { ...rest, failedAttempt: { ...attempt, fromEpoch: transition.fromEpoch, retryTime } };
 }
 

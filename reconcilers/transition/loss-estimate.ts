@@ -1,6 +1,6 @@
 import type { Transition } from '../../crd/status.ts';
 import { shortestMeasureMs } from '../facts/pace.ts';
-import { type History, type LostBytes, lostBytes, relate } from '../facts/replication-history.ts';
+import { type History, type LostBytes, lostBytes, relate } from '../facts/replication/replication-history.ts';
 import { maxLagSeconds } from '../fencing/isolated-writes.ts';
 import { Reason } from '../reasons.ts';
 

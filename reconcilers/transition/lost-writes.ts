@@ -1,11 +1,11 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { copyHolding } from '../facts/kept-copies.ts';
 import type { Progress } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
-import type { History, LostBytes } from '../facts/replication-history.ts';
-import { relate } from '../facts/replication-history.ts';
+import { copyHolding } from '../facts/replication/kept-copies.ts';
+import type { History, LostBytes } from '../facts/replication/replication-history.ts';
+import { relate } from '../facts/replication/replication-history.ts';
 import { epochOf } from '../facts/situation.ts';
 import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicated-writes.ts';
 import { Reason } from '../reasons.ts';

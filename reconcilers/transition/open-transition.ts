@@ -8,7 +8,7 @@ import { sightOnRecord } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { fastestPace } from '../facts/pace.ts';
-import { isMovedByPings, relate } from '../facts/replication-history.ts';
+import { isMovedByPings, relate } from '../facts/replication/replication-history.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
 import type { Change } from './change.ts';
 import { latestSight } from './handed-over.ts';

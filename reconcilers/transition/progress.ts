@@ -1,10 +1,10 @@
-import { isAddressUnit } from '../../crd/address-spec.ts';
+import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
 import type { Memory, Progress } from '../facts/memory.ts';
 import { nodeMemory } from '../facts/memory.ts';
-import type { History } from '../facts/replication-history.ts';
-import { relate } from '../facts/replication-history.ts';
+import type { History } from '../facts/replication/replication-history.ts';
+import { relate } from '../facts/replication/replication-history.ts';
 
 /** When an action ended (ms, of the same clock as `now`), and the epoch that it was done under. */
 export interface Deed {

@@ -1,13 +1,13 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isUnrecorded } from '../facts/held-by-replicas.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { isMostGone } from '../facts/last-seen.ts';
 import type { NodeMemory } from '../facts/memory.ts';
 import type { PrimaryView } from '../facts/observation.ts';
-import type { History, Relation } from '../facts/replication-history.ts';
-import { historyOf, relate } from '../facts/replication-history.ts';
+import { isUnrecorded } from '../facts/replication/held-by-replicas.ts';
+import type { History, Relation } from '../facts/replication/replication-history.ts';
+import { historyOf, relate } from '../facts/replication/replication-history.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';

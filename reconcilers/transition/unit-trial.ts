@@ -1,9 +1,11 @@
-import { isAddressUnit } from '../../crd/address-spec.ts';
+import { isAddressUnit } from '../../crd/spec/address-spec.ts';
+import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { unitsToRun } from '../facts/held-units.ts';
 import type { UnitView } from '../facts/observation.ts';
-import { unitLog } from '../facts/unit-log.ts';
-import { provedAt } from '../facts/unit-run.ts';
+import { isBehindGate } from '../facts/programs/gate.ts';
+import { unitsToRun } from '../facts/programs/held-units.ts';
+import { unitLog } from '../facts/programs/unit-log.ts';
+import { provedAt } from '../facts/programs/unit-run.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -42,10 +44,10 @@ export function failedTrial(node: NodeFacts, group: Wanted): Finding | undefined
   if (host.state !== 'answers') return undefined;
   const { unitRuns, unitStarts } = memory;
   const isRestarted = (unitStarts?.count ?? 0) > toleratedStarts;
-  const ended = runnable(group, host.units).find(
-    ({ name, state }) => (unitRuns?.[name]?.crashes ?? 0) > 0 || (state === 'stopped' && isRestarted),
-  );
+  const ended = runnable(group, host.units)
+    .filter((unit) => !isBehindGate(unit))
+    .find(({ name, state }) => (unitRuns?.[name]?.crashes ?? 0) > 0 || (state === 'stopped' && isRestarted));
   if (ended === undefined) return undefined;
-  const message = `${ended.name} did not stay up on ${node.name}. ${unitLog(node, ended.name)}`;
-  return { reason: Reason.UnitsNotRunning, message };
+  const advice = say`${ended.name} did not stay up on ${node.name}. ${unitLog(node, ended.name)}`;
+  return { reason: Reason.UnitsNotRunning, ...advice };
 }

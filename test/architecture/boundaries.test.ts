@@ -35,6 +35,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
   reconcilers: [
     'reasons.ts',
     'checklist.ts',
+    'backoff.ts',
     'facts',
     'action.ts',
     'fencing',
@@ -42,6 +43,8 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'drill',
     'primary',
     'plan',
+    'restore',
+    'findings',
     'report',
     'doctor',
     'adopt',
@@ -54,31 +57,38 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'ports',
     'time',
     'redis',
-    'ssh-host',
-    'file-store',
+    'hosts/ssh',
+    'stores/file',
     'secrets',
     'heartbeats',
     'notify',
     'backup',
-    'local-host',
+    'restore',
+    'hosts/local',
     'execute',
+    'tasks',
     'loop',
-    'clients',
-    'sentinel',
+    'serve/clients',
+    'serve/sentinel',
     'telemetry',
     'leadership',
     'connect-group.ts',
-    'kubernetes',
+    'stores/kubernetes',
     'render',
-    'page',
-    'command-line',
+    'access',
+    'operations',
+    'serve/page',
+    'demo',
+    'daemon',
+    'cli',
     'main.ts',
   ],
 };
 
 for (const [top, parts] of Object.entries(order))
   test(`the folders of ${top} form a strict order`, () => {
-    const rankOf = (path: string): number => parts.indexOf(path.split('/')[1] ?? '');
+    const rankOf = (path: string): number =>
+      parts.findIndex((part) => `${path}/`.startsWith(`${top}/${part}/`));
     for (const file of sourcesOf(top)) {
       assert.notEqual(rankOf(file.path), -1, `${file.path} has no place in the order`);
       for (const specifier of file.imports) {
@@ -117,7 +127,7 @@ test('wire names of Redis end in the adapters', () => {
   for (const folder of ['reconcilers', 'controller'])
     for (const file of sourcesOf(folder)) {
       // Who answers as a Sentinel speaks its language, too.
-      if (/^controller\/(?:redis|sentinel)\//.test(file.path)) continue;
+      if (/^controller\/(?:redis|serve\/sentinel)\//.test(file.path)) continue;
       assert.doesNotMatch(file.code, /\b(?:master|slave)\b/i, file.path);
     }
 });
@@ -138,8 +148,10 @@ test('nothing is named after the fact that it is code', () => {
 test('the top level holds the fixed folders and nothing else', () => {
   const root = join(import.meta.dirname, '..', '..');
   const folders = readdirSync(root, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && !['.git', 'node_modules', '.cache'].includes(entry.name))
+    .filter(
+      (entry) => entry.isDirectory() && !['.git', 'node_modules', '.cache', 'dist'].includes(entry.name),
+    )
     .map((entry) => entry.name)
     .sort();
-  assert.deepEqual(folders, ['.ci', 'controller', 'crd', 'deploy', 'docs', 'reconcilers', 'test']);
+  assert.deepEqual(folders, ['.ci', '.github', 'controller', 'crd', 'deploy', 'docs', 'reconcilers', 'test']);
 });

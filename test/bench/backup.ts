@@ -1,10 +1,10 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Backup } from '../../controller/backup/manifest.ts';
-import { GroupStage } from '../command-line/group-stage.ts';
-import { fill } from '../maintenance/keys.ts';
-import { putRedisOnPath } from '../redis/redis-binary.ts';
-import type { RedisServer } from '../redis/redis-server.ts';
+import { GroupStage } from '../controller/cli/group-stage.ts';
+import { fill } from '../e2e/maintenance/keys.ts';
+import { putRedisOnPath } from '../support/redis/redis-binary.ts';
+import type { RedisServer } from '../support/redis/redis-server.ts';
 import { type Percentiles, percentile, percentiles } from './percentile.ts';
 
 const keyBytes = 5_000;

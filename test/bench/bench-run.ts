@@ -1,4 +1,4 @@
-import type { RedisPair } from '../redis/redis-pair.ts';
+import type { RedisPair } from '../support/redis/redis-pair.ts';
 import type { Contender, Contenders } from './contender.ts';
 
 export interface BenchOptions<C extends Contender> {

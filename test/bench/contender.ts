@@ -1,5 +1,5 @@
-import type { RedisPair } from '../redis/redis-pair.ts';
-import type { SentinelDiscovery } from '../traffic/endpoint-client.ts';
+import type { SentinelDiscovery } from '../../controller/demo/traffic/endpoint-client.ts';
+import type { RedisPair } from '../support/redis/redis-pair.ts';
 
 /** A failover manager in a bench. Each run has its own object, which begins with setUp and ends with tearDown. */
 export interface Contender {

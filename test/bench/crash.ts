@@ -1,5 +1,5 @@
-import { startPair } from '../redis/redis-pair.ts';
-import { monotonicMs } from '../traffic/monotonic.ts';
+import { monotonicMs } from '../../controller/demo/traffic/monotonic.ts';
+import { startPair } from '../support/redis/redis-pair.ts';
 import { type BenchedRun, type BenchOptions, runInTurn } from './bench-run.ts';
 import type { CrashContender } from './contender.ts';
 import { type Percentiles, percentiles } from './percentile.ts';

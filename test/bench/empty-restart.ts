@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { closeAdmin, connectAdmin } from '../redis/admin-connection.ts';
-import { info } from '../redis/info.ts';
-import { type RedisPair, startPair } from '../redis/redis-pair.ts';
-import { until } from '../redis/until.ts';
+import { closeAdmin, connectAdmin } from '../../controller/demo/admin-connection.ts';
+import { info } from '../support/redis/info.ts';
+import { type RedisPair, startPair } from '../support/redis/redis-pair.ts';
+import { until } from '../support/redis/until.ts';
 import { type BenchOptions, runInTurn } from './bench-run.ts';
 import type { Contender } from './contender.ts';
 

@@ -1,4 +1,4 @@
-import { startPair } from '../redis/redis-pair.ts';
+import { startPair } from '../support/redis/redis-pair.ts';
 import { type BenchOptions, runInTurn } from './bench-run.ts';
 import type { HandoverContender } from './contender.ts';
 import { measureSwitch } from './switch-run.ts';

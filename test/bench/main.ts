@@ -1,6 +1,8 @@
 import { inspect } from 'node:util';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { benchBackup } from './backup.ts';
+import { benchKeys } from './backups/keys.ts';
+import { benchSftp } from './backups/sftp.ts';
 import type { BenchOptions } from './bench-run.ts';
 import type { Contender, Contenders, CrashContender, HandoverContender } from './contender.ts';
 import { Nobody } from './contenders/nobody.ts';
@@ -16,6 +18,7 @@ import { benchSoak } from './lab/soak.ts';
 import { benchWarm } from './lab/warm.ts';
 import { resultTable } from './result-table.ts';
 import { benchScale } from './scale/scale.ts';
+import { benchStartup } from './startup.ts';
 import { benchSteady } from './steady.ts';
 
 interface Flags {
@@ -145,6 +148,27 @@ function program(): Command {
       if (!result.ok) process.exitCode = aboveTheMark;
     });
   bench
+    .command('keys')
+    .description('diff and restore --keys, in turn with an earlier release')
+    .requiredOption('--reference <folder>', 'a checkout of c86ff7c with its packages installed')
+    .option('--keys <number>', 'how many', positiveInteger, 1_000_000)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { keys: number; reference: string; json?: boolean }) => {
+      const result = await benchKeys(flags, tell);
+      print(result, flags);
+      if (!result.ok) process.exitCode = aboveTheMark;
+    });
+  bench
+    .command('sftp')
+    .description('the SFTP store beside scp, at a round trip of 30 ms')
+    .option('--megabytes <number>', 'how much data', positiveInteger, 100)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { megabytes: number; json?: boolean }) => {
+      const result = await benchSftp(flags.megabytes);
+      print(result, flags);
+      if (!result.ok) process.exitCode = aboveTheMark;
+    });
+  bench
     .command('soak')
     .description('switchovers in a row on real hosts, and what is left of them (root)')
     .option('--switchovers <number>', 'how many', positiveInteger, 100)
@@ -153,6 +177,16 @@ function program(): Command {
       const result = await benchSoak(flags.switchovers, tell);
       print(result, flags);
       if (!result.ok) process.exitCode = 1;
+    });
+  bench
+    .command('startup')
+    .description('understudy --version from the bundle, beside node -e 0')
+    .option('--runs <number>', 'runs of each', positiveInteger, 31)
+    .option('--json', 'one JSON document as the last line')
+    .action((flags: { runs: number; json?: boolean }) => {
+      const result = benchStartup(flags.runs);
+      print(result, flags);
+      if (!result.ok) process.exitCode = aboveTheMark;
     });
   return bench;
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { reapOnExit } from '../redis/reap-on-exit.ts';
-import type { RedisServer } from '../redis/redis-server.ts';
+import { reapOnExit } from '../../controller/demo/reap-on-exit.ts';
+import type { RedisServer } from '../support/redis/redis-server.ts';
 
 type Sighting = { kind: 'watching' } | { kind: 'promoted'; at: number };
 

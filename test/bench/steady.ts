@@ -2,12 +2,12 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { PlayedService } from '../notify/played-service.ts';
-import { secretsOf, sinkFor } from '../notify/sinks.ts';
-import { freePort } from '../redis/free-port.ts';
-import { info } from '../redis/info.ts';
-import type { RedisPair } from '../redis/redis-pair.ts';
-import { startPair } from '../redis/redis-pair.ts';
+import { PlayedService } from '../controller/notify/played-service.ts';
+import { secretsOf, sinkFor } from '../controller/notify/sinks.ts';
+import { freePort } from '../support/redis/free-port.ts';
+import { info } from '../support/redis/info.ts';
+import type { RedisPair } from '../support/redis/redis-pair.ts';
+import { startPair } from '../support/redis/redis-pair.ts';
 import { Understudy } from './contenders/understudy.ts';
 import { cpuSeconds, residentMb } from './process-cost.ts';
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RedisPair } from '../redis/redis-pair.ts';
-import { countLostWrites } from '../traffic/lost-writes.ts';
-import { monotonicMs } from '../traffic/monotonic.ts';
-import { Traffic } from '../traffic/traffic.ts';
+import { monotonicMs } from '../../controller/demo/traffic/monotonic.ts';
+import { Traffic } from '../../controller/demo/traffic/traffic.ts';
+import { countLostWrites } from '../controller/traffic/lost-writes.ts';
+import type { RedisPair } from '../support/redis/redis-pair.ts';
 import type { BenchedRun } from './bench-run.ts';
 import type { Contender } from './contender.ts';
 

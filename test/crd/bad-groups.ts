@@ -250,12 +250,12 @@ const rows: readonly Row[] = [
     /not an IPv4 address/,
   ],
   [
-    'a port in quotes',
+    'a port in quotes with a leading zero',
     '{host: 10.92.3.28, port: 6379',
-    '{host: 10.92.3.28, port: "6379"',
+    '{host: 10.92.3.28, port: "06379"',
     16,
     'spec.nodes[1].redis.port',
-    /must be a number, but is the text "6379"/,
+    /must be a number, but is the text "06379"/,
     '6379',
   ],
   [

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
-import { setAnnotation, setPaused, setSpecPrimary } from '../../crd/edit.ts';
+import { setAnnotation, setPaused, setSpecPrimary } from '../../crd/yaml/edit.ts';
 
 const numRuns = Number(process.env.UNDERSTUDY_PROPERTY_RUNS ?? 5000);
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { EditError, setAnnotation, setPaused, setSpecPrimary } from '../../crd/edit.ts';
 import { parseFailoverGroup } from '../../crd/parse.ts';
+import { EditError, setAnnotation, setPaused, setSpecPrimary } from '../../crd/yaml/edit.ts';
 
 const quantshift = readFileSync(new URL('../../crd/examples/quantshift.yaml', import.meta.url), 'utf8');
 

@@ -48,7 +48,7 @@ function parsed(text: string, file: string) {
 }
 
 test('the example of the design parses, every field of it', () => {
-  const { spec, metadata } = parsed(designExample, 'DESIGN.md');
+  const { spec, metadata } = parsed(designExample, 'full.yaml');
   assert.equal(metadata.name, 'quantshift');
   assert.deepEqual(spec.nodes[0], {
     name: 'ct100',
@@ -82,7 +82,7 @@ kind: FailoverGroup
 metadata: {name: least}
 spec: {primary: a, nodes: [{name: a, redis: {host: h1}}, {name: b, redis: {host: h2}}]}
 `;
-  const [full, { spec }] = [parsed(designExample, 'DESIGN.md').spec, parsed(least, 'least.yaml')];
+  const [full, { spec }] = [parsed(designExample, 'full.yaml').spec, parsed(least, 'least.yaml')];
   const { failover, switchover, failback, paused } = full;
   assert.deepEqual(
     { failover: spec.failover, switchover: spec.switchover, failback: spec.failback, paused: spec.paused },

@@ -50,6 +50,11 @@ const well = {
 };
 const withStatus = (status: object) => ({ ...well, status: { ...well.status, ...status } });
 
+const notAsRequested = (reason: string) =>
+  withStatus({
+    conditions: [condition('Ready', 'True'), { ...condition('PrimaryAsRequested', 'False', 'Why.'), reason }],
+  });
+
 const cases: readonly (readonly [string, object, string, RegExp])[] = [
   ['all is well', well, 'Healthy', /^Ready is True\.$/],
   [
@@ -60,6 +65,14 @@ const cases: readonly (readonly [string, object, string, RegExp])[] = [
     'Healthy',
     /But: No fence\.$/,
   ],
+  ['a switchover is refused', notAsRequested('CandidateTooSmall'), 'Degraded', /^CandidateTooSmall: Why\.$/],
+  [
+    'a switchover was rolled back',
+    notAsRequested('SwitchoverFailed'),
+    'Degraded',
+    /^SwitchoverFailed: Why\.$/,
+  ],
+  ['the group has failed over', notAsRequested('FailedOver'), 'Healthy', /^Ready/],
   ['nobody has looked yet', { ...well, status: undefined }, 'Progressing', /No controller/],
   [
     'the spec is newer than the status',

@@ -104,22 +104,36 @@ test('an older Node on PATH does not serve, and what to do is said', async (cont
   );
 });
 
-test('a kube-apiserver that is nowhere is built by the script that is named, into the folder the tests look in', async (context) => {
+test('an installation prints one line, and the output of the installer only if it fails', async (context) => {
   const { env } = bareMachine(context);
-  const build = join(env.HOME ?? '', 'build.sh');
-  writeFileSync(build, 'echo "built for $XDG_CACHE_HOME" >&2; echo /folder\n');
-  const told = await bootstrap(
-    { ...env, XDG_CACHE_HOME: '/nowhere', UNDERSTUDY_APISERVER_BUILD: build },
-    'apiserver',
-  );
-  assert.match(told, /\/nowhere\/understudy-apiserver\/bin \(3 minutes, once\).*built for \/nowhere/s);
+  const aptGet = join(env.HOME ?? '', 'apt-get');
+  executable(aptGet, 'echo Unpacking; echo debconf >&2');
+  assert.equal(await bootstrap(env, 'openssl'), 'understudy: installing openssl with apt-get …\n');
+  executable(aptGet, 'echo Unpacking; echo disk full >&2; exit 100');
+  await assert.rejects(bootstrap(env, 'openssl'), /Unpacking\ndisk full\n.*could not install openssl/);
 });
 
-test('where nothing can build it, bootstrap says what to do', async (context) => {
-  const { env } = bareMachine(context);
-  for (const more of [{ UNDERSTUDY_APISERVER_BUILD: '/nowhere' }, { KUBEBUILDER_ASSETS: '/nowhere' }])
+for (const [need, folder, wanted] of [
+  ['apiserver', 'kubernetes', 'kubernetes-server=1.34 kubernetes-client=1.34 etcd'],
+  ['redis-6.2', 'redis-6.2', 'redis-server=6.2'],
+  ['valkey-9', 'valkey-9', 'valkey-server=9'],
+] as const)
+  test(`a missing ${need} comes from conda-forge, into the folder the tests look in`, async (context) => {
+    const { env, script } = freshCheckout(context, 'v24.1.0');
+    const home = env.HOME ?? '';
+    executable(join(home, 'micromamba'), 'echo "$*" >"$HOME/asked"');
+    await promisify(execFile)(whereIs('sh'), [script, need], { env });
+    assert.equal(
+      readFileSync(join(home, 'asked'), 'utf8'),
+      `create -y -q -p ${home}/checkout/.cache/conda/${folder} --override-channels -c conda-forge ${wanted}\n`,
+    );
+  });
+
+test('where no kube-apiserver can be had, bootstrap says what to do', async (context) => {
+  const { env, script } = freshCheckout(context, 'v24.1.0');
+  for (const more of [{}, { KUBEBUILDER_ASSETS: '/nowhere' }])
     await assert.rejects(
-      bootstrap({ ...env, ...more }, 'apiserver'),
+      promisify(execFile)(whereIs('sh'), [script, 'apiserver'], { env: { ...env, ...more } }),
       /setup-envtest use -p path.*KUBEBUILDER_ASSETS/s,
     );
 });

@@ -1,23 +1,15 @@
-/** The Dockerfile without an engine: the steps that it names, in an empty folder, and what comes out, started. */
+/** The Dockerfile, built with buildah and run. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { type ChildProcess, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
-import { endOf, filesOf, firstProcess, ImageBuild } from './image-build.ts';
+import { buildImage, firstProcess, type Image, startContainer } from './image-build.ts';
 
 const context = join(import.meta.dirname, '../..');
 const needs =
@@ -41,27 +33,37 @@ clusters: [{ name: nobody, cluster: { server: 'https://192.0.2.3:6443' } }]
 users: [{ name: nobody, user: { token: nothing } }]
 `;
 
+async function endOf(child: ChildProcess): Promise<{ code: number | null; stdout: string; stderr: string }> {
+  const output = [child.stdout, child.stderr].map((stream) => text(stream as Readable));
+  const [[code], stdout = '', stderr = ''] = await Promise.all([once(child, 'close'), ...output]);
+  return { code, stdout, stderr };
+}
+
+/** All files under `path`, relative to `folder`. */
+const filesOf = (folder: string, path: string): string[] =>
+  readdirSync(join(folder, path), { recursive: true, withFileTypes: true })
+    .filter((entry) => !entry.isDirectory())
+    .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1));
+
 describe('the image', needs, () => {
   const folder = mkdtempSync(join(tmpdir(), 'understudy-image-'));
   const writable = join(folder, 'srv');
-  const image = new ImageBuild({ context, folder, node: realpathSync(process.execPath) });
+  const home = join(folder, 'root/opt/understudy');
+  const mounts = [{ from: writable, to: '/srv' }];
+  let image: Image;
 
   before(async () => {
-    const npm = join(
-      dirname(realpathSync(execFileSync('which', ['npm'], { encoding: 'utf8' }).trim())),
-      'npm-cli.js',
-    );
-    await image.run(npm);
+    image = await buildImage(context, join(folder, 'root'));
     mkdirSync(writable, { mode: 0o777 });
     writeFileSync(join(writable, 'group.yaml'), group);
     writeFileSync(join(writable, 'kubeconfig'), kubeconfig);
-    execFileSync('chown', ['-R', image.user, writable]);
+    execFileSync('chown', ['-R', image.config.User, writable]);
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   /** Starts it, tells it to end when it says so, and gives its exit code and what it said. */
   async function startedAndTold(args: readonly string[]): Promise<{ code: number | null; said: string }> {
-    const child = image.start(args, writable);
+    const child = startContainer(image, { args, mounts });
     const closed = once(child, 'close');
     const said: string[] = [];
     let deaf: NodeJS.Timeout | undefined;
@@ -79,7 +81,7 @@ describe('the image', needs, () => {
   }
 
   test('answers --help without a network and with nothing to write to', async () => {
-    const { code, stdout, stderr } = await endOf(image.start(['--help'], writable));
+    const { code, stdout, stderr } = await endOf(startContainer(image, { args: ['--help'] }));
     assert.equal(code, 0, stderr);
     assert.match(stdout, /Usage: understudy/);
     assert.equal(stderr, '');
@@ -98,13 +100,22 @@ describe('the image', needs, () => {
     assert.match(said, /"stopped"/);
   });
 
+  test('has redis-server for backups, and the command for kubectl exec', async () => {
+    const shell = { ...image, config: { ...image.config, Entrypoint: ['sh', '-c'] } };
+    const { stdout, stderr } = await endOf(
+      startContainer(shell, { args: ['redis-server --version; understudy --version; touch /tmp/file'] }),
+    );
+    assert.match(stdout, /^Redis server v=.*\n\d+\.\d+\.\d+/);
+    assert.match(stderr, /Read-only file system/);
+  });
+
   test('has the script that is sent to the nodes', () => {
     const script = 'deploy/understudy-node';
-    assert.equal(readFileSync(join(image.root, script), 'utf8'), readFileSync(join(context, script), 'utf8'));
+    assert.equal(readFileSync(join(home, script), 'utf8'), readFileSync(join(context, script), 'utf8'));
   });
 
   test('has what it needs and nothing else', (t) => {
-    const top = readdirSync(image.root).sort();
+    const top = readdirSync(home).sort();
     assert.deepEqual(top, [
       '.cache',
       'controller',
@@ -114,22 +125,24 @@ describe('the image', needs, () => {
       'package.json',
       'reconcilers',
     ]);
-    assert.deepEqual(readdirSync(join(image.root, 'deploy')).sort(), [
+    assert.deepEqual(readdirSync(join(home, 'deploy')).sort(), [
+      'node',
       'understudy',
       'understudy-node',
       'understudy-node-install',
+      'understudy-survey',
     ]);
-    const files = filesOf(image.root, '.');
+    const files = filesOf(home, '.');
     const odd = files.filter((path) => /(^|\/)(\.npmrc|\.env|\.git)|\.(pem|key|log)$|^test\//.test(path));
     assert.deepEqual(odd, []);
     const own = files.filter((path) => /^(controller|crd|reconcilers|deploy|package)/.test(path));
     for (const path of own)
       assert.doesNotMatch(
-        readFileSync(join(image.root, path), 'utf8'),
+        readFileSync(join(home, path), 'utf8'),
         /-----BEGIN [A-Z ]*PRIVATE KEY-----\n\w/,
         path,
       );
-    const bytes = files.reduce((sum, path) => sum + statSync(join(image.root, path)).size, 0);
+    const bytes = files.reduce((sum, path) => sum + statSync(join(home, path)).size, 0);
     t.diagnostic(`${files.length} files, ${(bytes / 1e6).toFixed(1)} MB beside the base image`);
   });
 
@@ -140,22 +153,22 @@ describe('the image', needs, () => {
     const wanted = Object.entries(lock.packages).filter(
       ([path, { dev, optional, devOptional }]) => path !== '' && !dev && !optional && !devOptional,
     );
-    const there = filesOf(image.root, 'node_modules')
+    const there = filesOf(home, 'node_modules')
       .filter((path) => /(^|\/)node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path))
       .map((path) => dirname(path));
     assert.deepEqual(there.sort(), wanted.map(([path]) => path).sort());
   });
 
   test('belongs to root and runs as a numbered user', () => {
-    assert.match(image.user, /^[1-9]\d*:[1-9]\d*$/);
-    for (const path of filesOf(image.root, '.')) {
-      const { uid, mode } = statSync(join(image.root, path));
+    assert.match(image.config.User, /^[1-9]\d*:[1-9]\d*$/);
+    for (const path of filesOf(home, '.')) {
+      const { uid, mode } = statSync(join(home, path));
       assert.deepEqual([uid, mode & 0o022], [0, 0], path);
     }
   });
 
   test('its entry is Node itself, not a shell', () => {
-    assert.equal(image.entry[0], 'node');
-    assert.equal(image.entry.at(-1), '/opt/understudy/controller/main.ts');
+    assert.equal(image.config.Entrypoint[0], 'node');
+    assert.equal(image.config.Entrypoint.at(-1), '/opt/understudy/controller/main.ts');
   });
 });

@@ -43,6 +43,8 @@ const reasons: Readonly<Record<string, string>> = {
   'understudy.dev/failovergroups/finalizers update': 'owner references that hold up a deletion',
   '/secrets list': 'the mirror begins with the Secrets of a namespace that has groups',
   '/secrets watch': 'a new password is taken up at once',
+  '/secrets=understudy-passwords get': 'a new leader needs the password that the nodes still have',
+  '/secrets=understudy-passwords patch': 'a password is saved before it is used',
   '/services get': 'who has taken the name of a Service of ours',
   '/services list': 'the mirror of our Services',
   '/services watch': 'one that somebody changed is put right',
@@ -83,7 +85,7 @@ function* yamlFiles(path: string): Generator<string> {
 }
 
 test('every YAML file under deploy/ parses', () => {
-  const files = [...yamlFiles('deploy')];
+  const files = [...yamlFiles('deploy')].filter((file) => !file.includes('/templates/'));
   assert.ok(files.length > 15);
   for (const file of files) assert.ok(manifestsIn(file).length > 0, file);
 });
@@ -118,7 +120,7 @@ test('people look at groups with view, edit and admin, edit them by a role of it
   assert.deepEqual(aggregated, [['view', 'edit', 'admin'], []]);
 });
 
-test('the container is nobody, can become nobody else and writes nothing', () => {
+test('the container is nobody, can become nobody else and writes only to /tmp', () => {
   assert.deepEqual(pod.securityContext, {
     runAsNonRoot: true,
     runAsUser: 65532,
@@ -130,7 +132,10 @@ test('the container is nobody, can become nobody else and writes nothing', () =>
     readOnlyRootFilesystem: true,
     capabilities: { drop: ['ALL'] },
   });
-  assert.deepEqual([pod.volumes, container.volumeMounts], [undefined, undefined]);
+  assert.deepEqual(
+    [pod.volumes, container.volumeMounts],
+    [[{ name: 'tmp', emptyDir: {} }], [{ name: 'tmp', mountPath: '/tmp' }]],
+  );
   const dockerfile = readFileSync(join(root, 'Dockerfile'), 'utf8');
   assert.equal(
     dockerfile
@@ -165,7 +170,7 @@ test('the probes ask a port that is there, for what the program answers', () => 
 });
 
 test('the program knows every flag that it is started with, and every variable in them is set', () => {
-  const source = readFileSync(join(root, 'controller/command-line/run-flags.ts'), 'utf8');
+  const source = readFileSync(join(root, 'controller/cli/run/run-flags.ts'), 'utf8');
   const patch = manifestsIn(`${folder}/overlays/namespace/only-own-namespace.yaml`)[0] as unknown as [
     { value: string },
   ];

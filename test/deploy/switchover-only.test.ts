@@ -53,7 +53,17 @@ test('who may only switch over changes the primary, asks for a failback, and cha
     annotate('failback'),
   ];
   for (const change of allowed) assert.equal(refusal(change), undefined);
-  for (const name of ['accept-data-of', 'confirm-fenced', 'drain', 'drill', 'hold', 'services'])
+  for (const name of [
+    'accept-data-of',
+    'confirm-fenced',
+    'drain',
+    'drill',
+    'hold',
+    'services',
+    'restore',
+    'new-password',
+    'not-invented-yet',
+  ])
     assert.match(refusal(annotate(name)) ?? '', /annotation/, name);
   const fields = Object.keys(specSchema.shape).filter((name) => name !== 'primary');
   assert.ok(fields.length > 6);

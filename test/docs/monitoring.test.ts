@@ -4,12 +4,12 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { noticeKinds, sinkKinds } from '../../crd/notify-spec.ts';
 import { parseFailoverGroup } from '../../crd/parse.ts';
-import { serviceSchemas } from '../notify/service-schemas.ts';
+import { noticeKinds, sinkKinds } from '../../crd/spec/notify-spec.ts';
+import { serviceSchemas } from '../controller/notify/service-schemas.ts';
 import { codeBlocks } from './code-blocks.ts';
 
-// Its shell blocks run on real hosts: test/lab/controller-service.lab.ts.
+// Its shell blocks run on real hosts: test/e2e/lab/controller-service.lab.ts.
 const root = join(import.meta.dirname, '../..');
 const page = readFileSync(join(root, 'docs/monitoring.md'), 'utf8');
 const blocks = codeBlocks('monitoring.md');

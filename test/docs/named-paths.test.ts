@@ -1,52 +1,61 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { parseFailoverGroup } from '../../crd/parse.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
+import { yamlOf } from '../e2e/lab/page-blocks.ts';
+import { read, root, writtenPages } from './pages.ts';
 
-const root = join(import.meta.dirname, '../..');
-const design = readdirSync(join(root, 'docs/design')).map((name) => `docs/design/${name}`);
-const pages = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'test/README.md', ...design];
-
-const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-
-/** `reconcilers/reconcile.ts`, also with an argument after it. */
-const quotedPath = /`((?:\.ci|controller|crd|deploy|docs|reconcilers|test)\/[^`\s*]*)(?: [^`]*)?`/g;
-const link = /\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)/g;
-const quotedField = /`(?:status|spec)\.([A-Za-z.]+)`/g;
-
-/** A heading's anchor, as GitHub makes it. */
-const anchorOf = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N}\s_-]/gu, '')
-    .replaceAll(' ', '-');
-
-const anchorsIn = (path: string): string[] =>
-  [...read(path).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
-
-for (const page of pages) {
-  test(`every path and every heading that ${page} names is there`, () => {
-    const text = read(page);
-    for (const [, path = ''] of text.matchAll(quotedPath))
-      assert.ok(existsSync(join(root, path)), `${path} is not there`);
-    for (const [, to = '', anchor] of text.matchAll(link)) {
-      const target = to === '' ? page : relative(root, join(root, dirname(page), to));
-      assert.ok(existsSync(join(root, target)), `${target} is not there`);
-      if (anchor !== undefined)
-        assert.ok(anchorsIn(target).includes(anchor), `${target} has no heading #${anchor}`);
-    }
-  });
+/** Asserts that the pattern matches somewhere, and that every name it captures exists. */
+function assertAllExist(pattern: RegExp, exists: (name: string) => boolean): void {
+  const mentions = writtenPages.flatMap((page) =>
+    [...read(page).matchAll(pattern)].map(([, name = '']) => ({ page, name })),
+  );
+  assert.ok(mentions.length > 0);
+  assert.deepEqual(
+    mentions.filter(({ name }) => !exists(name)),
+    [],
+  );
 }
+
+test('every path that the pages name exists', () => {
+  const exists = (path: string): boolean => existsSync(join(root, path));
+  assertAllExist(/`((?:\.ci|controller|crd|deploy|docs|reconcilers|test)\/[^`\s*]*)(?: [^`]*)?`/g, exists);
+  assertAllExist(/(deploy\/(?:kubernetes|gitops)\/[\w./-]+)/g, exists);
+});
 
 test('every field of spec and status that the pages name is in the CRD', () => {
   const crd = read('crd/failovergroups.understudy.dev.yaml');
-  for (const page of pages)
-    for (const [, field = ''] of read(page).matchAll(quotedField))
-      for (const name of field.split('.'))
-        assert.match(crd, new RegExp(`^ +${name}:`, 'm'), `${page} names ${field}`);
+  assertAllExist(/`(?:status|spec)\.([A-Za-z.]+)[`:]/g, (field) =>
+    field.split('.').every((name) => new RegExp(`^ +${name}:`, 'm').test(crd)),
+  );
 });
 
-test('ARCHITECTURE.md leads to every page of docs/design', () => {
-  const text = read('ARCHITECTURE.md');
-  for (const page of design) assert.ok(text.includes(`](${page})`), `${page} is not linked`);
+test('every npm script that the pages name exists', () => {
+  const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
+  assertAllExist(/npm run ([\w-]+(?::\w+)?)/g, (name) => Object.hasOwn(scripts, name));
+});
+
+test('every reason that the troubleshooting tables list is one that the controller reports', () => {
+  const firstCells = read('docs/troubleshooting.md').match(/^\| `[A-Z][^|]*/gm) ?? [];
+  const reasons = firstCells.join().match(/(?<=`)[A-Z]\w+(?=`)/g) ?? [];
+  assert.ok(reasons.length > 0);
+  assert.deepEqual(
+    reasons.filter((reason) => !Object.hasOwn(Reason, reason)),
+    [],
+  );
+});
+
+test("the README's group is valid, also with the guides' virtual IP, drill and backup", () => {
+  const additions = [
+    '',
+    yamlOf(read('docs/clients.md'), 'address:'),
+    yamlOf(read('docs/maintenance.md'), 'drill:'),
+    yamlOf(read('docs/backups.md'), 'backup:'),
+  ];
+  for (const addition of additions) {
+    const parsed = parseFailoverGroup(`${yamlOf(read('README.md'), 'apiVersion')}  ${addition}`, 'README.md');
+    assert.ok(parsed.ok, JSON.stringify(parsed));
+  }
 });

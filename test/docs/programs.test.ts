@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../crd/parse.ts';
-import { until } from '../redis/until.ts';
+import { until } from '../support/redis/until.ts';
 import { codeBlocks } from './code-blocks.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/programs.md'), 'utf8');

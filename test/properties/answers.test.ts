@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation } from '../../crd/annotations.ts';
-import { SimGroup } from '../world/sim-group.ts';
-import { endProcess, startProcess } from '../world/sim-redis.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
+import { endProcess, startProcess } from '../support/world/sim-redis.ts';
 
 async function run(group: SimGroup, milliseconds: number): Promise<void> {
   const until = group.world.now + milliseconds;

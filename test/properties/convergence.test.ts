@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { WorldEvent } from '../world/events.ts';
-import { anything, happen, healEverything } from '../world/events.ts';
-import { answersClients } from '../world/held-address.ts';
-import { isMovedBack } from '../world/moved-back.ts';
-import { answerQuestions } from '../world/operator.ts';
-import { SimGroup } from '../world/sim-group.ts';
+import type { WorldEvent } from '../support/world/events.ts';
+import { anything, happen, healEverything } from '../support/world/events.ts';
+import { answersClients } from '../support/world/held-address.ts';
+import { isMovedBack } from '../support/world/moved-back.ts';
+import { answerQuestions } from '../support/world/operator.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
 import { propertyRuns } from './property-runs.ts';
 
 interface Beginning {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { SimGroup } from '../world/sim-group.ts';
-import { endProcess, startProcess } from '../world/sim-redis.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
+import { endProcess, startProcess } from '../support/world/sim-redis.ts';
 import { propertyRuns } from './property-runs.ts';
 
 /** What happens to a converged group of ct100 (primary) and ct101, before the loop runs on. */

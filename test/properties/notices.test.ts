@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { SinkSpec } from '../../crd/notify-spec.ts';
-import type { WorldEvent } from '../world/events.ts';
-import { anything, happen, healEverything } from '../world/events.ts';
-import { answerQuestions } from '../world/operator.ts';
-import { SimGroup } from '../world/sim-group.ts';
-import { type Letter, SimPostman } from '../world/sim-postman.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
+import type { WorldEvent } from '../support/world/events.ts';
+import { anything, happen, healEverything } from '../support/world/events.ts';
+import { answerQuestions } from '../support/world/operator.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
+import { type Letter, SimPostman } from '../support/world/sim-postman.ts';
 import { propertyRuns } from './property-runs.ts';
 
 const urlFrom = { env: 'URL' };

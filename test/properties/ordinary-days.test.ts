@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { readStatus } from '../../crd/read-status.ts';
-import { SimGroup, units } from '../world/sim-group.ts';
+import { SimGroup, units } from '../support/world/sim-group.ts';
 import { propertyRuns } from './property-runs.ts';
 
 /** What people do to a group on an ordinary day. */

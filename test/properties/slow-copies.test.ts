@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup } from '../world/sim-group.ts';
-import { becomeReplica, endProcess, startProcess } from '../world/sim-redis.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
+import { changeGuard } from '../support/world/sim-guard.ts';
+import { becomeReplica, endProcess, startProcess } from '../support/world/sim-redis.ts';
 
 const pingBytes = 14;
 
@@ -115,6 +116,7 @@ test('a second primary with a replica of its own acknowledges nothing, also when
   await group.pass();
   const own = world.get(group.status.currentPrimary === 'ct101' ? 'ct102' : 'ct101');
   own.data = { ...world.get('ct100').data };
+  changeGuard(world.get('ct100'), { admitted: [own.name] });
   becomeReplica(own, 'ct100', world.now);
   const before = world.get('ct100').data.log.length;
   for (let second = 0; second < 120; second += 1) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { SimGroup } from '../world/sim-group.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
 import { propertyRuns } from './property-runs.ts';
 
 /** The same document as a GitOps tool would apply it again: equal, with its keys in another order. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { happen, harmless, healEverything } from '../world/events.ts';
-import { askAgain } from '../world/operator.ts';
-import { SimGroup } from '../world/sim-group.ts';
+import { happen, harmless, healEverything } from '../support/world/events.ts';
+import { askAgain } from '../support/world/operator.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
 import { propertyRuns } from './property-runs.ts';
 
 const start = fc.record({ third: fc.boolean(), hasAddress: fc.boolean() });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { SimGroup } from '../world/sim-group.ts';
-import { endProcess } from '../world/sim-redis.ts';
+import { SimGroup } from '../support/world/sim-group.ts';
+import { endProcess } from '../support/world/sim-redis.ts';
 
 /** Lets so many seconds pass, with one look and `writes` writes in each; gives how often status was written. */
 export async function seconds(group: SimGroup, count: number, writes = 0): Promise<number> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup, units } from '../world/sim-group.ts';
+import { SimGroup, units } from '../support/world/sim-group.ts';
 
 /** A look each second. */
 async function look(group: SimGroup, seconds: number): Promise<void> {

@@ -12,9 +12,9 @@ import type {
   UnitState,
 } from '../../reconcilers/facts/observation.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
-import { plainUnit } from '../world/plain-unit.ts';
-import { serverView } from '../world/server-view.ts';
-import { simSpec, units } from '../world/sim-group.ts';
+import { plainUnit } from '../support/world/plain-unit.ts';
+import { serverView } from '../support/world/server-view.ts';
+import { simSpec, units } from '../support/world/sim-group.ts';
 
 /** When every look of these groups is taken. */
 export const now = Date.parse('2026-11-22T12:00:00.000Z');

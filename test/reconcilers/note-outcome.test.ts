@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Action, Outcome } from '../../reconcilers/action.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../reconcilers/note-outcome.ts';
-import { units } from '../world/sim-group.ts';
+import { units } from '../support/world/sim-group.ts';
 import { ago, groupOf, now, openSwitchover } from './group-of.ts';
 
 const done: Outcome = { kind: 'done' };

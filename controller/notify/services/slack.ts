@@ -1,9 +1,6 @@
+import { chatText } from '../chat-text.ts';
 import { type HttpRequest, posting } from '../http-request.ts';
 import { type Message, markOf, subjectOf } from '../message.ts';
-
-/** https://docs.slack.dev/messaging/formatting-message-text#escaping */
-const escaped = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 const plain = (text: string, longest: number) => ({ type: 'plain_text', text: text.slice(0, longest) });
 
@@ -11,7 +8,7 @@ const plain = (text: string, longest: number) => ({ type: 'plain_text', text: te
 export function toSlack(message: Message, url: URL): HttpRequest {
   const title = `${markOf(message)} ${subjectOf(message)}`;
   return posting(url, {
-    text: `*${escaped(title)}*\n${escaped(message.text)}`,
+    text: `*${chatText(title, 'slack')}*\n${chatText(message.text, 'slack')}`,
     blocks: [
       { type: 'header', text: plain(title, 150) },
       { type: 'section', text: plain(message.text || '–', 3_000) },

@@ -38,6 +38,11 @@ data:
     if ready.status ~= "True" then
       return health("Degraded", ready.reason .. ": " .. ready.message)
     end
+    -- A refused or rolled-back switchover. After a failover the group is healthy on another node.
+    local requested = seen.PrimaryAsRequested
+    if requested ~= nil and requested.status == "False" and requested.reason ~= "FailedOver" then
+      return health("Degraded", requested.reason .. ": " .. requested.message)
+    end
     local message = ready.message
     -- Healthy now. What would prevent a failover is shown, too.
     if seen.FailoverReady ~= nil and seen.FailoverReady.status == "False" then

@@ -35,8 +35,8 @@ spec:
   sourceRef: { kind: GitRepository, name: understudy }
   path: ./deploy/kubernetes/examples
   prune: false
-  # Flux reads the condition Ready and observedGeneration by itself: a reconciliation succeeds when the switchover that
-  # it asked for has ended. A paused group is Ready as well, as long as nothing is to be done.
+  # Flux reads observedGeneration and the conditions Ready and Stalled by itself: a reconciliation succeeds when its
+  # switchover is complete, and fails when that is refused or rolled back. A paused group with nothing to do is Ready.
   healthChecks:
     - { apiVersion: understudy.dev/v1alpha1, kind: FailoverGroup, name: quantshift, namespace: quantshift }
   timeout: 3m

@@ -50,6 +50,8 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
+      volumes:
+        - { name: tmp, emptyDir: {} }
       containers:
         - name: controller
           image: registry.invalid/understudy
@@ -82,7 +84,9 @@ spec:
             # For about a hundred groups; a thousand take 600 MB. No CPU limit: throttled, it would see deaths late.
             requests: { cpu: 100m, memory: 192Mi }
             limits: { memory: 768Mi }
-          # It writes no file: there is no volume, not even for /tmp.
+          # Backups are unpacked here for verification and restore.
+          volumeMounts:
+            - { name: tmp, mountPath: /tmp }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

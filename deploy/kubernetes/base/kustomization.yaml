@@ -7,6 +7,7 @@ resources:
   - user-roles.yaml
   - service-account.yaml
   - leader-role.yaml
+  - passwords-secret.yaml
   - deployment.yaml
   - disruption-budget.yaml
   - metrics-service.yaml
@@ -14,4 +15,4 @@ images:
   # Add newName: where you have pushed the image to. Nobody can register a name that ends in .invalid (RFC 2606), so
   # that without it nothing runs, and never an image of somebody else.
   - name: registry.invalid/understudy
-    newTag: 0.1.0
+    newTag: 0.2.0

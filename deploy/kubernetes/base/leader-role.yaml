@@ -1,4 +1,4 @@
-# The election among the replicas, in the controller's own namespace: one Lease and no other.
+# The election among the replicas, in the controller's own namespace: one Lease, and one Secret for the next leader.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -14,6 +14,10 @@ rules:
     resources: [leases]
     resourceNames: [understudy-controller]
     verbs: [get, list, watch, update]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [understudy-passwords]
+    verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

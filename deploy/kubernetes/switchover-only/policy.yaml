@@ -34,13 +34,15 @@ spec:
         has(object.spec.backup) == has(oldObject.spec.backup) && (!has(object.spec.backup) || object.spec.backup == oldObject.spec.backup) &&
         has(object.spec.drill) == has(oldObject.spec.drill) && (!has(object.spec.drill) || object.spec.drill == oldObject.spec.drill) &&
         has(object.spec.notify) == has(oldObject.spec.notify) && (!has(object.spec.notify) || object.spec.notify == oldObject.spec.notify) &&
+        has(object.spec.acknowledge) == has(oldObject.spec.acknowledge) && (!has(object.spec.acknowledge) || object.spec.acknowledge == oldObject.spec.acknowledge) &&
         has(object.spec.paused) == has(oldObject.spec.paused) && (!has(object.spec.paused) || object.spec.paused == oldObject.spec.paused))
       message: You may change spec.primary only. For the rest you need the verb configure on failovergroups (ClusterRole understudy-edit).
       reason: Forbidden
     - expression: >-
         variables.configures ||
-        ['understudy.dev/accept-data-of', 'understudy.dev/confirm-fenced', 'understudy.dev/drain', 'understudy.dev/drill', 'understudy.dev/end-former-password', 'understudy.dev/hold', 'understudy.dev/services'].all(name,
-        (name in variables.asked ? variables.asked[name] : '') == (name in variables.before ? variables.before[name] : ''))
+        [variables.asked, variables.before].all(side, side.all(name,
+        !name.contains('understudy.dev/') || name == 'understudy.dev/failback' ||
+        (name in variables.asked ? variables.asked[name] : '') == (name in variables.before ? variables.before[name] : '')))
       message: You may set the annotation understudy.dev/failback only. For the others you need the verb configure on failovergroups (ClusterRole understudy-edit).
       reason: Forbidden
 ---

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stringify } from 'yaml';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
-import { startPair } from '../../redis/redis-pair.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
 import { groupDocument } from './group-document.ts';
 
 test('the group that the benches run is one that the schema accepts', async (t) => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { SinkSpec } from '../../../crd/notify-spec.ts';
-import type { RedisPair } from '../../redis/redis-pair.ts';
+import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import type { RedisPair } from '../../support/redis/redis-pair.ts';
 
 /** The names of the pair's nodes in the group: `pair.primary` is a, `pair.replica` is b. */
 export type NodeName = 'a' | 'b';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startPair } from '../../redis/redis-pair.ts';
-import { countLostWrites } from '../../traffic/lost-writes.ts';
-import { Traffic } from '../../traffic/traffic.ts';
+import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
 import { RoleWatch } from '../role-watch.ts';
 import { RedisFailover } from './redis-failover.ts';
 

@@ -1,5 +1,5 @@
-import type { RedisPair } from '../../redis/redis-pair.ts';
-import { until } from '../../redis/until.ts';
+import type { RedisPair } from '../../support/redis/redis-pair.ts';
+import { until } from '../../support/redis/until.ts';
 import type { HandoverContender } from '../contender.ts';
 
 /** Redis's own FAILOVER command (https://redis.io/docs/latest/commands/failover/), sent to the primary. */

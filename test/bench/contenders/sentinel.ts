@@ -1,8 +1,8 @@
 import type { Redis } from 'ioredis';
-import type { RedisPair } from '../../redis/redis-pair.ts';
-import { SentinelGroup } from '../../redis/sentinel.ts';
-import type { SentinelDiscovery } from '../../traffic/endpoint-client.ts';
-import { monotonicMs } from '../../traffic/monotonic.ts';
+import type { SentinelDiscovery } from '../../../controller/demo/traffic/endpoint-client.ts';
+import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import type { RedisPair } from '../../support/redis/redis-pair.ts';
+import { SentinelGroup } from '../../support/redis/sentinel.ts';
 import type { CrashContender, HandoverContender } from '../contender.ts';
 
 /** Three Sentinels with quorum 2 (https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/). */

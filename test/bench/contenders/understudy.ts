@@ -3,10 +3,10 @@ import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseDocument, stringify } from 'yaml';
-import { stopUnit } from '../../../controller/local-host/unit-control.ts';
-import type { SinkSpec } from '../../../crd/notify-spec.ts';
-import { reapOnExit } from '../../redis/reap-on-exit.ts';
-import type { RedisPair } from '../../redis/redis-pair.ts';
+import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { stopUnit } from '../../../controller/hosts/local/unit-control.ts';
+import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import type { RedisPair } from '../../support/redis/redis-pair.ts';
 import type { CrashContender, HandoverContender } from '../contender.ts';
 import { groupDocument, type NodeName } from './group-document.ts';
 import { readStatus, type SeenStatus, untilStatus } from './status-file.ts';

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { ApiServer } from '../../kubernetes/api-server.ts';
-import { apiServerVersion } from '../../kubernetes/assets.ts';
-import { acted, type ControllerProcess, type LogLine } from '../../kubernetes/controller-process.ts';
-import { FailoverStage, type NodeName } from '../../kubernetes/failover-stage.ts';
-import { monotonicMs } from '../../traffic/monotonic.ts';
-import type { Traffic } from '../../traffic/traffic.ts';
+import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import type { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { ApiServer } from '../../e2e/kubernetes/api-server.ts';
+import { apiServerVersion } from '../../e2e/kubernetes/assets.ts';
+import { acted, type ControllerProcess, type LogLine } from '../../e2e/kubernetes/controller-process.ts';
+import { FailoverStage, type NodeName } from '../../e2e/kubernetes/failover-stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { RoleWatch } from '../role-watch.ts';
 

@@ -1,9 +1,9 @@
 import { leaseTimes } from '../../../reconcilers/fencing/lease.ts';
-import { monotonicMs } from '../../lab/bot-log.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { GroupOptions, NodeName } from '../../scenarios/group-document.ts';
-import { redisUnit } from '../../scenarios/group-document.ts';
-import type { Stage } from '../../scenarios/stage.ts';
+import { monotonicMs } from '../../e2e/lab/bot-log.ts';
+import type { Lab } from '../../e2e/lab/lab.ts';
+import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.ts';
+import { redisUnit } from '../../e2e/scenarios/group-document.ts';
+import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { onStage, other, runningAfter } from './lab-stage.ts';
 

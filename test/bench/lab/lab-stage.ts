@@ -1,15 +1,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ackedKeys, monotonicMs, overlapMs, readBotRecords, unitsGapMs } from '../../lab/bot-log.ts';
-import { Lab } from '../../lab/lab.ts';
-import { LabPaths } from '../../lab/lab-paths.ts';
-import { freshHosts } from '../../scenarios/fresh-hosts.ts';
-import type { GroupOptions, NodeName } from '../../scenarios/group-document.ts';
-import { nodeNames } from '../../scenarios/group-document.ts';
-import { missingKeys } from '../../scenarios/held-keys.ts';
-import { Stage } from '../../scenarios/stage.ts';
-import { keysOf } from '../../traffic/acked-keys.ts';
+import { keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
+import { ackedKeys, monotonicMs, overlapMs, readBotRecords, unitsGapMs } from '../../e2e/lab/bot-log.ts';
+import { Lab } from '../../e2e/lab/lab.ts';
+import { LabPaths } from '../../e2e/lab/lab-paths.ts';
+import { freshHosts } from '../../e2e/scenarios/fresh-hosts.ts';
+import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.ts';
+import { nodeNames } from '../../e2e/scenarios/group-document.ts';
+import { missingKeys } from '../../e2e/scenarios/held-keys.ts';
+import { Stage } from '../../e2e/scenarios/stage.ts';
 
 export const other = (node: NodeName): NodeName => (node === 'ct100' ? 'ct101' : 'ct100');
 

@@ -1,7 +1,7 @@
-import { monotonicMs } from '../../lab/bot-log.ts';
-import type { Lab } from '../../lab/lab.ts';
-import { type NodeName, nodeNames } from '../../scenarios/group-document.ts';
-import type { Stage } from '../../scenarios/stage.ts';
+import { monotonicMs } from '../../e2e/lab/bot-log.ts';
+import type { Lab } from '../../e2e/lab/lab.ts';
+import { type NodeName, nodeNames } from '../../e2e/scenarios/group-document.ts';
+import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { type Resources, resourcesOf } from './controller-resources.ts';
 import { arrivedGap, inLab, onStage, other, type Seen, tally } from './lab-stage.ts';

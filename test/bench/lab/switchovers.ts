@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { monotonicMs } from '../../lab/bot-log.ts';
-import { attempt } from '../../lab/command.ts';
-import type { Lab } from '../../lab/lab.ts';
-import { findNode } from '../../lab/lab-nodes.ts';
-import { until } from '../../redis/until.ts';
-import type { NodeName } from '../../scenarios/group-document.ts';
-import { units } from '../../scenarios/group-document.ts';
-import type { Stage } from '../../scenarios/stage.ts';
+import { monotonicMs } from '../../e2e/lab/bot-log.ts';
+import { attempt } from '../../e2e/lab/command.ts';
+import type { Lab } from '../../e2e/lab/lab.ts';
+import { findNode } from '../../e2e/lab/lab-nodes.ts';
+import type { NodeName } from '../../e2e/scenarios/group-document.ts';
+import { units } from '../../e2e/scenarios/group-document.ts';
+import type { Stage } from '../../e2e/scenarios/stage.ts';
+import { until } from '../../support/redis/until.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { arrivedGap, onStage, other, type Seen, tally } from './lab-stage.ts';
 

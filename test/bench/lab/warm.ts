@@ -1,9 +1,9 @@
 import type { Status } from '../../../crd/status.ts';
-import { monotonicMs } from '../../lab/bot-log.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { NodeName } from '../../scenarios/group-document.ts';
-import { nodeNames, redisUnit, units } from '../../scenarios/group-document.ts';
-import type { Stage } from '../../scenarios/stage.ts';
+import { monotonicMs } from '../../e2e/lab/bot-log.ts';
+import type { Lab } from '../../e2e/lab/lab.ts';
+import type { NodeName } from '../../e2e/scenarios/group-document.ts';
+import { nodeNames, redisUnit, units } from '../../e2e/scenarios/group-document.ts';
+import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { arrivedGap, inLab, onStage, other, runningAfter, type Seen, tally } from './lab-stage.ts';
 

@@ -1,4 +1,4 @@
-import type { ApiServer } from '../../kubernetes/api-server.ts';
+import type { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 import { controllerFigures, type Sample, samplesOf, serverFigures } from './figures.ts';
 
 /** What both sides tell at one moment; counts are since the start of each. */

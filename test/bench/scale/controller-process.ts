@@ -1,4 +1,4 @@
-import { runInKubernetes } from '../../../controller/command-line/run-in-kubernetes.ts';
+import { runInKubernetes } from '../../../controller/daemon/run-in-kubernetes.ts';
 import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
 import { OwnProfile } from './own-profile.ts';
 import { PlayedHosts } from './played-hosts.ts';

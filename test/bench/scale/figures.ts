@@ -1,6 +1,6 @@
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
-import type { ApiServer } from '../../kubernetes/api-server.ts';
+import type { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 
 /** One figure of a text in Prometheus's format: its name, its labels, its value. */
 export interface Sample {

@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import { CommandTrial } from '../../../controller/redis/command-trial.ts';
-import { monotonicMs } from '../../traffic/monotonic.ts';
+import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { CommandTrial } from '../../../controller/redis/probe/command-trial.ts';
 import { Channels } from './channels.ts';
+import { PlayedUsers } from './played-users.ts';
 import { array, bulk, integer, ok, refusal } from './replies.ts';
 import { RequestParser } from './request-parser.ts';
 import type { ServerInfo } from './server-info.ts';
@@ -43,6 +44,7 @@ export class PlayedNode {
   readonly #stage: Stage;
   readonly #server: Server;
   readonly #clients = new Map<number, Client>();
+  readonly #users = new PlayedUsers();
   readonly #channels = new Channels();
   readonly #config = new Map<string, string>([
     ['replica-priority', '100'],
@@ -149,6 +151,8 @@ export class PlayedNode {
       case 'pubsub':
         // Always 0: the controller changes nothing on a node where it finds a Sentinel, and the bench needs both.
         return array([bulk(words[1] ?? ''), integer(0)]);
+      case 'acl':
+        return this.#users.reply(words);
       case 'config':
         return this.#configReply(words);
       case 'client':

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { openSync } from 'node:fs';
 import { join } from 'node:path';
-import { reapOnExit } from '../../redis/reap-on-exit.ts';
+import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import type { FromWorld, ToController, ToWorld } from './world-messages.ts';
 
 /** The process that plays the nodes. */

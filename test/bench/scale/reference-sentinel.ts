@@ -1,5 +1,5 @@
-import { type ConfigLines, RedisProcess } from '../../redis/redis-process.ts';
-import { until } from '../../redis/until.ts';
+import { type ConfigLines, RedisProcess } from '../../support/redis/redis-process.ts';
+import { until } from '../../support/redis/until.ts';
 import { groupName } from './scale-group.ts';
 
 /** A real Sentinel that watches the played nodes: what the controller costs is judged by what this costs. */

@@ -1,4 +1,4 @@
-import { ApiServer } from '../../kubernetes/api-server.ts';
+import { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 import { costAboveRecord, missedMarks } from './marks.ts';
 import { type ScaleOptions, ScaleStage, type ScaleStep } from './scale-stage.ts';
 

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { executeAction } from '../../../controller/execute/execute-action.ts';
 import type { Reach } from '../../../controller/ports/group-nodes.ts';
 import type { Effect, EffectOf } from '../../../reconcilers/action.ts';
-import { calm, simClock, simNodes } from '../../world/sim-ports.ts';
-import { World } from '../../world/world.ts';
+import { calm, simClock, simNodes } from '../../support/world/sim-ports.ts';
+import { World } from '../../support/world/world.ts';
 
 const unit = 'bot.service';
 

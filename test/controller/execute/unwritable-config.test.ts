@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { executeAction } from '../../../controller/execute/execute-action.ts';
-import { LocalHost } from '../../../controller/local-host/local-host.ts';
+import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
 import type { GroupNode, Reach } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
-import { includedDetail, unsavedDetail } from '../../../reconcilers/plan/config-files.ts';
-import { RedisServer } from '../../redis/redis-server.ts';
+import { includedDetail, unsavedDetail } from '../../../reconcilers/plan/settings/config-files.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
 
 async function folder(context: TestContext): Promise<string> {
   const made = await mkdtemp(join(tmpdir(), 'understudy-config-'));

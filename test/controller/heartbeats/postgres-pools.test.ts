@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { PostgresPools } from '../../../controller/heartbeats/postgres-pools.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import { PostgresServer } from '../../postgres/postgres-server.ts';
+import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 
 /** The table of the installation that this project was made for. */
 const table = `CREATE TABLE bot_status (

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ConfigFileRoles } from '../../../controller/loop/config-file-roles.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RoleAtStart } from '../../../controller/ports/host.ts';
-import { serverView } from '../../world/server-view.ts';
+import { serverView } from '../../support/world/server-view.ts';
 
 const redis = {
   ...serverView,

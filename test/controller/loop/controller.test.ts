@@ -6,9 +6,9 @@ import { Controller } from '../../../controller/loop/controller.ts';
 import type { StoredGroup, StorePort } from '../../../controller/ports/store.ts';
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
 import type { Status } from '../../../crd/status.ts';
-import { simSpec, units } from '../../world/sim-group.ts';
-import { calm, simClock, simNodes } from '../../world/sim-ports.ts';
-import { World } from '../../world/world.ts';
+import { simSpec, units } from '../../support/world/sim-group.ts';
+import { calm, simClock, simNodes } from '../../support/world/sim-ports.ts';
+import { World } from '../../support/world/world.ts';
 
 /** A store in memory that holds one group, and lets a test wait for what is written. */
 class OneGroupStore implements StorePort {

@@ -8,8 +8,8 @@ import type { StoredGroup, StorePort } from '../../../controller/ports/store.ts'
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
-import { until } from '../../redis/until.ts';
-import { simSpec } from '../../world/sim-group.ts';
+import { until } from '../../support/redis/until.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 
 const done: Outcome = { kind: 'done' };
 
@@ -175,7 +175,13 @@ test('the primary of a deleted group takes writes without a replica: nobody is p
     orders.push(order);
     return done;
   };
-  const primary = { state: 'answers', role: 'primary', config: { 'min-replicas-to-write': '1' } };
+  const primary = {
+    state: 'answers',
+    role: 'primary',
+    runId: 'run',
+    replicas: [],
+    config: { 'min-replicas-to-write': '1' },
+  };
   const { controller, events } = controllerOf(store, async ({ spec }) =>
     spec.nodes.map(({ name }) => {
       const ignored = () => undefined;

@@ -5,7 +5,7 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RedisNodePort } from '../../../controller/ports/redis-node.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { redisTrouble } from '../../../reconcilers/facts/why-silent.ts';
-import { serverView } from '../../world/server-view.ts';
+import { serverView } from '../../support/world/server-view.ts';
 
 /** A node whose answers come when the test gives them. */
 function slowNode(name: string): { node: GroupNode; asked: () => number; answer: (view: RedisView) => void } {

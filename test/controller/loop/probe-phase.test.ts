@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { periodOf, phaseOf, untilPhase } from '../../../controller/loop/probe-phase.ts';
+import { batchedPhase, periodOf, phaseOf, untilPhase } from '../../../controller/loop/probe-phase.ts';
 
 const keys = Array.from({ length: 1_000 }, (_, index) => `production/group-${index}`);
 
@@ -36,4 +36,11 @@ test('a timer that came too early leads to no second probe', () => {
 test('up to 500 groups are each probed in every period; of more, each up to half as often', () => {
   const periods = [1, 500, 750, 1_000, 5_000].map((groups) => periodOf(groups, 1_000));
   assert.deepEqual(periods, [1_000, 1_000, 1_500, 2_000, 2_000]);
+});
+
+test('many groups are probed in small batches, and a few keep their own phases', () => {
+  const batches = [...Map.groupBy(keys, (key) => batchedPhase(phaseOf(key), keys.length)).values()];
+  assert.equal(batches.length, 100);
+  assert.ok(batches.every(({ length }) => length <= 25));
+  assert.equal(batchedPhase(0.37, 3), 0.37);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess, freshData, startProcess, takesWrites } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess, freshData, startProcess, takesWrites } from '../../support/world/sim-redis.ts';
 
 /** What the last pass did, in order. */
 function acts(group: SimGroup): string[] {

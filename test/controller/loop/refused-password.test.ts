@@ -6,8 +6,8 @@ import { Secret } from '../../../controller/ports/secret.ts';
 import type { SecretsPort } from '../../../controller/ports/secrets.ts';
 import type { StoredGroup, StorePort } from '../../../controller/ports/store.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
-import { until } from '../../redis/until.ts';
-import { simSpec } from '../../world/sim-group.ts';
+import { until } from '../../support/redis/until.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 
 const spec = simSpec(['a', 'b']);
 const group: FailoverGroup = {

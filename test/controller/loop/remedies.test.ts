@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess, startProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 
 const done = (group: SimGroup): string[] =>
   group.events.flatMap((event) => (event.kind === 'acted' ? [event.action.kind] : []));

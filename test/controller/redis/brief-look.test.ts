@@ -3,8 +3,8 @@ import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
-import { startPair } from '../../redis/redis-pair.ts';
-import type { RedisServer } from '../../redis/redis-server.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
 
 const managedSettings = ['maxmemory', 'min-replicas-to-write', 'min-replicas-max-lag'];
 
@@ -30,10 +30,18 @@ function nodeOf(context: TestContext, { address }: RedisServer): RedisNode {
 const configIn = (view: RedisView, name: string): string | undefined =>
   view.state === 'answers' ? view.config[name] : undefined;
 
-/** Without the figures that move between two looks. */
+/** Without the figures that move between two looks, and the counters that a brief look leaves out. */
 function atRest(view: RedisView): object {
   assert.equal(view.state, 'answers');
-  const { offset: _moves, usedMemoryBytes: _grows, ...rest } = view;
+  const {
+    offset: _moves,
+    usedMemoryBytes: _grows,
+    uncountedMemoryBytes: _buffers,
+    clients: _come,
+    errorReplies: _errors,
+    fullResyncs: _resyncs,
+    ...rest
+  } = view;
   if (!('replicas' in rest)) return rest;
   return {
     ...rest,
@@ -48,6 +56,7 @@ test('a brief look gives the same view as a complete one, and asks no settings',
   const before = await asked();
   const brief = await one.observe(true);
   assert.equal(await asked(), before);
+  assert.ok(!('errorReplies' in brief || 'fullResyncs' in brief));
   assert.deepEqual(atRest(brief), atRest(await one.observe()));
   assert.ok((await asked()) > before);
   assert.deepEqual(atRest(await two.observe(true)), atRest(await two.observe()));

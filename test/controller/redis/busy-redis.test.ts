@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
-import { RedisServer } from '../../redis/redis-server.ts';
-import { until } from '../../redis/until.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 
 /** A server that runs this script until somebody ends it, and our connection to it. */
 async function busyWith(script: string): Promise<{ server: RedisServer; node: RedisNode }> {

@@ -5,10 +5,10 @@ import { type TestContext, test } from 'node:test';
 import { Secret } from '../../../controller/ports/secret.ts';
 import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
-import { startPair } from '../../redis/redis-pair.ts';
-import { RedisServer } from '../../redis/redis-server.ts';
-import { TlsAuthority } from '../../redis/tls-authority.ts';
-import { startTlsRedis } from '../../redis/tls-redis.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
+import { TlsAuthority } from '../../support/redis/tls-authority.ts';
+import { startTlsRedis } from '../../support/redis/tls-redis.ts';
 
 type Address = Pick<RedisNodeOptions, 'port' | 'tls'>;
 

@@ -8,9 +8,14 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
-import { type RedisPair, startPair, untilLinked, untilNothingIsSaved } from '../../redis/redis-pair.ts';
-import type { RedisServer } from '../../redis/redis-server.ts';
-import { until } from '../../redis/until.ts';
+import {
+  type RedisPair,
+  startPair,
+  untilLinked,
+  untilNothingIsSaved,
+} from '../../support/redis/redis-pair.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 
 const password = 'the-password-of-understudy';
 /** What the watch of the lease asks on the node (deploy/understudy-node). */

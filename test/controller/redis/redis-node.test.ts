@@ -6,11 +6,11 @@ import type { Endpoint } from '../../../controller/ports/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
-import { startBareRedis } from '../../redis/bare-redis.ts';
-import { HoldingProxy } from '../../redis/holding-proxy.ts';
-import { startPair } from '../../redis/redis-pair.ts';
-import { RedisServer } from '../../redis/redis-server.ts';
-import { until } from '../../redis/until.ts';
+import { FaultProxy } from '../../support/network/fault-proxy.ts';
+import { startBareRedis } from '../../support/redis/bare-redis.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 
 async function started(context: TestContext): Promise<RedisServer> {
   const server = await RedisServer.start();
@@ -42,28 +42,28 @@ async function maxmemory(server: RedisServer): Promise<unknown> {
 
 test('bytes that the network delivers after a timeout are not carried out after a later call', async (t) => {
   const server = await started(t);
-  const proxy = await HoldingProxy.start(server);
+  const proxy = await FaultProxy.start(server.port);
   t.after(() => proxy.stop());
-  const one = node(t, { ...server.address, ...proxy.endpoint });
+  const one = node(t, { ...server.address, port: proxy.port });
   assert.equal((await one.claim(1)).kind, 'done');
-  proxy.hold();
+  const deliver = [...proxy.connections][0]?.delayRequests();
   assert.equal((await one.setConfig({ maxmemory: '111' })).kind, 'unknown');
   assert.deepEqual(await one.setConfig({ maxmemory: '222' }), { kind: 'done' });
-  assert.equal(await proxy.release(), 'closed');
+  assert.equal(await deliver?.(), 'closed');
   assert.equal(await maxmemory(server), '222');
 });
 
 test('bytes of a deposed controller that arrive after the next claim are not carried out', async (t) => {
   const server = await started(t);
-  const proxy = await HoldingProxy.start(server);
+  const proxy = await FaultProxy.start(server.port);
   t.after(() => proxy.stop());
-  const deposed = node(t, { ...server.address, ...proxy.endpoint }, { commandTimeoutMs: 60_000 });
+  const deposed = node(t, { ...server.address, port: proxy.port }, { commandTimeoutMs: 60_000 });
   assert.equal((await deposed.claim(1)).kind, 'done');
-  proxy.hold();
+  const deliver = [...proxy.connections][0]?.delayRequests();
   const late = deposed.setConfig({ maxmemory: '111' });
   const next = node(t, server.address);
   assert.equal((await next.claim(2)).kind, 'done');
-  assert.equal(await proxy.release(), 'closed');
+  assert.equal(await deliver?.(), 'closed');
   assert.equal((await late).kind, 'unknown');
   assert.equal(await maxmemory(server), '0');
 });

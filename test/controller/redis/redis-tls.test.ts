@@ -9,9 +9,9 @@ import { Secret } from '../../../controller/ports/secret.ts';
 import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
-import { TlsAuthority } from '../../redis/tls-authority.ts';
-import { startTlsRedis, type TlsRedis } from '../../redis/tls-redis.ts';
-import { until } from '../../redis/until.ts';
+import { TlsAuthority } from '../../support/redis/tls-authority.ts';
+import { startTlsRedis, type TlsRedis } from '../../support/redis/tls-redis.ts';
+import { until } from '../../support/redis/until.ts';
 
 /** Long enough for a TLS handshake on a busy machine. */
 const patience = { connectTimeoutMs: 3_000, commandTimeoutMs: 3_000 };

@@ -6,16 +6,16 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Redis } from 'ioredis';
 import { connectGroups } from '../../../controller/connect-group.ts';
-import { FileStore } from '../../../controller/file-store/file-store.ts';
+import { connectAdmin } from '../../../controller/demo/admin-connection.ts';
 import { Controller, type ControllerEvent } from '../../../controller/loop/controller.ts';
 import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
+import { FileStore } from '../../../controller/stores/file/file-store.ts';
 import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
 import type { Status } from '../../../crd/status.ts';
-import { connectAdmin } from '../../redis/admin-connection.ts';
-import { info } from '../../redis/info.ts';
-import { type RedisPair, startPair } from '../../redis/redis-pair.ts';
-import type { RedisServer } from '../../redis/redis-server.ts';
-import { until } from '../../redis/until.ts';
+import { info } from '../../support/redis/info.ts';
+import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 
 const user = 'understudy';
 

@@ -5,19 +5,19 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { resolveSecret, usable } from '../../../controller/secrets/resolve-secret.ts';
 
-const file = '/run/credentials/understudy.service/redis-password';
+const file = '/run/credentials/other.service/redis-password';
 const place = { field: 'spec.redis.auth.passwordFrom', isPassword: true };
 
 test('a secret that systemd copies for the service is missing because that does not run', async () => {
   await assert.rejects(resolveSecret({ file }, place, { folder: '/', env: {} }), {
     message:
-      /cannot be read \(ENOENT\)\. It exists only while .* runs\. To start that, run: systemctl start understudy\.service$/,
+      /cannot be read \(ENOENT\)\. It exists only while .* runs\. To start that, run: systemctl start other\.service$/,
   });
 });
 
 test('a bad copy of a secret is corrected where systemd copied it from', () => {
   assert.throws(() => usable('', file, place), {
-    message: /is empty: it is a copy\..*LoadCredential=.* run: systemctl restart understudy\.service$/,
+    message: /is empty: it is a copy\..*LoadCredential=.* run: systemctl restart other\.service$/,
   });
 });
 
@@ -39,9 +39,9 @@ LoadCredential=redis-password:${origin}
     return unit;
   };
   const secret = await resolveSecret({ file }, place, { folder: '/', env: {}, unitText });
-  assert.deepEqual([secret.reveal(), asked], ['geheim', ['understudy.service']]);
+  assert.deepEqual([secret.reveal(), asked], ['geheim', ['other.service']]);
   const none = async () => Promise.reject(new Error('no systemd here'));
   await assert.rejects(resolveSecret({ file }, place, { folder: '/', env: {}, unitText: none }), {
-    message: /exists only while understudy\.service runs/,
+    message: /exists only while other\.service runs/,
   });
 });

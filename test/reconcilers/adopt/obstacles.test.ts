@@ -63,6 +63,14 @@ const onA = (changes: Partial<SurveyedRedis>): readonly SurveyedHost[] => [
 ];
 const onB = (changes: Partial<SurveyedHost>): readonly SurveyedHost[] => [a, { ...b, ...changes }];
 
+test('the advice to bind uses the right client, and does not rewrite the config file', () => {
+  const [found] = obstaclesOf(
+    onA({ listens: ['127.0.0.1'], info: { ...info, version: 'Valkey 8.1.1' } }),
+    again,
+  );
+  assert.equal(found?.command, 'valkey-cli -p 6379 --askpass CONFIG SET bind "127.0.0.1 10.0.0.1"');
+});
+
 for (const [what, subject, hosts] of [
   ['no Redis', 'no-redis', onB({ redis: undefined, ports: [] })],
   ['two of them', 'several-redis', onB({ redis: undefined, ports: [6379, 6380] })],
@@ -80,6 +88,20 @@ for (const [what, subject, hosts] of [
   ['another password', 'passwords-differ', onB({ redis: { ...redis(at.b), ...b.redis, password: 'other' } })],
   ['a Redis that restarts itself', 'restarts-itself', onA({ restart: 'always' })],
   ['a Redis without a unit', 'redis-without-unit', onA({ unit: '' })],
+  ['another unit name', 'units-differ', onA({ unit: 'valkey-server.service' })],
+  [
+    'a program beside the replica',
+    'on-standby',
+    [
+      { ...a, programs: [], units: b.units },
+      { ...b, programs: [program], units: a.units },
+    ],
+  ],
+  [
+    'a program that is still loading',
+    'not-connected',
+    [{ ...a, programs: [], redis: redis(at.a, { after: [bot] }) }, b],
+  ],
   ['a Sentinel', 'other-agent', onB({ agents: ['redis-sentinel.service'] })],
   ['a firewall', 'reach', onB({ cutOffFrom: ['a'] })],
   ['a program on both', 'runs-twice', onB({ programs: [program], units: a.units })],

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { drillAnnotation } from '../../../crd/annotations.ts';
-import { formatDrillRequest } from '../../../crd/drill-request.ts';
-import type { DrillKind } from '../../../crd/drill-spec.ts';
+import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
+import type { DrillKind } from '../../../crd/spec/drill-spec.ts';
 import { stepsOf } from '../../../reconcilers/drill/drill.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { startProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { startProcess } from '../../support/world/sim-redis.ts';
 import { powerFence } from '../group-of.ts';
 
 async function groupWithFences(): Promise<SimGroup> {
@@ -115,4 +115,14 @@ test('a controller that ends anywhere in a drill does not leave the machine swit
       assert.deepEqual(group.world.violations, []);
       assert.ok(await group.settle(), what);
     }
+});
+
+test('a drill whose program does not stay up on the standby has failed, and names the program', async () => {
+  const group = await groupWithFences();
+  for (const unit of group.world.host('b').units.values()) unit.kind = 'crashes';
+  ask(group, 'switchover');
+  await seconds(group, 110);
+  assert.equal(group.status.drills?.last?.outcome, 'Failed');
+  assert.match(group.status.drills.last.message, /bot-a\.service did not stay up on b/);
+  assert.equal(group.status.currentPrimary, 'a');
 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DrillWatch } from '../../../controller/loop/drill-watch.ts';
-import { dueAt } from '../../../crd/schedule-spec.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { simClock } from '../../world/sim-ports.ts';
+import { DrillWatch } from '../../../controller/loop/watches/drill-watch.ts';
+import { dueAt } from '../../../crd/spec/schedule-spec.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { simClock } from '../../support/world/sim-ports.ts';
 
 const minute = 60_000;
 const day = 24 * 60 * minute;

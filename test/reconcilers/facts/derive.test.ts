@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { derive, nodeOf, withStatus } from '../../../reconcilers/facts/derive.ts';
 import type { NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
-import { SimGroup, units } from '../../world/sim-group.ts';
-import { endProcess } from '../../world/sim-redis.ts';
+import { SimGroup, units } from '../../support/world/sim-group.ts';
+import { endProcess } from '../../support/world/sim-redis.ts';
 
 async function converged(): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b', 'c']);

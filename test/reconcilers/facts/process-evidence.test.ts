@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { processEvidence, runsOutsideUnit } from '../../../reconcilers/facts/process-evidence.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
 
 const host = (unit: Partial<UnitView>): HostView => ({
   state: 'answers',

@@ -2,31 +2,35 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { printed } from '../../../reconcilers/facts/advice.ts';
 import { lastingRedisCommand, redisCommand } from '../../../reconcilers/facts/redis-command.ts';
-import { RedisServer } from '../../redis/redis-server.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
 
 const from = { passwordFrom: { env: 'X' }, keepFormerSeconds: 0 };
 const redis = { unit: 'redis-server.service', config: {} };
 const node = (port: number) => ({ spec: { name: 'a', redis: { host: 'a', port } }, data: undefined });
 
 test('redis-cli is told to ask for the password exactly where Redis has one', () => {
-  assert.equal(redisCommand({ redis }, node(6379), 'BGSAVE'), 'redis-cli BGSAVE');
+  assert.equal(printed(redisCommand({ redis }, node(6379), ['BGSAVE'])), 'redis-cli BGSAVE');
   const auth = { ...redis, auth: from };
-  assert.equal(redisCommand({ redis: auth }, node(6379), 'BGSAVE'), 'redis-cli --askpass BGSAVE');
+  assert.equal(printed(redisCommand({ redis: auth }, node(6379), ['BGSAVE'])), 'redis-cli --askpass BGSAVE');
 });
 
 test('the group’s own ACL user is named, but for what only an administrator may do', () => {
   const auth = { ...redis, auth: { ...from, username: 'under$tudy' } };
   assert.equal(
-    redisCommand({ redis: auth }, node(6379), 'BGSAVE'),
+    printed(redisCommand({ redis: auth }, node(6379), ['BGSAVE'])),
     "redis-cli --user 'under$tudy' --askpass BGSAVE",
   );
-  assert.equal(redisCommand({ redis: auth }, node(6379), 'ACL LIST'), 'redis-cli --askpass ACL LIST');
+  assert.equal(
+    printed(redisCommand({ redis: auth }, node(6379), ['ACL', 'LIST'])),
+    'redis-cli --askpass ACL LIST',
+  );
 });
 
 test('another port and TLS are told to each of two commands', () => {
   assert.equal(
-    lastingRedisCommand({ redis: { ...redis, tls: {} } }, node(6380), 'CONFIG SET a 1'),
+    printed(lastingRedisCommand({ redis: { ...redis, tls: {} } }, node(6380), ['CONFIG', 'SET', 'a', '1'])),
     'redis-cli -p 6380 --tls --insecure CONFIG SET a 1 && redis-cli -p 6380 --tls --insecure CONFIG REWRITE',
   );
 });
@@ -34,7 +38,9 @@ test('another port and TLS are told to each of two commands', () => {
 test('the command works when it is pasted on the machine of a real Redis with a password', async () => {
   const server = await RedisServer.start();
   try {
-    const command = redisCommand({ redis: { ...redis, auth: from } }, node(server.port), 'CONFIG GET port');
+    const command = printed(
+      redisCommand({ redis: { ...redis, auth: from } }, node(server.port), ['CONFIG', 'GET', 'port']),
+    );
     const pasted = promisify(execFile)('sh', ['-c', command]);
     pasted.child.stdin?.end(`${server.password}\n`);
     assert.match((await pasted).stdout, new RegExp(`port\n${server.port}\n`));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cpuNow, processNow } from '../../../reconcilers/facts/witness-memory.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
 import { machine, primaryView } from '../group-of.ts';
 
 test('what the host says of the process counts from when it first said so', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 
 const alone = 'min-replicas-to-write';
 

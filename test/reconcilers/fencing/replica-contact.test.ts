@@ -7,7 +7,7 @@ import {
   missingNode,
   replicaContactNow,
 } from '../../../reconcilers/fencing/replica-contact.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { groupOf, machine, now, replicaOf, silentFor } from '../group-of.ts';
 

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { NodeObservation, UnitView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 
 const fx = 'quantshift-fx.service';
 

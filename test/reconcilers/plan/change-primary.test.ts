@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess } from '../../support/world/sim-redis.ts';
 
 const steps = ({ plan }: Decision): string[] =>
   plan.actions.map((action) =>
@@ -39,6 +39,7 @@ test('a failover brings writes back first, and then the programs', async () => {
     'promote b',
     'stopUnits a',
     'startUnits b',
+    'admitReplicas b',
     'repoint c',
     'persistRole b',
   ]);

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { handOver } from '../../../controller/execute/hand-over.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
-import type { Meddling } from '../../world/sim-ports.ts';
-import { calm, simClock, simNodes } from '../../world/sim-ports.ts';
-import { becomeReplica } from '../../world/sim-redis.ts';
-import { World } from '../../world/world.ts';
+import type { Meddling } from '../../support/world/sim-ports.ts';
+import { calm, simClock, simNodes } from '../../support/world/sim-ports.ts';
+import { becomeReplica } from '../../support/world/sim-redis.ts';
+import { World } from '../../support/world/world.ts';
 
 type Fault =
   | 'unknownApplied'

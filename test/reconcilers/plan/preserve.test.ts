@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess, startProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 
 /** a took writes that nobody got, and crashed; b is primary, and a is back with all its data. */
 async function returned(): Promise<SimGroup> {

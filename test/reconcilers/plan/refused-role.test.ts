@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess } from '../../support/world/sim-redis.ts';
 
 test('a failover that the standby refuses says why, and goes on when the standby accepts it', async () => {
   const group = new SimGroup(['ct100', 'ct101']);

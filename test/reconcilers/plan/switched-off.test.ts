@@ -4,7 +4,7 @@ import type { Fence, Status } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { askWhetherOff, switchedOff, switchOn } from '../../../reconcilers/plan/switched-off.ts';
-import { simSpec } from '../../world/sim-group.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 import { ago, groupOf, now, openSwitchover, powerFence, silentFor } from '../group-of.ts';
 
 interface Off {

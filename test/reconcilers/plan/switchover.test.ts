@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Effect } from '../../../reconcilers/action.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { switchover } from '../../../reconcilers/plan/switchover.ts';
-import { simAddressUnit } from '../../world/held-address.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
-import { units } from '../../world/sim-group.ts';
+import { simAddressUnit } from '../../support/world/held-address.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { units } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { groupOf, machine, now } from '../group-of.ts';
 

@@ -5,7 +5,7 @@ import type { Analysis } from '../../../reconcilers/primary/analysis.ts';
 import { analyse, analysisTable } from '../../../reconcilers/primary/analysis.ts';
 import type { Evidence } from '../../../reconcilers/primary/evidence.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
-import { simSpec } from '../../world/sim-group.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 
 const policy = simSpec(['a', 'b']).failover;
 const calm: Evidence = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import { appendOnlyFileIsWhole } from '../../../reconcilers/primary/append-only-proof.ts';
-import { serverView } from '../../world/server-view.ts';
+import { serverView } from '../../support/world/server-view.ts';
 
 /** `a` was seen with a file of 5,000 bytes at offset 1,000; 2 s later it is back with `returned` bytes, and `b` holds `held`. */
 function whole(
@@ -74,4 +74,14 @@ test('a restart that only the former controller could see is linked by the size 
   };
   assert.equal(wholeWith(1_500), true);
   assert.equal(wholeWith(1_600), false);
+});
+
+test('only whole PINGs and one GETACK may be missing from the file', () => {
+  assert.equal(whole(5_000, 1_000 + 14 + 37), true);
+  assert.equal(whole(5_000, 1_000 + 27), false);
+});
+
+test('no PINGs are assumed for the time that the link was down', () => {
+  assert.equal(whole(5_000, 1_042), true);
+  assert.equal(whole(5_000, 1_042, 'old', { linkDownSeconds: 2 }), false);
 });

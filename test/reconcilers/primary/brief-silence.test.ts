@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup } from '../../world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 
 /** ct100's program takes 90 s to stop, and one look at its host gets no answer for so long (ms). */
 async function switchover(silentMs: number): Promise<SimGroup> {

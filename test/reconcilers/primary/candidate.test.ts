@@ -16,9 +16,9 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
-import { serverView } from '../../world/server-view.ts';
-import { simSpec, units } from '../../world/sim-group.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { serverView } from '../../support/world/server-view.ts';
+import { simSpec, units } from '../../support/world/sim-group.ts';
 import { crashed, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
 
 const host: HostView = {
@@ -342,7 +342,8 @@ test('a replica that Redis itself bars may not', () => {
 test('a replica with a failing disk takes over when nobody better is there, and never by a planned change', () => {
   const failing = { diskFailing: true, offset: 1_000_000 };
   assert.deepEqual(successor(situation(failing), 'a'), { name: 'b' });
-  assert.deepEqual(successor(situation(failing, {}, { offset: 900_000 }), 'a'), { name: 'c' });
+  assert.deepEqual(successor(situation(failing, {}, { offset: 900_000 }), 'a'), { name: 'b' });
+  assert.deepEqual(successor(situation(failing, {}, { offset: 1_000_000 }), 'a'), { name: 'c' });
   const planned = refusal(situation({ ...failing, link: 'up' }), 'b', 'a', true);
   assert.equal(planned?.reason, 'CandidateDiskFailing');
 });
@@ -406,11 +407,11 @@ test('a replica that nobody saw in sync takes over from a primary that came back
   assert.deepEqual(successor(unseen, 'a'), { name: 'b' });
 });
 
-test('who was asked for takes over from a dead primary, unless another one holds too much more (seed 776)', () => {
+test('who was asked for takes over from a dead primary, unless another one holds more (seed 776)', () => {
   const chosen = (asked: number, other: number) =>
     successor(returned({ offset: asked }, { offset: other }), 'a', 'b');
-  assert.deepEqual(chosen(999_500, 1_000_000), { name: 'b' });
-  assert.deepEqual(chosen(500_000, 1_000_000), { name: 'c' });
+  assert.deepEqual(chosen(1_000_000, 1_000_000), { name: 'b' });
+  assert.deepEqual(chosen(999_500, 1_000_000), { name: 'c' });
   // In a history that is not on record, it holds what was lost before.
   const elsewhere = returned({ replicationId: 'older', offset: 2_000_000 }, { offset: 1_000_000 });
   assert.deepEqual(successor(elsewhere, 'a', 'b'), { name: 'c' });

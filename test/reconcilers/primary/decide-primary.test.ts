@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess } from '../../support/world/sim-redis.ts';
 import type { GroupTerms } from '../group-of.ts';
 import {
   ago,

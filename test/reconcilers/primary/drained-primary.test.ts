@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup, units } from '../../world/sim-group.ts';
+import { SimGroup, units } from '../../support/world/sim-group.ts';
 
 /** A group that came to rest, and in which these nodes are drained then. */
 async function drained(names: readonly string[], ...nodes: readonly string[]): Promise<SimGroup> {

@@ -4,7 +4,7 @@ import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 
 const notBusy: Outcome = { kind: 'refused', reason: 'CommandRefused', message: 'UNKILLABLE' };
 

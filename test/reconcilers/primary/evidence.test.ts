@@ -5,8 +5,8 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { evidenceOf, lostSince } from '../../../reconcilers/primary/evidence.ts';
-import { serverView } from '../../world/server-view.ts';
-import { simSpec } from '../../world/sim-group.ts';
+import { serverView } from '../../support/world/server-view.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 import { groupOf, now, primaryView, silentFor } from '../group-of.ts';
 
 /** `c` died, and is back with a new life from offset 500 on; `a` took that up and was promoted; `b` holds the old life. */

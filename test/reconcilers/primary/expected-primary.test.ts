@@ -5,7 +5,7 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView, RedisView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { expectedPrimary as expectedOf } from '../../../reconcilers/primary/expected-primary.ts';
-import { SimGroup, simSpec } from '../../world/sim-group.ts';
+import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
 
 const data = {
   state: 'answers' as const,

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
-import { type Bot, SimBots } from '../../world/sim-bots.ts';
-import { units } from '../../world/sim-group.ts';
+import { changeNotices } from '../../../reconcilers/notices/change-notices.ts';
+import { type Bot, SimBots } from '../../support/world/sim-bots.ts';
+import { units } from '../../support/world/sim-group.ts';
 
 const [first = '', second = ''] = units;
 const restart = `restart ${first}`;
@@ -102,9 +103,12 @@ test('a heartbeat that has never worked makes the controller only tell', async (
   // A typo that comes with an edit is no better.
   bot.writes = true;
   await story.minutes(5);
+  // The simulated source ignores key names, so it is emptied: a misspelt key does not exist.
+  bot.writes = false;
+  delete bot.beatAt;
+  await story.minutes(0.2);
   const heartbeat = { redis: { key: 'alvie' }, staleAfterSeconds: 60, startupSeconds: 120 };
   story.group.edit({ units: story.group.spec.units.map((unit) => ({ ...unit, heartbeat })) });
-  bot.writes = false;
   await story.minutes(60);
   assert.deepEqual(story.told, []);
 });
@@ -190,4 +194,39 @@ spec:
   );
   assert.match(problems('{file: {path: /a}, redis: {key: b}}')[0] ?? '', /but redis and file are given/);
   assert.match(problems('{http: {url: "http://example.com/"}}')[0] ?? '', /on the machine itself/);
+});
+
+test('the startup time ends with the first heartbeat', async () => {
+  const story = new SimBots(['a', 'b'], { startupSeconds: 600 });
+  await story.minutes(1);
+  Object.assign(story.bots[first] ?? {}, { hangs: () => true });
+  await story.minutes(1.5);
+  assert.deepEqual(story.told, [restart]);
+});
+
+test('a restart of the controller gives a hung program no new startup time', async () => {
+  const story = await working(['a', 'b'], { startupSeconds: 300 });
+  story.bot.hangs = () => true;
+  await story.minutes(0.5);
+  story.group.restart();
+  await story.minutes(1.5);
+  assert.deepEqual(story.told, [restart]);
+});
+
+test('a program that systemd restarts is notified at once, and at most every ten minutes', async () => {
+  const story = await working();
+  const { group } = story;
+  const titlesAfterRestart = async () => {
+    const before = group.status;
+    const unit = group.world.host('a').units.get(first);
+    assert.ok(unit);
+    Object.assign(unit, { restarts: unit.restarts + 1, since: group.world.now });
+    await story.minutes(0.05);
+    const titles = changeNotices(before, group.status, { spec: group.spec }).map(({ title }) => title);
+    await story.minutes(6);
+    return titles;
+  };
+  assert.deepEqual(await titlesAfterRestart(), ['bot-a.service exited unexpectedly on a']);
+  assert.deepEqual(await titlesAfterRestart(), []);
+  assert.equal((await titlesAfterRestart()).length, 1);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 import { withRedis } from '../with-redis.ts';
 
 interface Memory {

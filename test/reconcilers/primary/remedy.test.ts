@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../reconcilers/facts/observation.ts';
 import { firstStart, redisToStart, scriptToEnd, wayBack } from '../../../reconcilers/primary/remedy.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, now, replicaOf, silentFor } from '../group-of.ts';
 
@@ -102,9 +102,9 @@ test('the message says who starts Redis again, with the command where that is a 
   const node = nodeOf(group, 'ct100');
   const remedy = { kind: 'startRedis', node: 'ct100' } as const;
   const command = /run there: systemctl start redis-server\.service$/;
-  assert.match(wayBack(group, node, remedy), /controller starts Redis on ct100 again/);
-  assert.match(wayBack(group, node, undefined), command);
-  assert.match(wayBack({ whyIdle: 'the group is paused' }, node, remedy), command);
+  assert.match(wayBack(group, node, remedy).message, /controller starts Redis on ct100 again/);
+  assert.match(wayBack(group, node, undefined).message, command);
+  assert.match(wayBack({ whyIdle: 'the group is paused' }, node, remedy).message, command);
   const silent = groupOf({ nodes: { ct100: silentFor(5) } });
-  assert.equal(wayBack(silent, nodeOf(silent, 'ct100'), undefined), '');
+  assert.equal(wayBack(silent, nodeOf(silent, 'ct100'), undefined).message, '');
 });

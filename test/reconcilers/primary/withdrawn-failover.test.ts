@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess, startProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 
 /** The primary dies and is back at once with its last snapshot; what follows the promotion is up to the test. */
 async function failover(

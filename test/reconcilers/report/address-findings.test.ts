@@ -6,7 +6,7 @@ import {
   isTaken,
   whyNotReached,
 } from '../../../reconcilers/report/address-findings.ts';
-import { simSpec } from '../../world/sim-group.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 import { groupOf, machine, primaryView, replicaOf } from '../group-of.ts';
 
 const address = { ip: '10.0.0.30/32', also: ['fd00::30/128'], interface: 'eth0' };
@@ -23,14 +23,14 @@ const group = (binds: readonly [string, string], host = machine('running')) =>
 
 for (const [binds, says] of [
   [['* -::*', '0.0.0.0 ::'], undefined],
-  [['*', '* -::*'], /on ct100 does not listen on fd00::30,[\s\S]*bind "\* fd00::30"/],
+  [['*', '* -::*'], /on ct100 does not listen on fd00::30,[\s\S]*bind '\* fd00::30'/],
   [['127.0.0.1 -10.0.0.30 fd00::30', ''], undefined],
   [
     ['127.0.0.1 10.0.0.1', '* ::*'],
-    /on ct100 does not listen[\s\S]*run on ct100: .*bind "127.0.0.1 10.0.0.1 10.0.0.30 fd00::30"/,
+    /on ct100 does not listen[\s\S]*run on ct100: .*bind '127.0.0.1 10.0.0.1 10.0.0.30 fd00::30'/,
   ],
   [['127.0.0.1', '127.0.0.1'], /on ct100 and ct101 .*\n.*on ct100: .*\n.*on ct101: /],
-  [['10.0.0.30', '*'], /bind "10.0.0.30 fd00::30"/],
+  [['10.0.0.30', '*'], /bind '10.0.0.30 fd00::30'/],
 ] as const)
   test(`Redis with bind ${binds.join(' and ')} ${says === undefined ? 'can be found' : 'is asked to listen'}`, () => {
     const finding = doesNotListen({ group: group(binds) });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Condition, Status } from '../../../crd/status.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess, startProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 
 /** Runs the loop in its own rhythm and gives what each record of status has to tell. */
 async function story(group: SimGroup, milliseconds: number): Promise<string[]> {

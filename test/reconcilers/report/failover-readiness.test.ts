@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 
 /** A converged group of two machines with leases, as the last pass saw it. */
 async function converged(): Promise<Situation> {
@@ -80,7 +80,7 @@ const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
     'ct101',
     redis({ deniedCommands: ['replicaof', 'config|set'] }),
     'CommandDenied',
-    /on ct101.*redis-cli ACL SETUSER default '\+replicaof' '\+config\|set'/,
+    /on ct101.*redis-cli ACL SETUSER default \+replicaof '\+config\|set'/,
   ],
   [
     'a command is renamed there',
@@ -120,9 +120,9 @@ const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
     /systemctl disable/,
   ],
   [
-    'Redis restarts itself',
+    'Redis restarts itself without the resync guard',
     'ct100',
-    redisUnit({ restartsItself: true }),
+    (node) => redis({ guard: { isOn: false } })(redisUnit({ restartsItself: true })(node)),
     'RedisRestartsItself',
     /Restart=no/,
   ],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { besideStandby, unfenced } from '../../../reconcilers/report/fencing-readiness.ts';
-import { simSpec } from '../../world/sim-group.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { groupOf, powerFence, silentFor } from '../group-of.ts';
 

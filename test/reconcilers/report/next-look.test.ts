@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import type { PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
 import { nextLook } from '../../../reconcilers/report/next-look.ts';
-import { units } from '../../world/sim-group.ts';
+import { units } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, now, replicaOf } from '../group-of.ts';
 

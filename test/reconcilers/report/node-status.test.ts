@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeStatus } from '../../../crd/status.ts';
 import { nodeStatuses } from '../../../reconcilers/report/node-status.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
-import { units } from '../../world/sim-group.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { units } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { crashed, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
 

@@ -17,7 +17,9 @@ test('while no replica is in sync, where the primary stands is written ever less
 test('an API server that drops the field is not written to for it', async () => {
   const group = await alone();
   const { primaryLastSeen: _dropped, ...status } = group.status;
-  const conditions = (status.conditions ?? []).filter(({ type }) => type !== 'SettingsAlike');
+  const conditions = (status.conditions ?? []).filter(
+    ({ type }) => type !== 'SettingsAlike' && type !== 'ResyncGuarded',
+  );
   group.status = { ...status, conditions };
   assert.equal(await seconds(group, 600, 1), 0);
 });

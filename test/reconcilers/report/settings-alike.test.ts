@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 import { withRedis } from '../with-redis.ts';
 
 async function converged(): Promise<Situation> {
@@ -29,7 +29,7 @@ test('each difference between the nodes is named with the command that helps, an
   const message = found(status)?.message ?? '';
   for (const words of [
     'maxmemory is 50 on b and 100 on a. To change that, run on b: redis-cli CONFIG SET maxmemory 100 && redis-cli CONFIG REWRITE\n',
-    'run on b: redis-cli CONFIG SET save "3600 1 300 100" &&',
+    "run on b: redis-cli CONFIG SET save '3600 1 300 100' &&",
     "databases is 4 on b and 16 on a. Set it in b's redis.conf",
     'The ACL user bot has other rules or passwords on b',
     'The ACL user web is missing on b',

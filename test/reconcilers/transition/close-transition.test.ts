@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Effect } from '../../../reconcilers/action.ts';
 import { closeTransition, isFinished } from '../../../reconcilers/transition/close-transition.ts';
-import { units } from '../../world/sim-group.ts';
+import { units } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, now, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 

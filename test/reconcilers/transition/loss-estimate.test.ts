@@ -10,8 +10,8 @@ import type { Change } from '../../../reconcilers/transition/change.ts';
 import { estimateLoss, recountLoss } from '../../../reconcilers/transition/loss-estimate.ts';
 import { countedLosses } from '../../../reconcilers/transition/lost-writes.ts';
 import { openTransition } from '../../../reconcilers/transition/open-transition.ts';
-import { SimGroup, simSpec } from '../../world/sim-group.ts';
-import { becomePrimary, endProcess, startProcess } from '../../world/sim-redis.ts';
+import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
+import { becomePrimary, endProcess, startProcess } from '../../support/world/sim-redis.ts';
 
 const died = '2026-11-23T08:10:00.000Z';
 const before = (ms: number): string => new Date(Date.parse(died) - ms).toISOString();

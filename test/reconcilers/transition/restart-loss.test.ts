@@ -4,8 +4,9 @@ import type { Status } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { lossByRestart, lossFound } from '../../../reconcilers/transition/restart-loss.ts';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess, freshData, startProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { removeGuards } from '../../support/world/sim-guard.ts';
+import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
 import { alone, seconds } from '../alone.ts';
 import { ago, groupOf, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 
@@ -97,6 +98,7 @@ async function quickStaleRestart(prepare: (group: SimGroup) => void = () => unde
 test('a failover from a primary that came back with less tells the loss, also where it is dropped because the replica took that', async () => {
   const group = await quickStaleRestart();
   const { world, meddling } = group;
+  removeGuards(world.redis.values());
   meddling.unknowns.push({ node: 'b', applied: false });
   await group.pass();
   assert.equal(group.status.transition?.cause, 'PrimaryRestartedStale');
@@ -122,6 +124,7 @@ test('a failover that another controller drops tells what its record knows of th
   meddling.unknowns.push({ node: 'b', applied: false });
   await group.pass();
   assert.equal(group.status.transition?.cause, 'PrimaryRestartedStale');
+  removeGuards(world.redis.values());
   group.restart();
   world.advance(1);
   // Until somebody looks again a has nearly as much as it had, and its replica copied that.
@@ -148,6 +151,7 @@ test('a primary that comes back with less while the change that made it one is s
     before.status = { ...status, transition: { ...change, epoch, fromEpoch: epoch, startTime } };
   });
   const { world } = group;
+  removeGuards(world.redis.values());
   // Its replica copies that before a controller looks.
   world.advance(1);
   world.advance(3_000);
@@ -470,6 +474,7 @@ test('a primary that came back empty after its failover had begun has lost its d
   group.restart();
   group.edit({ paused: true });
   startProcess(a, world.now);
+  removeGuards(world.redis.values());
   // Its replica copies that before the next look.
   world.advance(1);
   world.advance(3_000);

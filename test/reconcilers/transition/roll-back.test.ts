@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Transition } from '../../../crd/status.ts';
-import type { UnitRun } from '../../../reconcilers/facts/unit-run.ts';
+import type { UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
-import { units } from '../../world/sim-group.ts';
+import { units } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, groupOf, machine, now, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 

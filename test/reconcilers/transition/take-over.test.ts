@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup } from '../../world/sim-group.ts';
-import { endProcess } from '../../world/sim-redis.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { endProcess } from '../../support/world/sim-redis.ts';
 
 test('a controller that finds a change which it did not begin announces a newer epoch, and looks again before it acts', async () => {
   const group = new SimGroup(['a', 'b']);

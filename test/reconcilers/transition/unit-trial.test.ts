@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../reconcilers/facts/observation.ts';
 import { isOnTrial } from '../../../reconcilers/transition/unit-trial.ts';
-import { simAddressUnit } from '../../world/held-address.ts';
-import { plainUnit } from '../../world/plain-unit.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { simAddressUnit } from '../../support/world/held-address.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 
 const ended: UnitView = {
   name: 'report.service',

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
-import { SimGroup } from '../../world/sim-group.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 
 /** A converged group; the watch on ct100 stopped its programs so long ago. */
 async function stoppedAgo(seconds: number): Promise<Situation> {

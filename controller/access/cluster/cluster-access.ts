@@ -1,0 +1,185 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { apiGroup, type FailoverGroup, type SecretSource } from '../../../crd/failover-group.ts';
+import { validateFailoverGroup } from '../../../crd/parse.ts';
+import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import type {
+  GroupAccess,
+  GroupChoice,
+  ListedDocument,
+  Listing,
+  SpecEdit,
+  WritableSecret,
+} from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { clusterAdvice } from '../../render/controller-advice.ts';
+import { readGroupObject, withSpec } from '../../stores/kubernetes/group-object.ts';
+import { KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
+import { SecretReader } from '../../stores/kubernetes/secret-reader.ts';
+import { called, isConflict } from './api-call.ts';
+import { revertingTool } from './gitops-tools.ts';
+import { mayHaveLeader } from './leader-probe.ts';
+
+type ClusterChoice = Omit<GroupChoice, 'file'> & { readonly namespace: string };
+
+/** A group in a cluster, reached with the rights of the kubeconfig. Throws UnderstudyError. */
+export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {
+  const { namespace } = choice;
+  const api = KubeAccess.from(choice.kubeconfig);
+  const collection = collectionOf(namespace);
+  const found = onlyOne(await chosen(api, choice), namespace);
+  const { name } = found.metadata;
+  const path = `${collection}/${name}`;
+  const get = (): Promise<KubeObject> => called(api, { method: 'GET', path });
+  return {
+    ...stored(api, choice, name),
+    ...inForce(found),
+    isRemote: true,
+    secrets: new SecretReader(api),
+    read: async () => groupOf(await get()),
+    watch: (onChange) => watchObject(api, { collection, name }, onChange),
+    editSpec: async (edit) => {
+      const object = await get();
+      const { primary, paused = false } = object.spec as SpecEdit;
+      if ((edit.primary ?? primary) === primary && (edit.paused ?? paused) === paused) return false;
+      // Servers without CEL rules would accept an invalid spec.
+      const { document } = readGroupObject({ ...object, spec: { ...(object.spec as SpecEdit), ...edit } });
+      if (!document.ok)
+        throw new UnderstudyError('EditFailed', `${namespace}/${name} was not changed: ${document.problem}`);
+      await patch(api, path, { spec: edit });
+      return true;
+    },
+    request: (annotation, edit) => changeAnnotation(api, path, annotation, edit),
+    writableSecret: async (source) => writableKey(api, namespace, source),
+    revertedBy: async (edit) => revertingTool(await get(), edit),
+    close: () => undefined,
+  };
+}
+
+export async function listCluster(choice: ClusterChoice): Promise<Listing> {
+  const { namespace } = choice;
+  const api = KubeAccess.from(choice.kubeconfig);
+  const documents = (await chosen(api, choice)).map(
+    ({ apiVersion, kind, spec, metadata: { name } }): ListedDocument => {
+      const document = stored(api, { ...choice, group: name }, name);
+      const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: { name, namespace } });
+      if (parsed.ok) return { ...document, parsed };
+      const problems = parsed.problems.map((problem) => ({ ...problem, file: document.location }));
+      return { ...document, parsed: { ok: false, problems } };
+    },
+  );
+  return { location: `namespace ${namespace}`, documents, whenEmpty: noGroup(namespace) };
+}
+
+const collectionOf = (namespace: string): string =>
+  `/apis/${apiGroup}/v1alpha1/namespaces/${encodeURIComponent(namespace)}/failovergroups`;
+
+const noGroup = (namespace: string): string => `The namespace ${namespace} has no failovergroup.`;
+
+/** The part of the interface that needs no valid spec. */
+function stored(
+  api: KubeAccess,
+  { namespace, group, kubeconfig }: ClusterChoice,
+  name: string,
+): Omit<ListedDocument, 'parsed'> {
+  const config = kubeconfig === undefined ? '' : ` --kubeconfig ${shellWord(kubeconfig)}`;
+  const path = `${collectionOf(namespace)}/${name}`;
+  return {
+    location: `${namespace}/${name}`,
+    commandOptions: `--namespace ${namespace}${group === undefined ? '' : ` --group ${name}`}${config}`,
+    controllerAdvice: clusterAdvice(kubeconfig),
+    record: async () => {
+      const { generation, status } = readGroupObject(await called(api, { method: 'GET', path }));
+      return { generation, status };
+    },
+    isControllerRunning: () => mayHaveLeader(api),
+  };
+}
+
+async function chosen(api: KubeAccess, { namespace, group }: ClusterChoice): Promise<readonly KubeObject[]> {
+  // An unset shell variable must not select the whole collection.
+  if (namespace === '' || group === '')
+    throw new UnderstudyError('BadUsage', '--namespace and --group must not be empty.');
+  const path = collectionOf(namespace);
+  if (group !== undefined)
+    return [await called(api, { method: 'GET', path: `${path}/${encodeURIComponent(group)}` })];
+  return (await called<{ items: readonly KubeObject[] }>(api, { method: 'GET', path })).items;
+}
+
+function onlyOne(items: readonly KubeObject[], namespace: string): KubeObject {
+  const [only, ...others] = items;
+  if (only !== undefined && others.length === 0) return only;
+  const names = items.map(({ metadata }) => metadata.name).join(', ');
+  const message =
+    only === undefined
+      ? noGroup(namespace)
+      : `The namespace ${namespace} has several groups. Choose one with --group: ${names}.`;
+  throw new UnderstudyError('GroupInvalid', message);
+}
+
+function groupOf(object: KubeObject): FailoverGroup {
+  const { document } = readGroupObject(object);
+  if (!document.ok) throw new UnderstudyError('GroupInvalid', document.problem);
+  return document.group;
+}
+
+/** The group that the controller acts on. A typo in the spec must not block `confirm-off` or `hold`. */
+function inForce(object: KubeObject): Pick<GroupAccess, 'group' | 'specProblem'> {
+  const { document, lastValidSpec } = readGroupObject(object);
+  if (document.ok) return { group: document.group };
+  return { group: withSpec(object, lastValidSpec) ?? groupOf(object), specProblem: document.problem };
+}
+
+async function patch(api: KubeAccess, path: string, body: object): Promise<void> {
+  await called(api, { method: 'PATCH', path, body, patch: PatchType.Merge });
+}
+
+async function changeAnnotation(
+  api: KubeAccess,
+  path: string,
+  name: string,
+  edit: (value: string) => string,
+): Promise<void> {
+  for (;;) {
+    const { annotations, resourceVersion } = (await called(api, { method: 'GET', path })).metadata;
+    const before = (annotations as Readonly<Record<string, string>> | undefined)?.[name] ?? '';
+    const after = edit(before);
+    if (after === before) return;
+    try {
+      const changed = { [name]: after === '' ? null : after };
+      return await patch(api, path, { metadata: { resourceVersion, annotations: changed } });
+    } catch (error) {
+      if (!isConflict(error)) throw error;
+    }
+  }
+}
+
+/** Delay (ms) before a watch is reopened. For a user who may not watch, this is the polling interval. */
+const rewatchMs = 500;
+
+function watchObject(
+  api: KubeAccess,
+  { collection, name }: { readonly collection: string; readonly name: string },
+  onChange: () => void,
+): () => void {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const query = { fieldSelector: `metadata.name=${name}` };
+  const onEvent = (): void => (signal.aborted ? undefined : onChange());
+  void (async () => {
+    while (!signal.aborted) {
+      await api.watch(collection, query, { onEvent, signal }).catch(onEvent);
+      await delay(rewatchMs, undefined, { signal }).catch(() => undefined);
+    }
+  })();
+  return () => stopping.abort();
+}
+
+function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSource): WritableSecret {
+  if (secret === undefined)
+    throw new UnderstudyError('NotSupported', 'In a cluster, secrets must come from {secret: {name, key}}.');
+  const path = `/api/v1/namespaces/${namespace}/secrets/${secret.name}`;
+  return {
+    location: `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`,
+    write: (value) => patch(api, path, { data: { [secret.key]: Buffer.from(value).toString('base64') } }),
+  };
+}

@@ -1,0 +1,53 @@
+import type { SpecEdit } from '../../ports/group-access.ts';
+import type { KubeObject } from '../../stores/kubernetes/kube-access.ts';
+
+interface Metadata {
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
+  readonly managedFields?: readonly {
+    readonly manager?: string;
+    readonly fieldsV1?: { readonly 'f:spec'?: object };
+  }[];
+}
+
+/** The labels or annotations that each tool sets on its objects, and its field managers. */
+const tools = [
+  {
+    name: 'Argo CD',
+    marks: ['argocd.argoproj.io/tracking-id', 'argocd.argoproj.io/instance'],
+    managers: /^argocd-/,
+  },
+  {
+    name: 'Flux',
+    marks: ['kustomize.toolkit.fluxcd.io/name', 'helm.toolkit.fluxcd.io/name'],
+    managers: /^(kustomize|helm)-controller$/,
+  },
+] as const;
+
+/** The GitOps tool that would undo the edit. A sync leaves a field alone if the manifest omits it. */
+export function revertingTool(object: KubeObject, edit: SpecEdit): string | undefined {
+  const { labels, annotations, managedFields = [] } = object.metadata as Metadata;
+  const marked = { ...labels, ...annotations };
+  if (marked['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled') return undefined;
+  const applied = lastApplied(annotations?.['kubectl.kubernetes.io/last-applied-configuration']);
+  const live = object.spec as SpecEdit;
+  return tools.find(({ marks, managers }) => {
+    const entries = managedFields.filter(({ manager = '' }) => managers.test(manager));
+    if (entries.length === 0 && !marks.some((mark) => mark in marked)) return false;
+    return (Object.keys(edit) as (keyof SpecEdit)[]).some((field) => {
+      if (applied !== undefined) return field in applied && applied[field] !== edit[field];
+      const isOwned = entries.some(({ fieldsV1 }) => `f:${field}` in (fieldsV1?.['f:spec'] ?? {}));
+      // spec.primary is required, so the manifest has it even after an edit took over its ownership.
+      return isOwned ? live[field] !== edit[field] : field === 'primary';
+    });
+  })?.name;
+}
+
+/** The spec of the last client-side apply. */
+function lastApplied(json: string | undefined): SpecEdit | undefined {
+  try {
+    return { ...(JSON.parse(json ?? '') as { spec?: SpecEdit }).spec };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,36 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { ApiFault } from '../../stores/kubernetes/api-fault.ts';
+import type { KubeAccess, KubeObject } from '../../stores/kubernetes/kube-access.ts';
+import { type SeenLease, seen } from '../../stores/kubernetes/leader-lease.ts';
+
+/** Longer than the interval (ms) at which a leader renews its Lease and a standby tries to take it. */
+const renewalMs = 3_000;
+
+/** Whether any replica holds the controller's Lease. True also if the caller cannot list Leases. */
+export async function mayHaveLeader(api: KubeAccess): Promise<boolean> {
+  try {
+    const before = await leases(api);
+    if (before.length === 0) return false;
+    if (before.some(isHeld)) return true;
+    // The caller's clock may be ahead, or a standby about to take over.
+    await delay(renewalMs);
+    return (await leases(api)).some(({ version }) => before.every((lease) => lease.version !== version));
+  } catch (cause) {
+    if (cause instanceof ApiFault) return true;
+    throw cause;
+  }
+}
+
+/** The Lease is in the controller's namespace, which a command does not know. */
+async function leases(api: KubeAccess): Promise<readonly SeenLease[]> {
+  const { items } = await api.call<{ items: readonly KubeObject[] }>({
+    method: 'GET',
+    path: '/apis/coordination.k8s.io/v1/leases',
+    query: { fieldSelector: 'metadata.name=understudy-controller' },
+  });
+  return items.map(seen);
+}
+
+const isHeld = ({ record }: SeenLease): boolean =>
+  record.holderIdentity !== '' &&
+  Date.now() < Date.parse(record.renewTime) + record.leaseDurationSeconds * 1000;

@@ -1,0 +1,33 @@
+import type { GroupAccess, GroupChoice, Listing } from '../ports/group-access.ts';
+import { openFileGroup } from './file/file-access.ts';
+import { listFiles } from './file/file-listing.ts';
+
+/** Only this file chooses an adapter. The caller closes the result. Throws UnderstudyError. */
+export async function openGroup(choice: GroupChoice): Promise<GroupAccess> {
+  const { namespace } = choice;
+  if (namespace === undefined) return openFileGroup(choice);
+  // The Kubernetes client is slow to load.
+  const { openClusterGroup } = await import('./cluster/cluster-access.ts');
+  return openClusterGroup({ ...choice, namespace });
+}
+
+/** Opens a group for the duration of `use`. */
+export async function withGroup<T>(
+  choice: GroupChoice,
+  use: (access: GroupAccess) => Promise<T>,
+): Promise<T> {
+  const access = await openGroup(choice);
+  try {
+    return await use(access);
+  } finally {
+    access.close();
+  }
+}
+
+/** Lists documents without requiring them to be valid. Throws UnderstudyError. */
+export async function listDocuments(choice: GroupChoice): Promise<Listing> {
+  const { namespace } = choice;
+  if (namespace === undefined) return listFiles(choice);
+  const { listCluster } = await import('./cluster/cluster-access.ts');
+  return listCluster({ ...choice, namespace });
+}

@@ -1,0 +1,78 @@
+import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
+import { fromPayload, isSameValue } from '../rdb/stored-value.ts';
+import { KeyNames } from './key-names.ts';
+import { type KeySelection, withKeySource } from './key-source.ts';
+import { isRefusal, type LivePrimary } from './live-primary.ts';
+
+export interface Comparison {
+  readonly compared: number;
+  /** Keys of the copy that have expired, and are not compared. */
+  readonly expired: number;
+  readonly missing: KeyNames;
+  readonly otherValue: KeyNames;
+  /** The value is the same. */
+  readonly otherExpiry: KeyNames;
+}
+
+/** Redis 6.2 reports and replicates TTLs as relative times, so they match only to within this many ms. */
+const relativeSlackMs = 1_000;
+
+/** Compares a copy's keys with the primary's, and keeps up to `most` names of each kind. Throws UnderstudyError. */
+export function compareKeys(
+  selection: KeySelection,
+  primary: LivePrimary,
+  most: number,
+): Promise<Comparison> {
+  selection.progress.step(`comparing ${selection.copy.id} with ${primary.name}`);
+  return withKeySource(selection, async (source) => {
+    const found = {
+      compared: 0,
+      expired: 0,
+      missing: new KeyNames(most),
+      otherValue: new KeyNames(most),
+      otherExpiry: new KeyNames(most),
+    };
+    let hasAbsoluteExpiry: boolean | undefined;
+    for await (const batch of source()) {
+      const payloads = await primary.read('DUMP', batch);
+      const now = primary.now();
+      const same: Entry[] = [];
+      batch.forEach((entry, index) => {
+        const payload = payloads[index];
+        if (hasExpired(entry, now)) {
+          found.expired += 1;
+          return;
+        }
+        found.compared += 1;
+        if (!(payload instanceof Buffer)) found.missing.add(entry);
+        else if (isSameValue(entry, fromPayload(payload), now)) same.push(entry);
+        else found.otherValue.add(entry);
+      });
+      hasAbsoluteExpiry ??= !(await primary.each(batch.slice(0, 1), ({ key }) => ['PEXPIRETIME', key])).some(
+        isRefusal,
+      );
+      const changed = await (hasAbsoluteExpiry ? withOtherExpiry : withOtherTtl)(same, primary);
+      for (const entry of primary.unexpired(changed)) found.otherExpiry.add(entry);
+    }
+    return found;
+  });
+}
+
+async function withOtherExpiry(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {
+  const replies = await primary.read('PEXPIRETIME', entries);
+  return entries.filter(
+    ({ expiresAt }, index) => replies[index] !== (expiresAt === undefined ? ':-1' : `:${expiresAt}`),
+  );
+}
+
+async function withOtherTtl(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {
+  const asked = primary.now();
+  const replies = await primary.read('PTTL', entries);
+  const slack = relativeSlackMs + primary.now() - asked;
+  return entries.filter(({ expiresAt }, index) => {
+    const ttl = Number(String(replies[index]).slice(1));
+    return expiresAt === undefined
+      ? ttl !== -1
+      : ttl < 0 || Math.abs(asked + ttl - Number(expiresAt)) > slack;
+  });
+}

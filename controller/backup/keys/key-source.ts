@@ -1,0 +1,105 @@
+import type { Redis } from 'ioredis';
+import type { Copy } from '../find-copy.ts';
+import { type Entry, RdbReader } from '../rdb/read-rdb.ts';
+import { fromPayload } from '../rdb/stored-value.ts';
+import { keyspaceOf } from '../server-facts.ts';
+import { withTemporaryServer } from '../temporary-server.ts';
+import { keyPattern } from './key-pattern.ts';
+
+interface Progress {
+  step(text: string): void;
+  /** How much of the step is done, from 0 to 1. */
+  advance(fraction: number): void;
+}
+
+export interface KeySelection {
+  readonly copy: Copy;
+  readonly pattern: string;
+  readonly progress: Progress;
+}
+
+/** Each call reads the selected keys again, in batches that stay within one database. */
+export type KeySource = () => AsyncIterable<readonly Entry[]>;
+
+const batchKeys = 1_000;
+const batchMemoryBytes = 524_288;
+/** Entries refer to the chunks that they came in, so a batch may span only this much of the file. */
+const batchSpanBytes = 4_194_304;
+
+class UnknownFormat extends Error {}
+
+/**
+ * Reads keys straight from the RDB. If its format is newer than the reader, `work` starts again on a temporary server, so
+ * it must read the source once to the end before it changes anything.
+ */
+export async function withKeySource<T>(
+  selection: KeySelection,
+  work: (source: KeySource) => Promise<T>,
+): Promise<T> {
+  try {
+    return await work(() => fromFile(selection));
+  } catch (cause) {
+    if (!(cause instanceof UnknownFormat)) throw cause;
+  }
+  selection.progress.step(
+    'its format is new to this version of Understudy: loading it into a temporary server',
+  );
+  return withTemporaryServer(selection.copy, (redis) => work(() => fromServer(redis, selection)));
+}
+
+async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenerator<readonly Entry[]> {
+  const reader = new RdbReader(keyPattern(pattern));
+  const batch: Entry[] = [];
+  let [position, batchStart, memoryBytes] = [0, 0, 0];
+  for await (const chunk of copy.open()) {
+    position += chunk.length;
+    for (const entry of reader.feed(chunk)) {
+      const isFull =
+        batch.length >= batchKeys ||
+        memoryBytes >= batchMemoryBytes ||
+        position - batchStart >= batchSpanBytes;
+      if (isFull || batch[0]?.database !== entry.database) {
+        if (batch.length > 0) yield batch.splice(0);
+        [batchStart, memoryBytes] = [position, 0];
+      }
+      batch.push(entry);
+      memoryBytes += entry.memoryBytes;
+    }
+    progress.advance(position / copy.rdbBytes);
+  }
+  if (reader.end().keys === undefined) throw new UnknownFormat();
+  if (batch.length > 0) yield batch;
+}
+
+async function* fromServer(
+  redis: Redis,
+  { pattern, progress }: KeySelection,
+): AsyncGenerator<readonly Entry[]> {
+  const keyspace = await keyspaceOf(redis);
+  const total = [...keyspace.values()].reduce((sum, keys) => sum + keys, 0);
+  const matches = keyPattern(pattern);
+  let scanned = 0;
+  for (const database of keyspace.keys()) {
+    await redis.select(database);
+    for await (const keys of redis.scanBufferStream({ count: 200 }) as AsyncIterable<Buffer[]>) {
+      const batch = (
+        await Promise.all(keys.filter(matches).map((key) => dumped(redis, database, key)))
+      ).flat();
+      if (batch.length > 0) yield batch;
+      scanned += keys.length;
+      progress.advance(scanned / total);
+    }
+  }
+}
+
+async function dumped(redis: Redis, database: number, key: Buffer): Promise<Entry[]> {
+  // DUMP comes last, so a key that expires in between is left out.
+  const [expiry, memory, payload] = await Promise.all([
+    redis.pexpiretime(key),
+    redis.memory('USAGE', key),
+    redis.dumpBuffer(key),
+  ]);
+  if (payload === null) return [];
+  const expiresAt = Number(expiry) < 0 ? undefined : BigInt(expiry);
+  return [{ ...fromPayload(payload), database, key, expiresAt, memoryBytes: Number(memory) }];
+}

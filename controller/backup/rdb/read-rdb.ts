@@ -1,0 +1,172 @@
+import { Damaged } from '../failures.ts';
+import { Crc64 } from './crc64.ts';
+import { type Grammar, Scanner, Token } from './scanner.ts';
+import { hasOnlyExpiredFields, type StoredValue } from './stored-value.ts';
+import { moduleData, typeOf, ValueType, value } from './value-grammar.ts';
+
+export interface RdbSummary {
+  readonly flavor: 'Redis' | 'Valkey';
+  readonly version: number;
+  /** The release that wrote it, such as 7.0.15. */
+  readonly writer: string;
+  readonly bytes: number;
+  /** Absent: the file uses a format that this reader does not know, and the fields below cover only its beginning. */
+  readonly keys?: number;
+  /** The lowest value of the `databases` setting that can load it. */
+  readonly databases: number;
+  /** Names of the module types in it. */
+  readonly modules: readonly string[];
+}
+
+export interface Entry extends StoredValue {
+  readonly database: number;
+  readonly key: Buffer;
+  /** Unix time in ms. */
+  readonly expiresAt: bigint | undefined;
+  /** An estimate. */
+  readonly memoryBytes: number;
+}
+
+export const hasExpired = (entry: Entry, now: number): boolean =>
+  (entry.expiresAt !== undefined && entry.expiresAt <= now) || hasOnlyExpiredFields(entry, now);
+
+const Opcode = {
+  library: 245,
+  moduleAux: 247,
+  idle: 248,
+  frequency: 249,
+  aux: 250,
+  resize: 251,
+  expiry: 252,
+  select: 254,
+  end: 255,
+} as const;
+
+const skipped: Readonly<Record<number, readonly number[]>> = {
+  [Opcode.library]: [Token.skippedString],
+  [Opcode.idle]: [Token.length],
+  [Opcode.frequency]: [Token.byte],
+  [Opcode.resize]: [Token.length, Token.length],
+};
+
+const checksumBytes = 8;
+
+/** Splits an RDB file into keys as it streams by, without a server. */
+export class RdbReader {
+  readonly #scanner = new Scanner((input) => this.#file(input));
+  readonly #wants: (key: Buffer) => boolean;
+  readonly #modules = new Set<string>();
+  readonly #crc = new Crc64();
+  readonly #entries: Entry[] = [];
+  /** The last bytes so far, which may turn out to be the end marker and the checksum. */
+  #tail: Buffer = Buffer.alloc(0);
+  #flavor: RdbSummary['flavor'] = 'Redis';
+  #version = 0;
+  #writer = '';
+  #bytes = 0;
+  #keys = 0;
+  #databases = 1;
+  #isKnownFormat = true;
+
+  constructor(wants: (key: Buffer) => boolean = () => false) {
+    this.#wants = wants;
+  }
+
+  /** Returns the wanted keys that this chunk completes. Throws Damaged. */
+  feed(chunk: Buffer): Entry[] {
+    const unsummed = Buffer.concat([this.#tail, chunk]);
+    this.#tail = unsummed.subarray(-checksumBytes - 1);
+    this.#crc.update(unsummed, unsummed.length - this.#tail.length);
+    this.#bytes += chunk.length;
+    try {
+      if (this.#isKnownFormat) this.#scanner.feed(chunk);
+    } catch (cause) {
+      if (!(cause instanceof RangeError)) throw cause;
+      // Only the checksum can tell a newer format from damage.
+      this.#isKnownFormat = false;
+    }
+    return this.#entries.splice(0);
+  }
+
+  /** Throws Damaged. */
+  end(): RdbSummary {
+    const stored = this.#tail.subarray(1);
+    const computed = this.#crc.update(this.#tail, 1).seal(Buffer.alloc(checksumBytes));
+    // With `rdbchecksum no`, the server stores zeros.
+    const isIntact = stored.equals(computed) || stored.equals(Buffer.alloc(checksumBytes));
+    if (this.#tail[0] !== Opcode.end || !isIntact)
+      throw new Damaged('The RDB file is damaged: it is truncated, or its checksum is wrong.');
+    return {
+      flavor: this.#flavor,
+      version: this.#version,
+      writer: this.#writer,
+      bytes: this.#bytes,
+      ...(this.#isKnownFormat && this.#scanner.isComplete ? { keys: this.#keys } : {}),
+      databases: this.#databases,
+      modules: [...this.#modules],
+    };
+  }
+
+  *#file(input: Scanner): Grammar {
+    yield 9;
+    const [, magic, digits] = /^(REDIS|VALKEY)(\d+)$/.exec(input.bytes.toString('latin1')) ?? [];
+    if (magic === undefined) throw new Damaged('The file is damaged: it has no RDB header.');
+    this.#flavor = magic === 'VALKEY' ? 'Valkey' : 'Redis';
+    this.#version = Number(digits);
+    const version = this.#version;
+    let database = 0;
+    let expiresAt: bigint | undefined;
+    for (let type = yield Token.byte; type !== Opcode.end; type = yield Token.byte) {
+      const tokens = skipped[type];
+      if (tokens !== undefined) for (const token of tokens) yield token;
+      else if (type === Opcode.aux) yield* this.#aux(input);
+      else if (type === Opcode.moduleAux) this.#modules.add(yield* moduleData(input));
+      else if (type === Opcode.select) {
+        database = yield Token.length;
+        this.#databases = Math.max(this.#databases, database + 1);
+      } else if (type === Opcode.expiry) {
+        yield 8;
+        expiresAt = input.bytes.readBigInt64LE();
+      } else {
+        if (type > ValueType.array) throw new RangeError(`unknown type ${type}`);
+        // Keys and strings are read here, because a generator for each costs more than reading them.
+        input.memoryBytes = 0;
+        yield Token.string;
+        const key = input.bytes;
+        const isWanted = this.#wants(key);
+        if (isWanted) input.record();
+        if (type === ValueType.string) yield Token.skippedString;
+        else if (type === ValueType.module) this.#modules.add(yield* moduleData(input));
+        else yield* value(input, typeOf(type, version));
+        this.#keys += 1;
+        const { memoryBytes } = input;
+        if (isWanted)
+          this.#entries.push({
+            database,
+            key,
+            expiresAt,
+            memoryBytes,
+            type,
+            version,
+            body: input.recorded(),
+          });
+        expiresAt = undefined;
+      }
+    }
+    yield checksumBytes;
+  }
+
+  *#aux(input: Scanner): Grammar {
+    yield Token.string;
+    const isWriter = /^(redis|valkey)-ver$/.test(input.bytes.toString());
+    yield isWriter ? Token.string : Token.skippedString;
+    if (isWriter) this.#writer = input.bytes.toString();
+  }
+}
+
+/** Reads a whole file. Throws UnderstudyError. */
+export async function inspectRdb(content: AsyncIterable<Buffer>): Promise<RdbSummary> {
+  const reader = new RdbReader();
+  for await (const chunk of content) reader.feed(chunk);
+  return reader.end();
+}

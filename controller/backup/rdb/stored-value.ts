@@ -1,0 +1,93 @@
+import { createHash, hash } from 'node:crypto';
+import { Crc64 } from './crc64.ts';
+import { type Grammar, Scanner, Token } from './scanner.ts';
+import { typeOf, ValueType, type Visit, value } from './value-grammar.ts';
+
+/** A serialized value. RDB files, DUMP and RESTORE share this form. */
+export interface StoredValue {
+  readonly type: number;
+  readonly body: Buffer;
+  /** The RDB version. */
+  readonly version: number;
+}
+
+/** A payload ends with the RDB version and a checksum. */
+const footerBytes = 10;
+
+export const fromPayload = (payload: Buffer): StoredValue => ({
+  type: payload.readUInt8(),
+  body: payload.subarray(1, -footerBytes),
+  version: payload.readUInt16LE(payload.length - footerBytes),
+});
+
+export function toPayload({ type, body, version }: StoredValue): Buffer {
+  const payload = Buffer.allocUnsafe(1 + body.length + footerBytes);
+  payload[0] = type;
+  payload.set(body, 1);
+  payload.writeUInt16LE(version, 1 + body.length);
+  return new Crc64().update(payload, payload.length - 8).seal(payload);
+}
+
+/** Ignores encodings, and hash fields that have expired by `now`. Module types and unknown types are compared by their bytes. */
+export function isSameValue(one: StoredValue, other: StoredValue, now: number): boolean {
+  if (one.type === other.type && one.body.equals(other.body)) return true;
+  // The largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
+  if (one.type === ValueType.string || other.type === ValueType.string)
+    return one.type === other.type && bytesOf(one).equals(bytesOf(other));
+  const digest = digestOf(one, now);
+  return digest !== undefined && digest === digestOf(other, now);
+}
+
+const typesWithFieldTtls: readonly number[] = [
+  ValueType.hashWithTtls,
+  ValueType.hashListpackWithTtls,
+  ValueType.valkeyHashWithTtls,
+];
+
+const isExpiredField = ([, , expiry]: readonly string[], now: number): boolean =>
+  expiry !== '0' && Number(expiry) <= now;
+
+/** A server deletes such a hash, although the key has no TTL. */
+export function hasOnlyExpiredFields(stored: StoredValue, now: number): boolean {
+  if (!typesWithFieldTtls.includes(typeOf(stored.type, stored.version))) return false;
+  let hasLiveField = false;
+  const isRead = visitAll(stored, (_, field) => {
+    hasLiveField ||= !isExpiredField(field, now);
+  });
+  return isRead && !hasLiveField;
+}
+
+function* oneString(): Grammar {
+  yield Token.string;
+}
+
+function bytesOf({ body }: StoredValue): Buffer {
+  const scanner = new Scanner(oneString);
+  scanner.feed(body);
+  return scanner.bytes;
+}
+
+function digestOf(stored: StoredValue, now: number): string | undefined {
+  const ordered = createHash('sha256');
+  let unordered = 0n;
+  const visit: Visit = (kind, parts) => {
+    if (kind === 'hash' && isExpiredField(parts, now)) return;
+    const element = parts.reduce((text, part) => `${text} ${part.length}:${part}`, kind);
+    if (kind === 'set' || kind === 'zset' || kind === 'hash')
+      unordered ^= BigInt(`0x${hash('sha256', element)}`);
+    else ordered.update(element, 'latin1');
+  };
+  return visitAll(stored, visit) ? `${ordered.digest('hex')} ${unordered}` : undefined;
+}
+
+/** Returns false if the format is unknown. */
+function visitAll({ type, body, version }: StoredValue, visit: Visit): boolean {
+  const scanner = new Scanner((input) => value(input, typeOf(type, version), visit));
+  try {
+    scanner.feed(body);
+  } catch (cause) {
+    if (cause instanceof RangeError) return false;
+    throw cause;
+  }
+  return scanner.isComplete;
+}

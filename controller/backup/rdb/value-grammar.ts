@@ -1,0 +1,169 @@
+import { intset, listpack, ziplist } from './encodings.ts';
+import { type Grammar, type Scanner, Token } from './scanner.ts';
+import { stream } from './stream-grammar.ts';
+
+/** The value types of rdb.h, from Redis 6.2 on. Valkey's own numbers are offset by 256. */
+export const ValueType = {
+  string: 0,
+  set: 2,
+  hash: 4,
+  zset: 5,
+  module: 7,
+  setIntset: 11,
+  zsetZiplist: 12,
+  hashZiplist: 13,
+  listZiplists: 14,
+  stream1: 15,
+  hashListpack: 16,
+  zsetListpack: 17,
+  listListpacks: 18,
+  stream2: 19,
+  setListpack: 20,
+  stream3: 21,
+  hashWithTtls: 24,
+  hashListpackWithTtls: 25,
+  stream4: 26,
+  stream5: 27,
+  array: 28,
+  valkeyHashWithTtls: 256 + 22,
+} as const;
+
+/** Valkey's RDB versions begin here. Its types above stream3 are not Redis's. */
+const firstValkeyVersion = 80;
+
+export const typeOf = (byte: number, version: number): number =>
+  version >= firstValkeyVersion && byte > ValueType.stream3 ? byte + 256 : byte;
+
+/** Receives the elements of a value in a form that does not depend on its encoding. A hash field ends with its expiry, or 0. */
+export type Visit = (
+  kind: 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'array',
+  parts: readonly string[],
+) => void;
+
+const streams: readonly number[] = [
+  ValueType.stream1,
+  ValueType.stream2,
+  ValueType.stream3,
+  ValueType.stream4,
+  ValueType.stream5,
+];
+const plainListNode = 1;
+
+const textOf = (input: Scanner): string => input.bytes.toString('latin1');
+
+/** Reads one collection of a built-in type. Without `visit`, nothing is decoded. */
+export function* value(input: Scanner, type: number, visit?: Visit): Grammar {
+  const string = visit === undefined ? Token.skippedString : Token.string;
+  switch (type) {
+    case ValueType.set:
+      for (let left = yield Token.length; left > 0; left -= 1) {
+        yield string;
+        visit?.('set', [textOf(input)]);
+      }
+      return;
+    case ValueType.zset:
+      for (let left = yield Token.length; left > 0; left -= 1) {
+        yield string;
+        const member = input.bytes;
+        yield 8;
+        visit?.('zset', [member.toString('latin1'), String(input.bytes.readDoubleLE())]);
+      }
+      return;
+    case ValueType.listZiplists:
+    case ValueType.listListpacks:
+      for (let left = yield Token.length; left > 0; left -= 1) {
+        const isPlain = type === ValueType.listListpacks && (yield Token.length) === plainListNode;
+        yield string;
+        if (visit === undefined) continue;
+        const decode = type === ValueType.listZiplists ? ziplist : listpack;
+        for (const element of isPlain ? [textOf(input)] : decode(input.bytes)) visit('list', [element]);
+      }
+      return;
+    case ValueType.hash:
+    case ValueType.hashWithTtls:
+    case ValueType.valkeyHashWithTtls:
+      return yield* hash(input, type, visit);
+    case ValueType.array:
+      return yield* array(input, visit);
+    default:
+      if (!streams.includes(type)) return yield* compact(input, type, visit);
+      return yield* stream(input, streams.indexOf(type) + 1, visit && ((parts) => visit('stream', parts)));
+  }
+}
+
+type Layout = readonly [kind: 'set' | 'zset' | 'hash', decode: (bytes: Buffer) => string[], width: number];
+
+const layouts: Readonly<Record<number, Layout>> = {
+  [ValueType.setIntset]: ['set', intset, 1],
+  [ValueType.setListpack]: ['set', listpack, 1],
+  [ValueType.zsetZiplist]: ['zset', ziplist, 2],
+  [ValueType.zsetListpack]: ['zset', listpack, 2],
+  [ValueType.hashZiplist]: ['hash', ziplist, 2],
+  [ValueType.hashListpack]: ['hash', listpack, 2],
+  [ValueType.hashListpackWithTtls]: ['hash', listpack, 3],
+};
+
+/** A small collection, stored as one string. */
+function* compact(input: Scanner, type: number, visit?: Visit): Grammar {
+  const layout = layouts[type];
+  if (layout === undefined) throw new RangeError(`unknown type ${type & 0xff}`);
+  if (type === ValueType.hashListpackWithTtls) yield 8; // earliest expiry
+  yield visit === undefined ? Token.skippedString : Token.string;
+  if (visit === undefined) return;
+  const [kind, decode, width] = layout;
+  const elements = decode(input.bytes);
+  for (let at = 0; at < elements.length; at += width) {
+    const [name = '', content = '', expiry = '0'] = elements.slice(at, at + width);
+    if (kind === 'zset') visit(kind, [name, String(Number(content.replace('inf', 'Infinity')))]);
+    else visit(kind, kind === 'set' ? [name] : [name, content, expiry]);
+  }
+}
+
+function* hash(input: Scanner, type: number, visit?: Visit): Grammar {
+  const string = visit === undefined ? Token.skippedString : Token.string;
+  const earliest = type === ValueType.hashWithTtls ? yield* time(input) : undefined;
+  for (let left = yield Token.length; left > 0; left -= 1) {
+    const offset = earliest === undefined ? 0 : yield Token.length;
+    yield string;
+    const field = input.bytes;
+    yield string;
+    const content = input.bytes;
+    let expiry = offset === 0 ? 0 : (earliest ?? 0) + offset - 1;
+    if (type === ValueType.valkeyHashWithTtls) expiry = Math.max(0, yield* time(input));
+    visit?.('hash', [field.toString('latin1'), content.toString('latin1'), String(expiry)]);
+  }
+}
+
+function* time(input: Scanner): Grammar<number> {
+  yield 8;
+  return Number(input.bytes.readBigInt64LE());
+}
+
+function* array(input: Scanner, visit?: Visit): Grammar {
+  const count = yield Token.length;
+  const cursor = (yield Token.length) === 1 ? input.exact(yield Token.length) : -1;
+  visit?.('array', [String(cursor)]);
+  for (let left = count; left > 0; left -= 1) {
+    const index = input.exact(yield Token.length);
+    const tag = yield Token.length;
+    const isNumber = tag === 1 || tag === 2;
+    yield isNumber ? 8 : visit === undefined ? Token.skippedString : Token.string;
+    visit?.('array', [String(index), String(tag), textOf(input)]);
+  }
+}
+
+/** By opcode: signed and unsigned integer, float, double, string. */
+const moduleFields = [undefined, Token.length, Token.length, 4, 8, Token.skippedString];
+
+/** Skips a module's data, which describes its own fields. Returns the name of the module's type. */
+export function* moduleData(input: Scanner): Grammar<string> {
+  const id = Buffer.alloc(8);
+  id.writeBigUInt64BE(input.exact(yield Token.length));
+  for (let opcode = yield Token.length; opcode !== 0; opcode = yield Token.length) {
+    const field = moduleFields[opcode];
+    if (field === undefined) throw new RangeError(`unknown module opcode ${opcode}`);
+    input.memoryBytes += 8;
+    yield field;
+  }
+  return id.toString('base64url').slice(0, 9);
+}

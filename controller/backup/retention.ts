@@ -1,0 +1,37 @@
+import { type Backup, isGood, isRestorable } from './manifest.ts';
+
+/** Below this size, the file's header outweighs its data. */
+const smallBytes = 4_096;
+
+/** `older` has more than twice the keys or bytes of `newer`, as after a FLUSHALL. */
+export const hasShrunk = (older: Backup, newer: Backup): boolean =>
+  (older.keys ?? 0) > 2 * (newer.keys ?? Number.POSITIVE_INFINITY) ||
+  older.rdbBytes > 2 * newer.rdbBytes + smallBytes;
+
+const kindOf = (backup: Backup): string =>
+  backup.before !== undefined
+    ? backup.canUndo === true
+      ? 'undo'
+      : 'unused undo'
+    : isGood(backup)
+      ? 'verified'
+      : isRestorable(backup)
+        ? 'unverified'
+        : 'damaged';
+
+/**
+ * The backups to delete, from a list with the newest first. Each kind has its own allowance of `keep`, so the store is bounded
+ * and no kind displaces a better one. The last backup before a sharp drop stays until the data has grown back.
+ */
+export function expired(backups: readonly Backup[], keep: number): Backup[] {
+  const retained: Backup[] = [];
+  const isFull = (kind: string): boolean => retained.filter((one) => kindOf(one) === kind).length >= keep;
+  const isRegular = (one: Backup): boolean => one.before === undefined && isRestorable(one);
+  for (const backup of backups) {
+    const hasRoom = !isFull('verified') && !isFull(kindOf(backup));
+    const precedesDrop =
+      isRegular(backup) && retained.filter(isRegular).every((newer) => hasShrunk(backup, newer));
+    if (hasRoom || precedesDrop) retained.push(backup);
+  }
+  return backups.filter((backup) => !retained.includes(backup));
+}

@@ -1,0 +1,141 @@
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { Damaged, failureAt } from './failures.ts';
+import { serverProgram } from './server-program.ts';
+
+export interface Dataset {
+  /** The memory that the data took on its node. */
+  readonly memoryBytes: number;
+  /** Streams the RDB. Throws UnderstudyError; a wrong checksum shows only at the end. */
+  open(): AsyncIterable<Buffer>;
+}
+
+interface LoadOptions {
+  readonly databases?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const pollMs = 50;
+const logCharacters = 8_000;
+const leastDatabases = 256;
+
+/**
+ * Runs the server until stdin closes, as it does when this process dies. The data is an unlinked file on descriptor 3, so no
+ * signal can leave it behind. $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases.
+ */
+const supervisor = `
+trap '' PIPE TERM HUP
+mkdir -m 700 -- "$1" || exit
+ln -s /dev/fd/3 "$1/dump.rdb"
+ulimit -c 0
+ulimit -v "$2" 2>/dev/null
+exec 4<&0
+"$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" </dev/null 2>&1 &
+server=$!
+(read -r _ <&4; kill -9 "$server") >/dev/null &
+watch=$!
+wait "$server"
+kill -9 "$watch"
+rm -rf -- "$1"`;
+
+/** Loads the data into this machine's redis-server for as long as `work` takes. Throws UnderstudyError. */
+export async function withTemporaryServer<T>(
+  data: Dataset,
+  work: (redis: Redis) => Promise<T>,
+  { databases = 0, signal }: LoadOptions = {},
+): Promise<T> {
+  const program = serverProgram();
+  checkMemory(data.memoryBytes);
+  const folder = join(tmpdir(), `understudy-scratch-${randomUUID().slice(0, 8)}`);
+  const file = await unlinkedFile(`${folder}.rdb`, data);
+  const limits = [Math.ceil((data.memoryBytes * 3) / 1024) + 1_048_576, Math.max(databases, leastDatabases)];
+  const child = spawn('sh', ['-c', supervisor, program, folder, ...limits.map(String)], {
+    stdio: ['pipe', 'pipe', 'ignore', file.fd],
+    detached: true,
+  });
+  let log = '';
+  let hasExited = false;
+  const exited = new Promise((resolve) => child.once('close', resolve).once('error', resolve)).then(() => {
+    hasExited = true;
+  });
+  child.stdout?.on('data', (chunk: Buffer) => {
+    log = `${log}${chunk}`.slice(-logCharacters);
+  });
+  child.stdin?.on('error', () => undefined);
+  const redis = new Redis({
+    path: join(folder, 'redis.sock'),
+    lazyConnect: true,
+    enableReadyCheck: false,
+    stringNumbers: true,
+    retryStrategy: () => null,
+  }).on('error', () => undefined);
+  try {
+    while (!(await hasLoaded(redis))) {
+      if (hasExited) throw loadFailure(program, log);
+      await delay(pollMs, undefined, { signal });
+    }
+    return await work(redis);
+  } catch (cause) {
+    throw failureAt('The temporary server failed', cause);
+  } finally {
+    if (redis.status !== 'end') redis.disconnect();
+    child.stdin?.end();
+    await exited;
+    await file.close();
+  }
+}
+
+/** Counts a container's limit too: exceeding it would kill the controller. */
+function checkMemory(bytes: number): void {
+  const free = process.availableMemory();
+  const megabytes = (count: number): string => `${Math.ceil(count / 1_048_576)} MB`;
+  if (bytes * 1.5 > free)
+    throw new UnderstudyError(
+      'BackupFailed',
+      `Loading it takes up to ${megabytes(bytes * 1.5)} of memory, and ${megabytes(free)} are free on this machine.`,
+    );
+}
+
+async function unlinkedFile(path: string, data: Dataset): Promise<FileHandle> {
+  let writer: FileHandle | undefined;
+  let reader: FileHandle | undefined;
+  try {
+    writer = await open(path, 'wx', 0o600);
+    reader = await open(path);
+    await rm(path);
+    for await (const chunk of data.open()) await writer.writeFile(chunk);
+    return reader;
+  } catch (cause) {
+    await reader?.close();
+    throw failureAt(`Cannot unpack it in ${tmpdir()}`, cause);
+  } finally {
+    await writer?.close();
+  }
+}
+
+async function hasLoaded(redis: Redis): Promise<boolean> {
+  try {
+    if (redis.status !== 'ready') await redis.connect();
+    return /^loading:0/m.test(await redis.info('persistence'));
+  } catch {
+    return false;
+  }
+}
+
+/** Only corruption condemns the file. Another version or a missing module says nothing about it. */
+function loadFailure(program: string, log: string): UnderstudyError {
+  const lines = log.split('\n').filter((line) => line.trim() !== '' && !/warning/i.test(line));
+  const line =
+    lines.find((one) => /rror|annot|an't|ailed|rong|duplicate|Out Of Memory/.test(one)) ?? lines.at(-1);
+  const why = (line ?? 'it exited').replace(/^\S+ \d+ \S+ \d+ \S+ \S |\.$/g, '');
+  const message = `${program} cannot load it: ${why}.`;
+  return /integrity check failed|duplicate/i.test(why)
+    ? new Damaged(message)
+    : new UnderstudyError('BackupFailed', message);
+}

@@ -1,0 +1,209 @@
+import { existsSync, statSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { dnsLabel, dnsSubdomain } from '../../../crd/field-formats.ts';
+import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
+import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
+import { foundPrograms, isSingle } from '../../../reconcilers/adopt/programs.ts';
+import type { SurveyedHost } from '../../../reconcilers/adopt/surveyed-host.ts';
+import { isReplica } from '../../../reconcilers/adopt/surveyed-host.ts';
+import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { listDocuments } from '../../access/open-group.ts';
+import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { ailmentLines } from '../../render/ailment-lines.ts';
+import { resolveSecret } from '../../secrets/resolve-secret.ts';
+import { writeDurably } from '../../stores/file/durable-write.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { OutputOptions } from '../outcome.ts';
+import { printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+
+export interface AdoptOptions extends OutputOptions {
+  /** The file to write, or its folder. */
+  readonly file: string;
+  readonly places: readonly string[];
+  readonly name?: string | undefined;
+  /** Write a manifest for this namespace. */
+  readonly namespace?: string | undefined;
+  readonly kubeconfig?: string | undefined;
+  readonly as: string;
+  readonly identity?: string | undefined;
+  readonly port?: number | undefined;
+  readonly passwordFrom?: string | undefined;
+}
+
+/** Writes the group's file for machines that are at work already, and says what is in the way. Changes nothing on them. */
+export async function adoptCommand(terminal: Terminal, options: AdoptOptions): Promise<ExitCode> {
+  const { places, passwordFrom, namespace } = options;
+  if (namespace !== undefined && !dnsLabel.safeParse(namespace).success)
+    throw new UnderstudyError(
+      'BadUsage',
+      `--namespace ${namespace}: lower-case letters, digits and hyphens only.`,
+    );
+  if (new Set(places).size < 2)
+    throw new UnderstudyError('BadUsage', 'Name two machines at least: the primary needs a standby.');
+  const password = await givenPassword(passwordFrom);
+  const file = newFile(options.file);
+  const terms = { ...options, password };
+  const hosts = await survey(terms);
+  const again = (more: string): string => `understudy adopt ${[...wordsOf(options), more].join(' ')}`;
+  const blocking = blockingObstacles(hosts, again);
+  if (blocking.length > 0)
+    return printOutcome(terminal, options, {
+      code: ExitCode.refused,
+      text: [
+        'Nothing was written, and nothing changed. In the way:',
+        ...ailmentLines(blocking, terminal),
+      ].join('\n'),
+      document: { outcome: 'refused', obstacles: blocking },
+    });
+  const name = groupName(options.name, hosts);
+  await checkFree(dirname(file(name)), hosts);
+  const written = await write(file(name), groupDraft(name, hosts, namespace));
+  const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;
+  const obstacles = obstaclesOf(hosts, again);
+  return printOutcome(terminal, options, {
+    code: ExitCode.done,
+    text: [
+      ...hosts.map(whatIsThere),
+      `Written to ${written}. Nothing was changed on the machines.`,
+      ...(kept === undefined ? [] : [kept]),
+      ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...ailmentLines(obstacles, terminal)]),
+      '',
+      nextStep(options, written),
+    ].join('\n'),
+    document: { outcome: 'done', group: name, file: written, obstacles },
+  });
+}
+
+function nextStep({ namespace, kubeconfig }: AdoptOptions, file: string): string {
+  if (namespace === undefined)
+    return 'Next: review the file, put it into /var/lib/understudy-controller, and run: understudy setup';
+  const config = kubeconfig === undefined ? '' : ` --kubeconfig ${shellWord(kubeconfig)}`;
+  return `Next: read the file and create its Secrets (step 3 of docs/kubernetes.md). Then run: kubectl${config} apply -f ${shellWord(file)}`;
+}
+
+/** Reads --password-from. */
+export async function givenPassword(file: string | undefined): Promise<string | undefined> {
+  if (file === undefined) return undefined;
+  const use = { field: '--password-from', isPassword: true };
+  return (await resolveSecret({ file }, use, { env: process.env, folder: process.cwd() })).reveal();
+}
+
+/** The words of this command, to be said again. */
+function wordsOf({
+  file,
+  places,
+  name,
+  namespace,
+  as,
+  identity,
+  port,
+  passwordFrom,
+}: AdoptOptions): readonly string[] {
+  const given = {
+    file,
+    name,
+    namespace,
+    as: as === 'root' ? undefined : as,
+    identity,
+    port,
+    'password-from': passwordFrom,
+  };
+  const words = Object.entries(given).flatMap(([option, value]) =>
+    value === undefined ? [] : [`--${option} ${shellWord(String(value))}`],
+  );
+  return [...words, ...places.map(shellWord)];
+}
+
+/** Where the service gets it from (deploy/systemd/understudy.service). */
+const passwordPlace = '/etc/understudy/redis-password';
+
+/** The controller needs the password: it goes from one machine's settings to its file, and nobody sees it. */
+async function keepPassword(hosts: readonly SurveyedHost[], terms: SurveyTerms): Promise<string | undefined> {
+  const at = hosts.findIndex(({ redis }) => redis?.password !== undefined);
+  if (at < 0 || existsSync(passwordPlace)) return undefined;
+  const password = terms.password ?? (await passwordAt(terms, at));
+  try {
+    await mkdir(dirname(passwordPlace), { recursive: true, mode: 0o700 });
+    await writeDurably(passwordPlace, `${password}\n`, 0o600);
+    return `The password of Redis is in ${passwordPlace}, where the service looks for it.`;
+  } catch {
+    return `${passwordPlace} could not be written: put the password of Redis there as root.`;
+  }
+}
+
+export function whatIsThere(host: SurveyedHost, _at: number, hosts: readonly SurveyedHost[]): string {
+  const { name, redis } = host;
+  const info = redis?.info;
+  if (info === undefined) return `${name}: no Redis that could be examined.`;
+  const role = isReplica(host) ? `a replica of ${nameAt(info.follows, hosts)}` : 'a primary';
+  const running = foundPrograms(hosts).filter((program) => isSingle(program) && program.on.includes(host));
+  const programs = running.length === 0 ? '' : `, with ${running.map(({ unit }) => unit).join(', ')}`;
+  return `${name}: ${info.version ?? 'Redis'}, ${role}, ${info.keys} keys${programs}.`;
+}
+
+const nameAt = (address: string | undefined, hosts: readonly SurveyedHost[]): string =>
+  hosts.find((host) => host.address === address)?.name ?? address ?? '?';
+
+/** What the names of the programs begin with, such as quantshift; else main. */
+export function groupName(given: string | undefined, hosts: readonly SurveyedHost[]): string {
+  if (given !== undefined) {
+    if (dnsSubdomain.safeParse(given).success) return given;
+    throw new UnderstudyError(
+      'BadUsage',
+      `--name ${given}: lower-case letters, digits, hyphens and dots only.`,
+    );
+  }
+  const starts = foundPrograms(hosts)
+    .filter(isSingle)
+    .map(({ unit }) => unit.split(/[-.]/)[0] ?? '');
+  const [start = ''] = starts;
+  const isCommon = starts.every((other) => other === start) && dnsSubdomain.safeParse(start).success;
+  return isCommon ? start : 'main';
+}
+
+/** By the group's name, where a folder is given. Throws at once where a file is there: no machine is asked for nothing. */
+function newFile(place: string): (name: string) => string {
+  const path = resolve(place);
+  const isFolder = existsSync(path) && statSync(path).isDirectory();
+  if (!isFolder) checkNew(path);
+  return (name) => (isFolder ? join(path, `${name}.yaml`) : path);
+}
+
+function checkNew(file: string): void {
+  if (existsSync(file))
+    throw new UnderstudyError(
+      'EditFailed',
+      `${file} is there already, and was left as it is. Name another file (--file), or move this one away.`,
+    );
+}
+
+/** Two groups over one Redis would undo each other's work. */
+export async function checkFree(folder: string, hosts: readonly SurveyedHost[]): Promise<void> {
+  const { documents } = await listDocuments({ file: folder }).catch(() => ({ documents: [] }));
+  for (const { location: file, parsed } of documents) {
+    const nodes = parsed.ok ? parsed.group.spec.nodes : [];
+    const taken = nodes.find(({ redis }) =>
+      hosts.some(({ address, redis: own }) => redis.host === address && redis.port === own?.port),
+    );
+    if (taken !== undefined)
+      throw new UnderstudyError(
+        'EditFailed',
+        `${file} has a group with ${taken.name} already. Nothing was written.`,
+      );
+  }
+}
+
+async function write(file: string, text: string): Promise<string> {
+  checkNew(file);
+  try {
+    await writeDurably(file, text);
+    return file;
+  } catch (cause) {
+    const code = codeOf(cause);
+    throw new UnderstudyError('EditFailed', `${file} cannot be written (${code}).`, { cause });
+  }
+}

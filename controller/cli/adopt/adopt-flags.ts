@@ -1,0 +1,34 @@
+import type { Command } from 'commander';
+import { type Frame, type GroupFlags, onGroup, portNumber } from '../program-frame.ts';
+
+interface AdoptFlags extends GroupFlags {
+  readonly name?: string;
+  readonly as: string;
+  readonly identity?: string;
+  readonly port?: number;
+  readonly passwordFrom?: string;
+}
+
+export function addAdoptCommand(program: Command, { terminal, ended }: Frame): void {
+  onGroup(program.command('adopt'))
+    .description(
+      'inspect running hosts, generate a FailoverGroup and list blockers; changes nothing on the hosts',
+    )
+    .argument('<machine...>', 'SSH hosts; their short host names become the node names')
+    .option('--name <name>', 'name of the group (default: the common prefix of its program names)')
+    .option('--as <login>', 'SSH user: root, or a user with passwordless sudo', 'root')
+    .option('--identity <file>', 'SSH private key for that user (default: same as ssh)')
+    .option('--port <n>', 'Redis port, if a host runs several instances', portNumber)
+    .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)')
+    .action(async (places: string[], flags: AdoptFlags) => {
+      const { adoptCommand } = await import('./adopt-command.ts');
+      // Never the service's own folder: it would begin to work at once.
+      ended(
+        await adoptCommand(terminal, {
+          file: program.opts<{ file?: string }>().file ?? '.',
+          places,
+          ...flags,
+        }),
+      );
+    });
+}

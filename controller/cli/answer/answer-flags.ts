@@ -1,0 +1,25 @@
+import type { Command } from 'commander';
+import { type Frame, onGroup, seconds, type WaitFlags } from '../program-frame.ts';
+import type { Answer } from './answer-command.ts';
+
+export function addAnswerCommands(program: Command, { terminal, runOnGroup }: Frame): void {
+  const answers: readonly (readonly [Answer, string])[] = [
+    [
+      'confirm-off',
+      'confirm that <node> is powered off (manual fencing), so that its programs may start elsewhere',
+    ],
+    [
+      'accept-data-of',
+      'continue with the data of <node>, and accept the loss of writes that only other nodes have',
+    ],
+  ];
+  for (const [answer, description] of answers)
+    onGroup(program.command(answer).description(description))
+      .argument('<node>', 'name of the node')
+      .option('--wait', 'wait until the primary is available and its programs run')
+      .option('--timeout <seconds>', 'how long to wait', seconds, 60)
+      .action(async (node: string, flags: WaitFlags) => {
+        const { answerCommand } = await import('./answer-command.ts');
+        await runOnGroup(flags, (access) => answerCommand(terminal, access, answer, { ...flags, node }));
+      });
+}

@@ -1,0 +1,40 @@
+import type { Command } from 'commander';
+import { type Frame, type GroupFlags, onGroup } from '../program-frame.ts';
+
+export const withStore = (program: Command, name: string, description: string): Command =>
+  onGroup(program.command(name).description(description)).option(
+    '--to <folder>',
+    'local backup directory; overrides spec.backup.to',
+  );
+
+export const ofKeys = (command: Command): Command =>
+  command
+    .option('--keys <pattern>', "key pattern, such as 'orders:*'")
+    .option(
+      '--redis-user <name>',
+      'Redis ACL user with read and write access to the keys; password in $REDISCLI_AUTH',
+    );
+
+export function addBackupCommands(program: Command, { terminal, ended, choice }: Frame): void {
+  withStore(program, 'backup', 'back up all data from a standby, and verify the backup')
+    .option('--from <node>', 'the node to back up')
+    .action(async (flags: GroupFlags & { to?: string; from?: string }) => {
+      const { backupCommand } = await import('./backup-command.ts');
+      ended(await backupCommand(terminal, { ...choice(), ...flags }));
+    });
+  withStore(program, 'backups', 'list backups and preserved snapshots').action(
+    async (flags: GroupFlags & { to?: string }) => {
+      const { backupsCommand } = await import('./backups-command.ts');
+      ended(await backupsCommand(terminal, { ...choice(), ...flags }));
+    },
+  );
+  ofKeys(withStore(program, 'diff', 'list keys in a backup or preserved snapshot that the primary lacks'))
+    .argument(
+      '<id>',
+      'an ID from understudy backups, "latest" (newest backup) or "kept" (newest preserved snapshot)',
+    )
+    .action(async (id: string, flags: GroupFlags) => {
+      const { diffCommand } = await import('./diff-command.ts');
+      ended(await diffCommand(terminal, { ...choice(), ...flags, id }));
+    });
+}

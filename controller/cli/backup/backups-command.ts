@@ -1,0 +1,66 @@
+import Table from 'cli-table3';
+import type { Status } from '../../../crd/status.ts';
+import { formatAge, formatBytes } from '../../../reconcilers/report/quantities.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { keptId, knownBackups } from '../../backup/find-copy.ts';
+import type { Backup } from '../../backup/manifest.ts';
+import { isGood, isRestorable } from '../../backup/manifest.ts';
+import { storeCommand } from '../../backup/store-command.ts';
+import { terminalText } from '../../ports/terminal-text.ts';
+import type { ExitCode as Code } from '../exit-code.ts';
+import { ExitCode } from '../exit-code.ts';
+import { printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+import type { BackupOptions } from './backup-command.ts';
+
+type Kept = NonNullable<Status['preserved']>[number];
+
+/** Lists the backups, and the copies of data that only one node had. */
+export async function backupsCommand(terminal: Terminal, options: BackupOptions): Promise<Code> {
+  return withGroup(options, async (access) => {
+    const { preserved = [] } = (await access.record()).status;
+    const { place, backups } = await knownBackups({
+      group: access.group,
+      secrets: access.secrets,
+      to: options.to,
+    });
+    const kept = preserved.map((copy) => ({ id: keptId(copy), ...copy }));
+    return printOutcome(terminal, options, {
+      code: ExitCode.done,
+      text:
+        backups.length + kept.length === 0
+          ? `There is no backup yet. To make one, run: ${storeCommand(access, options.to, 'backup')}`
+          : tableOf(backups, kept),
+      document: { outcome: 'done', place, backups, kept },
+    });
+  });
+}
+
+function stateOf(backup: Backup): string {
+  if (isGood(backup)) return backup.notLoaded === undefined ? 'loaded again' : 'verified';
+  return `${isRestorable(backup) ? 'not verified' : 'damaged'}: ${backup.problem ?? 'no reason recorded'}`;
+}
+
+function tableOf(backups: readonly Backup[], kept: readonly (Kept & { readonly id: string })[]): string {
+  const table = new Table({ head: ['id', 'age', 'size', 'keys', ''], style: { head: [], border: [] } });
+  const now = Date.now();
+  for (const backup of backups) {
+    const undoes =
+      backup.before === undefined
+        ? ''
+        : backup.canUndo === true
+          ? ` (can undo the restore of ${backup.before})`
+          : ` (made before a restore of ${backup.before}, which did not end)`;
+    const state = terminalText(stateOf(backup) + undoes);
+    table.push([
+      backup.id,
+      formatAge(backup.time, now),
+      formatBytes(backup.bytes),
+      backup.keys ?? '?',
+      state,
+    ]);
+  }
+  for (const { id, bytes, epoch } of kept)
+    table.push([id, '', formatBytes(bytes), '', `data that only this node had, set aside in epoch ${epoch}`]);
+  return table.toString();
+}

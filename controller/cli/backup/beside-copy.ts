@@ -1,0 +1,76 @@
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { findCopy } from '../../backup/find-copy.ts';
+import type { KeySelection } from '../../backup/keys/key-source.ts';
+import { LivePrimary } from '../../backup/keys/live-primary.ts';
+import { withNodes } from '../../operations/connect-nodes.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { LiveProgress } from '../live-progress.ts';
+import type { Terminal } from '../terminal.ts';
+import type { BackupOptions } from './backup-command.ts';
+import { growYoungGeneration } from './young-generation.ts';
+
+export interface CopyOptions extends BackupOptions {
+  readonly id: string;
+  /** Which keys, as KEYS and SCAN take it. */
+  readonly keys?: string | undefined;
+  /** Absent: the controller's own user. */
+  readonly redisUser?: string | undefined;
+}
+
+interface Compared<T> extends Pick<GroupAccess, 'commandOptions'> {
+  readonly id: string;
+  /** The primary's name. */
+  readonly name: string;
+  readonly result: T;
+}
+
+/** Runs `work` on the selected keys of a copy and on the primary, with a progress bar. Throws UnderstudyError. */
+export function besideCopy<T>(
+  terminal: Terminal,
+  options: CopyOptions,
+  work: (selection: KeySelection, primary: LivePrimary) => Promise<T>,
+): Promise<Compared<T>> {
+  return withGroup(options, (access) =>
+    withNodes(access, async (nodes) => {
+      const { group, secrets, commandOptions } = access;
+      const { status } = await access.record();
+      const primary = primaryOf(
+        nodes.find(({ name }) => name === status.currentPrimary),
+        options.redisUser,
+      );
+      const progress = new LiveProgress(terminal);
+      const stopGrowth = growYoungGeneration();
+      try {
+        await primary.connect().catch(({ message }: Error) => {
+          throw new UnderstudyError(
+            'BadUsage',
+            `${message} Nothing was changed. To check the group, run: ${operatorCommand(access, 'status')}`,
+          );
+        });
+        const copy = await findCopy(
+          { group, secrets, commandOptions, nodes, to: options.to },
+          status,
+          options.id,
+        );
+        const result = await work({ copy, pattern: options.keys ?? '*', progress }, primary);
+        return { id: copy.id, name: primary.name, commandOptions, result };
+      } finally {
+        stopGrowth();
+        progress.end();
+        primary.close();
+      }
+    }),
+  );
+}
+
+function primaryOf(node: GroupNode | undefined, username: string | undefined): LivePrimary {
+  if (node === undefined) throw new UnderstudyError('NotSupported', 'No primary is known.');
+  if (username === undefined) return new LivePrimary(node);
+  const password = process.env.REDISCLI_AUTH;
+  if (password === undefined)
+    throw new UnderstudyError('BadUsage', `Put the password of ${username} into $REDISCLI_AUTH first.`);
+  return new LivePrimary(node, { username, password });
+}

@@ -1,0 +1,11 @@
+import type { Command } from 'commander';
+import { type Frame, type GroupFlags, onGroup } from '../program-frame.ts';
+
+export function addDoctorCommand(program: Command, { terminal, ended, choice }: Frame): void {
+  onGroup(program.command('doctor'))
+    .description('diagnose the group and print a fix for each problem; changes nothing')
+    .action(async (flags: GroupFlags) => {
+      const { doctorCommand } = await import('./doctor-command.ts');
+      ended(await doctorCommand(terminal, { ...choice(), ...flags }));
+    });
+}

@@ -1,0 +1,27 @@
+import type { Command } from 'commander';
+import { type Frame, onGroup, seconds, type TimeoutFlags, timeSpan } from '../program-frame.ts';
+
+export function addDrainCommands(program: Command, { terminal, runOnGroup }: Frame): void {
+  onGroup(
+    program
+      .command('drain')
+      .description('move the primary and the programs away from <node>, so that it can be shut down'),
+  )
+    .argument('<node>', 'name of the node')
+    .option('--wait', 'wait until it can be shut down')
+    .option('--for <time>', 'undrain it automatically after this duration: 30m, 2h, 3d', timeSpan)
+    .option('--timeout <seconds>', 'how long to wait', seconds, 120)
+    .action(
+      async (node: string, { for: forMs, ...flags }: TimeoutFlags & { for?: number; wait?: boolean }) => {
+        const { drainCommand } = await import('./drain-command.ts');
+        await runOnGroup(flags, (access) => drainCommand(terminal, access, { ...flags, node, forMs }));
+      },
+    );
+  onGroup(program.command('undrain').description('make <node> eligible for promotion again'))
+    .argument('<node>', 'name of the node')
+    .option('--timeout <seconds>', 'how long to wait for the controller to confirm', seconds, 10)
+    .action(async (node: string, flags: TimeoutFlags) => {
+      const { undrainCommand } = await import('./drain-command.ts');
+      await runOnGroup(flags, (access) => undrainCommand(terminal, access, { ...flags, node }));
+    });
+}

@@ -1,0 +1,45 @@
+import type { Command } from 'commander';
+import type { Frame } from '../program-frame.ts';
+
+interface NodeFlags {
+  readonly node: string;
+  readonly as: string;
+  readonly identity?: string;
+  readonly user: string;
+  readonly data?: string;
+  readonly namespace?: string;
+  readonly kubeconfig?: string;
+  readonly acceptNewHostKey?: boolean;
+  readonly json?: boolean;
+}
+
+export function addNodeCommands(program: Command, { terminal, ended, choice }: Frame): void {
+  const nodes = program.command('node').description('install or uninstall Understudy on a node');
+  for (const [name, how, description] of [
+    [
+      'install',
+      'install',
+      'set up a node for the controller; run it again after an upgrade, or when you add units',
+    ],
+    ['uninstall', 'remove', 'remove what node install set up'],
+  ] as const)
+    nodes
+      .command(name)
+      .description(description)
+      .requiredOption('--node <name>', 'name of the node')
+      .option('--as <login>', 'SSH user: root, or a user with passwordless sudo', 'root')
+      .option(
+        '--identity <file>',
+        'SSH private key for that user (default: the key of the controller, your own in ~/.ssh, or your ssh-agent)',
+      )
+      .option('--user <login>', 'user to create for the controller', 'understudy')
+      .option('--data <folder>', 'Redis data directory on the node (default: the current one)')
+      .option('-n, --namespace <name>', 'Kubernetes namespace of the group and its Secrets')
+      .option('--kubeconfig <file>', 'with --namespace: kubeconfig file (default: same as kubectl)')
+      .option('--accept-new-host-key', 'trust the SSH host key on first use; a changed key is still rejected')
+      .option('--json', 'print one JSON document')
+      .action(async ({ data, ...flags }: NodeFlags) => {
+        const { nodeCommand } = await import('./node-command.ts');
+        ended(await nodeCommand(terminal, how, { ...choice(), ...flags, dataFolder: data }));
+      });
+}

@@ -1,0 +1,140 @@
+import { Command, CommanderError } from 'commander';
+import { defaultFile } from '../access/file/group-document.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { describeFault } from '../telemetry/event-log.ts';
+import { addAdoptCommand } from './adopt/adopt-flags.ts';
+import { addAnswerCommands } from './answer/answer-flags.ts';
+import { addBackupCommands } from './backup/backup-flags.ts';
+import { addDemoCommand } from './demo/demo-flags.ts';
+import { addDoctorCommand } from './doctor/doctor-flags.ts';
+import { addDrainCommands } from './drain/drain-flags.ts';
+import { addDrillCommand } from './drill/drill-flags.ts';
+import { ExitCode, exitCodeOf } from './exit-code.ts';
+import { addHoldCommands } from './hold/hold-flags.ts';
+import { addNodeCommands } from './node/node-flags.ts';
+import { addNotifyCommands } from './notify/notify-commands.ts';
+import { ownVersion } from './own-version.ts';
+import { addPauseCommands } from './pause/pause-flags.ts';
+import type { Frame } from './program-frame.ts';
+import { addRehearseCommand } from './rehearse/rehearse-flags.ts';
+import { addRestoreCommand } from './restore/restore-flags.ts';
+import { addPasswordCommand } from './rotate-password/rotate-password-flags.ts';
+import { addRunCommand } from './run/run-flags.ts';
+import { addSetupCommands } from './setup/setup-flags.ts';
+import { addStatusCommands } from './status/status-flags.ts';
+import { addMoveCommands } from './switchover/switchover-flags.ts';
+import type { Terminal } from './terminal.ts';
+import { addValidateCommand } from './validate/validate-flags.ts';
+
+interface CommonOptions {
+  readonly file?: string;
+  readonly group?: string;
+  readonly stateDir?: string;
+}
+
+/** In the order of --help. Each declares its flags, and loads its implementation only when it runs. */
+const commands: readonly ((program: Command, frame: Frame) => void)[] = [
+  addSetupCommands,
+  addRunCommand,
+  addStatusCommands,
+  addDoctorCommand,
+  addRehearseCommand,
+  addValidateCommand,
+  addMoveCommands,
+  addPauseCommands,
+  addHoldCommands,
+  addDrainCommands,
+  addDrillCommand,
+  addBackupCommands,
+  addRestoreCommand,
+  addPasswordCommand,
+  addAnswerCommands,
+  addAdoptCommand,
+  addNodeCommands,
+  addNotifyCommands,
+  addDemoCommand,
+];
+
+const exitCodeHelp = `
+Exit codes:
+  0  done (status: the group is healthy, and one controller is running)
+  1  failed or rolled back (status: the group is not ready)
+  2  bad usage or input
+  3  refused: the primary has not changed (doctor: problems found)
+  4  still running when --timeout expired or you pressed Ctrl-C
+
+Without --file, the file is $UNDERSTUDY_FILE, or else ./failovergroup.yaml, or else
+the groups of the service in /var/lib/understudy-controller.
+If the file is applied from Git, edit spec.primary in Git instead of running switchover.`;
+
+/** Runs one command line and resolves with its exit code. All output goes to the terminal. */
+export async function runProgram(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
+  let code: ExitCode = ExitCode.done;
+  const program = describeProgram(terminal, (ended) => {
+    code = ended;
+  });
+  try {
+    await program.parseAsync([...words], { from: 'user' });
+    return code;
+  } catch (error) {
+    if (!(error instanceof CommanderError)) return printFailure(terminal, words.includes('--json'), error);
+    if (error.exitCode === 0) return ExitCode.done;
+    // Commander has already printed the message for a person.
+    if (words.includes('--json'))
+      terminal.out(`${JSON.stringify(failureDocument(ExitCode.badInput, 'BadUsage', error.message))}\n`);
+    return ExitCode.badInput;
+  }
+}
+
+function printFailure(terminal: Terminal, json: boolean, error: unknown): ExitCode {
+  const known = error instanceof UnderstudyError;
+  const code = known ? exitCodeOf(error.code) : ExitCode.failed;
+  const message = describeFault(error);
+  if (json)
+    terminal.out(`${JSON.stringify(failureDocument(code, known ? error.code : 'Unexpected', message))}\n`);
+  else terminal.err(`${message}\n`);
+  return code;
+}
+
+function failureDocument(exitCode: ExitCode, reason: string, message: string): object {
+  return { ok: false, exitCode, outcome: 'error', reason, message };
+}
+
+/** All commands with their options. */
+export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => void): Command {
+  const program = new Command('understudy')
+    .description(
+      'Redis failover controller: keeps one primary, a ready standby, and your programs on exactly one node.',
+    )
+    .version(ownVersion(), '-V, --version', 'print the version')
+    .option('-f, --file <path>', 'the YAML file of the group, or a folder of such files')
+    .option('-g, --group <name>', 'the group to use when there are several')
+    .option(
+      '--state-dir <folder>',
+      'where the controller keeps status and requests (or $UNDERSTUDY_STATE_DIR)',
+    )
+    .addHelpText('after', exitCodeHelp)
+    .configureOutput({
+      writeOut: (text) => terminal.out(text),
+      writeErr: (text) => terminal.err(text),
+      getOutHelpWidth: () => Math.min(terminal.columns, 100),
+    })
+    .configureHelp({ showGlobalOptions: true })
+    .helpOption('-h, --help', 'show this help')
+    .showHelpAfterError('(for help, run: understudy --help)')
+    .exitOverride();
+  const choice = () => {
+    const { file, group, stateDir } = program.opts<CommonOptions>();
+    return {
+      file: file ?? defaultFile(process.env),
+      group,
+      stateDir: stateDir ?? (process.env.UNDERSTUDY_STATE_DIR || undefined),
+    };
+  };
+  const runOnGroup: Frame['runOnGroup'] = async (flags, command) => {
+    const { withGroup } = await import('../access/open-group.ts');
+    ended(await withGroup({ ...choice(), ...flags }, command));
+  };
+  for (const add of commands) add(program, { terminal, ended, choice, runOnGroup });
+  return program;
+}

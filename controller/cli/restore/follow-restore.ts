@@ -1,0 +1,96 @@
+import { restoreAnnotation } from '../../../crd/annotations.ts';
+import {
+  type RestoreRequest,
+  type RestoreResult,
+  restoreSteps,
+} from '../../../crd/requests/restore-request.ts';
+import type { Status } from '../../../crd/status.ts';
+import { restoreStepText } from '../../../reconcilers/restore/restore-verdict.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { supplyBackup } from './supply-backup.ts';
+
+/** Longer than a request stays valid. The command also waits this long for a controller to restart. */
+const patienceSeconds = 65;
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/**
+ * Submits the request and reports its steps. A signal cancels it; a second one kills only this command.
+ * undefined: the restore has begun, and no controller is running.
+ */
+export async function followRestore(
+  access: GroupAccess,
+  request: RestoreRequest,
+  say: (step: string) => void,
+): Promise<RestoreResult | undefined> {
+  const replace = (next: string) =>
+    access.request(restoreAnnotation, (value) =>
+      value === '' || value.includes(request.time) ? next : value,
+    );
+  let current = request;
+  const update = (change: Partial<RestoreRequest>): void => {
+    current = { ...current, ...change };
+    submitted = submitted
+      .then(() => replace(JSON.stringify(current)))
+      .catch((cause: Error) => say(`the request could not be updated: ${cause.message}`));
+  };
+  const supplier = request.supplier && (await supplyBackup(access, update));
+  let submitted = access.request(restoreAnnotation, () => JSON.stringify(request));
+  const unlisten = (): void => {
+    for (const signal of signals) process.off(signal, cancel);
+  };
+  const cancel = (): void => {
+    unlisten();
+    say('cancelling, unless the backup is already loaded');
+    update({ cancel: true });
+  };
+  for (const signal of signals) process.on(signal, cancel);
+  const result = await submitted
+    .then(() => resultOf(access, request, { say, onOpen: (status) => supplier?.follow(status) }))
+    .finally(() => {
+      unlisten();
+      supplier?.close();
+    });
+  await submitted;
+  // An annotation that stays has no effect.
+  if (result !== undefined) await replace('').catch(() => undefined);
+  return result;
+}
+
+async function resultOf(
+  access: GroupAccess,
+  { time }: RestoreRequest,
+  { say, onOpen }: { readonly say: (step: string) => void; readonly onOpen: (status: Status) => void },
+): Promise<RestoreResult | undefined> {
+  let result: RestoreResult | undefined;
+  let isOpen = false;
+  let shown = 0;
+  const isOver = (status: Status): boolean => {
+    const { open, last } = status.restores ?? {};
+    isOpen = open?.request === time;
+    if (open !== undefined && isOpen) {
+      onOpen(status);
+      const at = restoreSteps.indexOf(open.step);
+      // Short steps pass between two reads.
+      for (const step of restoreSteps.slice(open.failure === undefined ? shown : at, at + 1))
+        say(restoreStepText({ ...open, step }));
+      shown = at;
+    }
+    if (last?.request === time) result = last;
+    return result !== undefined;
+  };
+  let wasRunning = true;
+  while (!(await untilTrue(access, patienceSeconds, isOver))) {
+    if (!isOpen)
+      throw new UnderstudyError(
+        'BackupFailed',
+        "The controller has no record of this request, which has expired. Check that the controller and its CRD have this command's version, and that the clocks agree.",
+      );
+    const isRunning = await access.isControllerRunning();
+    if (!isRunning && !wasRunning) return undefined;
+    if (!isRunning) say('waiting for a controller');
+    wasRunning = isRunning;
+  }
+  return result;
+}

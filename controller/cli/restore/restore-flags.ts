@@ -1,0 +1,25 @@
+import type { Command } from 'commander';
+import { ofKeys, withStore } from '../backup/backup-flags.ts';
+import type { Frame, GroupFlags } from '../program-frame.ts';
+
+export function addRestoreCommand(program: Command, { terminal, ended, choice }: Frame): void {
+  ofKeys(
+    withStore(
+      program,
+      'restore',
+      'restore selected keys (--keys) or all data from a backup or preserved snapshot',
+    ),
+  )
+    .argument(
+      '[id]',
+      'an ID from understudy backups, "latest" (newest backup) or "kept" (newest preserved snapshot)',
+    )
+    .option('--replace', 'with --keys: overwrite existing keys')
+    .option('--node <name>', 'for a full restore: the standby to restore to and then promote')
+    .option('--undo', 'undo the last full restore')
+    .option('--yes', 'skip the confirmation prompt')
+    .action(async (id: string | undefined, flags: GroupFlags) => {
+      const { restoreCommand } = await import('./restore-command.ts');
+      ended(await restoreCommand(terminal, { ...choice(), ...flags, id }));
+    });
+}

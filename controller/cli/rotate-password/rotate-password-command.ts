@@ -1,0 +1,178 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { endFormerAnnotation } from '../../../crd/annotations.ts';
+import type { Status } from '../../../crd/status.ts';
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { formatTime } from '../../../reconcilers/report/quantities.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { withNodes } from '../../operations/connect-nodes.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import { connectedClients, type RedisClient, refusedClients } from '../../operations/redis-clients.ts';
+import { whyNotNow } from '../../operations/who-acts.ts';
+import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { OutputOptions } from '../outcome.ts';
+import { printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+import { passwordSecret, renewPassword } from './new-password.ts';
+
+interface RotateOptions extends GroupChoice, OutputOptions {
+  /** Only say how far a change is. */
+  readonly show?: boolean | undefined;
+  /** End the former password now. */
+  readonly finish?: boolean | undefined;
+  /** Also when programs still use it. */
+  readonly yes?: boolean | undefined;
+  /** How long to wait for the nodes (s). */
+  readonly timeout: number;
+}
+
+type Rotation = NonNullable<Status['passwordRotation']>;
+
+/** How long (s) programs with the former password have to be refused, so that they can be named. */
+const refusalSeconds = 3;
+
+/** Changes the password of Redis, and says which programs still have the former one. It never begins a second change. */
+export const rotatePasswordCommand = (terminal: Terminal, options: RotateOptions): Promise<ExitCode> =>
+  withGroup(options, (target) => rotate(terminal, options, target));
+
+async function rotate(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<ExitCode> {
+  const problem = await whyNotNow(target);
+  if (problem !== undefined) throw new UnderstudyError('AlreadyRunning', problem);
+  const { passwordRotation: open } = (await target.record()).status;
+  if (options.finish === true && open !== undefined) return finish(terminal, options, { target, open });
+  if (open === undefined && options.finish !== true && options.show !== true)
+    await begin(terminal, options, target);
+  return tell(terminal, options, target);
+}
+
+const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
+  ((await target.record()).status.nodes ?? []).filter(({ reachable }) => !reachable).map(({ name }) => name);
+
+async function begin(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
+  const [silent] = await silentNodes(target);
+  if (silent !== undefined)
+    throw new UnderstudyError(
+      'AlreadyRunning',
+      `Redis on ${silent} does not answer, so it could not be given a new password. Nothing was changed.`,
+    );
+  await renewPassword(terminal, target, options.timeout);
+}
+
+const userOf = ({ group }: GroupAccess): string => group.spec.redis.auth?.username ?? 'default';
+
+/** Connected since before the change: with the former password, whatever they have in their settings by now. */
+async function stillFormer(target: GroupAccess, { startTime }: Rotation): Promise<readonly RedisClient[]> {
+  const since = (Date.now() - Date.parse(startTime)) / 1000;
+  const user = userOf(target);
+  return (await withNodes(target, connectedClients)).filter(
+    (client) => client.user === user && client.age > since,
+  );
+}
+
+const nameOf = ({ program, address, node }: RedisClient): string =>
+  `${program === undefined ? address : `${program} on ${address}`}, connected to ${node}`;
+
+const listOf = (clients: readonly RedisClient[]): readonly string[] =>
+  [...new Set(clients.map(nameOf))].sort().map((line) => `  ${line}`);
+
+async function tell(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<ExitCode> {
+  const { passwordRotation: open } = (await target.record()).status;
+  if (open === undefined)
+    return printOutcome(terminal, options, {
+      code: ExitCode.done,
+      text: 'No change of the password is under way: every node takes the present one only.',
+      document: { outcome: 'done', former: [] },
+    });
+  const former = await stillFormer(target, open);
+  return printOutcome(terminal, options, {
+    code: ExitCode.done,
+    text: [
+      await howFar(open, target),
+      await whereItIs(target),
+      ...(former.length === 0
+        ? []
+        : [
+            'These are connected since before the change, so with the former one. Restart each once it has the new one:',
+            ...listOf(former),
+          ]),
+      `To look again, run: ${operatorCommand(target, 'rotate-password --show')}`,
+      `To end the former one now, run: ${operatorCommand(target, 'rotate-password --finish')}`,
+    ].join('\n'),
+    document: { outcome: 'requested', ...open, former },
+  });
+}
+
+async function howFar({ formerUntil }: Rotation, target: GroupAccess): Promise<string> {
+  if (formerUntil !== undefined)
+    return `Every node takes the new password, and the former one too until ${formatTime(formerUntil)}.`;
+  const silent = await silentNodes(target);
+  const who = silent.length === 0 ? '' : ` (${silent.join(', ')} does not answer)`;
+  return `Not every node uses the new password yet${who}: all take the former one until then.`;
+}
+
+/** Programs on the standby need it, too: they start there one day, and nobody may be watching. */
+async function whereItIs(target: GroupAccess): Promise<string> {
+  const secret = await passwordSecret(target).catch(() => undefined);
+  const user = userOf(target);
+  const advice =
+    user === 'default'
+      ? 'Put it into the settings of your programs on every node, the standby included.'
+      : `It belongs to the controller's Redis user ${user}. Programs that authenticate as another user need no change.`;
+  return `The new one is in ${secret?.location ?? "the controller's secret"}. ${advice}`;
+}
+
+async function finish(
+  terminal: Terminal,
+  options: RotateOptions,
+  { target, open }: { readonly target: GroupAccess; readonly open: Rotation },
+): Promise<ExitCode> {
+  const former = await stillFormer(target, open);
+  if (former.length > 0 && options.yes !== true)
+    return printOutcome(terminal, options, {
+      code: ExitCode.refused,
+      text: [
+        'Refused: these are connected with the former password, and could not connect again:',
+        ...listOf(former),
+        `Restart them with the new one first. To lock them out, run: ${operatorCommand(target, 'rotate-password --finish --yes')}`,
+      ].join('\n'),
+      document: { outcome: 'refused', reason: 'FormerInUse', former },
+    });
+  const requestedAt = performance.now();
+  await target.request(endFormerAnnotation, () => open.startTime);
+  if (await untilTrue(target, options.timeout, (status) => status.passwordRotation === undefined)) {
+    await target.request(endFormerAnnotation, () => '');
+    return await tellRefused(terminal, options, { target, requestedAt });
+  }
+  const silent = (await silentNodes(target)).join(', ') || 'a node';
+  const text = `The former password ends as soon as every node answers. Missing: ${silent}.`;
+  return printOutcome(terminal, options, {
+    code: ExitCode.timeout,
+    text,
+    document: { outcome: 'timeout', message: text },
+  });
+}
+
+/**
+ * Every program connects again: who has the former password, in its settings or as a thief, is refused now, while somebody is
+ * watching, and not at the next failover.
+ */
+async function tellRefused(
+  terminal: Terminal,
+  options: RotateOptions,
+  { target, requestedAt }: { readonly target: GroupAccess; readonly requestedAt: number },
+): Promise<ExitCode> {
+  await delay(refusalSeconds * 1000);
+  const refused = (await withNodes(target, refusedClients)).filter(
+    ({ age }) => age * 1000 <= performance.now() - requestedAt,
+  );
+  const who =
+    refused.length === 0
+      ? ['Every program had to connect again, and none was refused.']
+      : ['These were refused. Give them the new one, and restart them:', ...listOf(refused)];
+  return printOutcome(terminal, options, {
+    code: ExitCode.done,
+    text: ['The former password is no longer accepted anywhere.', ...who].join('\n'),
+    document: { outcome: 'done', former: [], refused },
+  });
+}

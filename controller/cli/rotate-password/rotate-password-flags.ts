@@ -1,0 +1,18 @@
+import type { Command } from 'commander';
+import { type Frame, onGroup, seconds, type TimeoutFlags } from '../program-frame.ts';
+
+export function addPasswordCommand(program: Command, { terminal, ended, choice }: Frame): void {
+  onGroup(
+    program
+      .command('rotate-password')
+      .description('rotate the Redis password and list clients that still use the previous one'),
+  )
+    .option('--show', 'show the progress of the rotation; changes nothing')
+    .option('--finish', 'revoke the previous password now; all clients must reconnect')
+    .option('--yes', 'with --finish: revoke it even if clients still use it')
+    .option('--timeout <seconds>', 'how long to wait for the nodes', seconds, 60)
+    .action(async (flags: TimeoutFlags & { show?: boolean; finish?: boolean; yes?: boolean }) => {
+      const { rotatePasswordCommand } = await import('./rotate-password-command.ts');
+      ended(await rotatePasswordCommand(terminal, { ...choice(), ...flags }));
+    });
+}

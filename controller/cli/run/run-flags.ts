@@ -1,0 +1,83 @@
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { HttpOptions } from '../../daemon/http-side.ts';
+import type { SentinelOptions } from '../../daemon/sentinel-side.ts';
+import { type LogLevel, logLevels } from '../../telemetry/log.ts';
+import { type Frame, milliseconds } from '../program-frame.ts';
+import { bindEnvironment } from './environment-options.ts';
+
+interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions> {
+  readonly probeMs: number;
+  readonly logLevel: LogLevel;
+  readonly kubernetes?: boolean;
+  readonly namespace?: string;
+  readonly kubeconfig?: string;
+  readonly leaseNamespace?: string;
+  readonly identity?: string;
+}
+
+/** The command that is the controller. */
+export function addRunCommand(program: Command, { terminal, choice }: Frame): void {
+  const command = program
+    .command('run')
+    .description('run the controller until it is stopped (SIGTERM); it logs to stderr')
+    .option('--kubernetes', 'manage the groups in a Kubernetes cluster, with leader election among replicas')
+    .option('-n, --namespace <name>', 'with --kubernetes: only the groups in this namespace')
+    .option(
+      '--kubeconfig <file>',
+      'with --kubernetes: kubeconfig file (default: same as kubectl, or the in-cluster service account)',
+    )
+    .option('--lease-namespace <name>', 'with --kubernetes: namespace of the leader election Lease')
+    .option('--identity <name>', 'with --kubernetes: name of this replica in the Lease')
+    .option(
+      '--http <host:port>',
+      'serve the web UI, /metrics, /healthz and /readyz on this address; a port alone means 127.0.0.1 (default: [::]:8080 with --kubernetes, otherwise off)',
+      place,
+    )
+    .addOption(
+      new Option(
+        '--http-token-from <file>',
+        'file with the login token that enables switchover and pause in the web UI; not with --kubernetes (use kubectl)',
+      ).conflicts('kubernetes'),
+    )
+    .option('--http-host <name,...>', 'public DNS names under which the web UI may be opened', hostNames)
+    .option('--http-cert-from <file>', 'serve HTTPS with the certificate and key in this PEM file')
+    .option(
+      '--sentinel <host:port>',
+      'serve the Redis Sentinel protocol on this address; a port alone means 0.0.0.0',
+      placeForAll,
+    )
+    .option('--sentinel-password-from <file>', 'file with the password for Sentinel clients')
+    .option(
+      '--sentinel-cert-from <file>',
+      'serve Sentinel over TLS with the certificate and key in this PEM file',
+    )
+    .option('--sentinel-peers <host:port,...>', 'Sentinel addresses of the other controllers', places)
+    .option('--probe-ms <n>', 'probe interval for each group, in milliseconds', milliseconds, 1_000)
+    .addOption(new Option('--log-level <level>', 'minimum log level').choices(logLevels).default('info'))
+    .action(async ({ kubernetes, ...flags }: RunFlags) => {
+      if (kubernetes === true) {
+        const { runInKubernetes } = await import('../../daemon/run-in-kubernetes.ts');
+        await runInKubernetes(flags);
+        return;
+      }
+      const { runWithFiles } = await import('../../daemon/run-with-files.ts');
+      await runWithFiles({ ...flags, file: choice().file, stateDir: choice().stateDir });
+    });
+  bindEnvironment(command, terminal);
+}
+
+const place = (text: string): string => placeAt(text, '127.0.0.1');
+const placeForAll = (text: string): string => placeAt(text, '0.0.0.0');
+const places = (text: string): readonly string[] => text.split(',').map(place);
+
+function hostNames(text: string): readonly string[] {
+  const names = text.split(',').map((name) => name.trim());
+  if (names.every((name) => /^[\w.-]+$/.test(name))) return names;
+  throw new InvalidArgumentError('must be host names without scheme or port, such as redis.example.org.');
+}
+
+function placeAt(text: string, usual: string): string {
+  const [, host = usual, port = ''] = /^(?:([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]):)?(\d+)$/.exec(text) ?? [];
+  if (port !== '' && Number(port) < 65_536) return `${host}:${port}`;
+  throw new InvalidArgumentError('must be HOST:PORT or a port, such as 127.0.0.1:8080.');
+}

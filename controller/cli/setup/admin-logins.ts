@@ -1,0 +1,155 @@
+import { randomUUID } from 'node:crypto';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import type { AdminShell } from '../../hosts/ssh/node-installation.ts';
+import { lastLine } from '../../hosts/ssh/remote-text.ts';
+import { knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
+import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-config.ts';
+import { identityOptions, ssh } from '../../operations/survey/ssh-program.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { confirmed } from '../confirmed.ts';
+import type { Terminal } from '../terminal.ts';
+import { fingerprintLines, type HostKeys, hostKeysOf, knownHostsLines } from './host-keys.ts';
+import type { SetupFlags } from './setup-options.ts';
+
+/** The operator's own ssh login on a node, pinned to the host keys that the controller will trust. */
+export interface AdminLogin extends AdminShell {
+  /** USER@HOST */
+  readonly place: string;
+  readonly options: readonly string[];
+  readonly hostKeys: HostKeys;
+}
+
+export interface Destination {
+  readonly place: string;
+  readonly config: SshConfig;
+}
+
+/** What setup and teardown work with. */
+export interface Session {
+  readonly terminal: Terminal;
+  readonly flags: SetupFlags;
+  readonly temporaryFolder: string;
+}
+
+export async function withSession<T>(
+  terminal: Terminal,
+  flags: SetupFlags,
+  use: (session: Session) => Promise<T>,
+): Promise<T> {
+  const temporaryFolder = await mkdtemp(join(tmpdir(), 'understudy-setup-'));
+  try {
+    return await use({ terminal, flags, temporaryFolder });
+  } finally {
+    await rm(temporaryFolder, { recursive: true, force: true });
+  }
+}
+
+/** Connects to nothing. Rejects a host that the controller could not reach as ssh does. */
+export async function destinationOf(place: string, options: readonly string[] = []): Promise<Destination> {
+  const config = await sshConfigOf(place, options);
+  if (config.proxy === undefined) return { place, config };
+  throw new UnderstudyError(
+    'NotSupported',
+    `ssh_config reaches ${place} through ${config.proxy}, but the controller connects directly to SSH and Redis. Run it on a machine in the nodes' network, or name an address that needs no proxy. Nothing was changed.`,
+  );
+}
+
+/** Has new host keys confirmed, and then tries every login. */
+export async function logIn(
+  session: Session,
+  destinations: readonly Destination[],
+  controllerKeys: string | undefined,
+): Promise<AdminLogin[]> {
+  const logins = await Promise.all(
+    destinations.map(async (destination) =>
+      pinnedLogin(session, destination, await hostKeysOf(destination.config, controllerKeys)),
+    ),
+  );
+  await confirmNewKeys(
+    session,
+    logins.map(({ hostKeys }) => hostKeys),
+  );
+  await Promise.all(logins.map(checkLogin));
+  return logins;
+}
+
+async function confirmNewKeys({ terminal, flags }: Session, all: readonly HostKeys[]): Promise<void> {
+  const lines = all.filter(({ knownFrom }) => knownFrom === undefined).flatMap(fingerprintLines);
+  if (lines.length === 0 || flags.yes === true) return;
+  // A run that can only list its changes sends no secret, unless it was given one.
+  const onlyLists = flags.dryRun === true || !terminal.isInteractive;
+  if (onlyLists && flags.passwordFrom === undefined) return;
+  const question = [
+    "Compare these host keys with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on each host's console:",
+    ...lines,
+  ].join('\n  ');
+  if (!terminal.isInteractive)
+    throw new UnderstudyError('BadUsage', `${question}\nTo trust them, add --yes.`);
+  if (!(await confirmed(terminal, question)))
+    throw new UnderstudyError('EditFailed', 'The host keys were not confirmed. Nothing was changed.');
+}
+
+async function pinnedLogin(
+  { flags, temporaryFolder }: Session,
+  destination: Destination,
+  hostKeys: HostKeys,
+): Promise<AdminLogin> {
+  const { host, port } = destination.config;
+  const user = flags.as ?? destination.config.user;
+  const place = `${user}@${destination.place.split('@').at(-1)}`;
+  const file = join(temporaryFolder, randomUUID());
+  await writeFile(file, knownHostsLines('*', hostKeys.keys));
+  const options = [
+    ...identityOptions(flags.identity),
+    ...[`-oPort=${port}`, `-oUserKnownHostsFile="${file}"`, '-oGlobalKnownHostsFile=/dev/null'],
+    ...[
+      '-oStrictHostKeyChecking=yes',
+      '-oUpdateHostKeys=no',
+      '-oControlPath=none',
+      '-oRemoteCommand=none',
+      '-oClearAllForwardings=yes',
+    ],
+  ];
+  const run: AdminShell['run'] = async ({ command, stdin, limitMs }) => {
+    const sentAt = performance.now();
+    const result = await ssh([...options, '--', place, `timeout ${limitMs / 1_000} ${command}`], stdin);
+    if (result.code === 124) return { kind: 'lost', detail: `timed out after ${limitMs / 1_000} s` };
+    if (result.code === 255) return { kind: 'lost', detail: lastLine(result.stderr).replace(/\.$/, '') };
+    return { kind: 'ended', ...result, sentAt, heardAt: performance.now() };
+  };
+  return { host, port, user, place, options, hostKeys, run };
+}
+
+async function checkLogin({
+  place,
+  options,
+  hostKeys: { host, port, knownFrom },
+}: AdminLogin): Promise<void> {
+  const { code, stderr } = await ssh([...options, '--', place, 'true']);
+  if (code === 0) return;
+  const advice =
+    knownFrom !== undefined && stderr.includes('Host key verification failed')
+      ? `Its key differs from the one in ${knownFrom}. If the host was reinstalled, remove the old key: ssh-keygen -f ${shellWord(knownFrom)} -R ${shellWord(knownHostsName(host, port))}`
+      : `Choose another login with --as or --identity, or make this work without a password: ssh ${place} true`;
+  throw new UnderstudyError(
+    'BadUsage',
+    `Cannot log in as ${place}: ${lastLine(stderr)}\nNothing was changed. ${advice}`,
+  );
+}
+
+/** Runs a shell script as root, and returns its stdout. */
+export async function asRoot({ user, place, run }: AdminLogin, script: string): Promise<string> {
+  const ran = await run({
+    command: user === 'root' ? 'sh -e' : 'sudo -n sh -e',
+    stdin: script,
+    limitMs: 60_000,
+  });
+  if (ran.kind === 'ended' && ran.code === 0) return ran.stdout;
+  throw new UnderstudyError(
+    'EditFailed',
+    `${place}: ${ran.kind === 'lost' ? ran.detail : lastLine(ran.stderr) || `exit code ${ran.code}`}`,
+  );
+}

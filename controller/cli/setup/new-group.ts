@@ -1,0 +1,110 @@
+import { existsSync } from 'node:fs';
+import { formatProblem, parseFailoverGroup } from '../../../crd/parse.ts';
+import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
+import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
+import type { SurveyedHost } from '../../../reconcilers/adopt/surveyed-host.ts';
+import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { ailmentLines } from '../../render/ailment-lines.ts';
+import { checkFree, givenPassword, groupName, whatIsThere } from '../adopt/adopt-command.ts';
+import { ExitCode } from '../exit-code.ts';
+import type { CommandOutcome } from '../outcome.ts';
+import type { AdminLogin, Session } from './admin-logins.ts';
+import { groupsFolder, secretsFolder, textOf } from './local-files.ts';
+import { type ServiceGroup, serviceGroups } from './service-group.ts';
+import type { SetupFlags } from './setup-options.ts';
+
+const fixedBySetup = ['restarts-itself', 'starts-at-boot'];
+/** These may be intended. Every other obstacle stops the setup. */
+const warnings = [
+  'runs-twice',
+  'no-password',
+  'fixed-address',
+  'no-service',
+  'outside-clients',
+  'not-connected',
+];
+
+export async function surveyTerms(
+  logins: readonly AdminLogin[],
+  { port, passwordFrom }: SetupFlags,
+): Promise<SurveyTerms> {
+  return {
+    places: logins.map(({ place }) => place),
+    sshOptions: Object.fromEntries(logins.map(({ place, options }) => [place, options])),
+    as: 'root',
+    port,
+    password: await givenPassword(passwordFrom),
+  };
+}
+
+export interface DraftedGroup extends ServiceGroup {
+  /** The content of the file, if it does not exist yet. */
+  readonly draft?: string;
+}
+
+/** Inspects the hosts as `adopt` does, and writes nothing. */
+export async function newGroup(
+  { terminal, flags }: Session,
+  logins: readonly AdminLogin[],
+): Promise<DraftedGroup | CommandOutcome> {
+  const terms = await surveyTerms(logins, flags);
+  const hosts = await survey(terms);
+  terminal.out(`${hosts.map(whatIsThere).join('\n')}\n`);
+  const again = (more: string): string => ['understudy setup', ...argumentsOf(terms, flags), more].join(' ');
+  const found = obstaclesOf(hosts, again).filter(({ subject }) => !fixedBySetup.includes(subject));
+  // A paused controller does not compete with Sentinel.
+  const accepted = flags.paused === true ? [...warnings, 'other-agent'] : warnings;
+  const obstacles = found.filter(({ subject }) => !accepted.includes(subject));
+  if (obstacles.length > 0) {
+    const wayOut =
+      blockingObstacles(hosts, again).length > 0
+        ? []
+        : ['If this is intended, write the group by hand: see "New hosts" in docs/two-hosts.md.'];
+    const text = [
+      'Nothing was changed. Fix this first:',
+      ...ailmentLines(obstacles, terminal),
+      ...wayOut,
+    ].join('\n');
+    return { code: ExitCode.refused, text, document: { outcome: 'refused', obstacles } };
+  }
+  if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
+  await checkFree(groupsFolder, hosts);
+  return drafted(groupName(flags.name ?? flags.group, hosts), hosts, terms);
+}
+
+function argumentsOf({ places }: SurveyTerms, { name, identity, port, passwordFrom }: SetupFlags): string[] {
+  const options = Object.entries({ name, identity, port, 'password-from': passwordFrom });
+  return [
+    ...options.flatMap(([option, value]) => (value === undefined ? [] : [`--${option}`, String(value)])),
+    ...places,
+  ].map(shellWord);
+}
+
+async function drafted(
+  name: string,
+  hosts: readonly SurveyedHost[],
+  terms: SurveyTerms,
+): Promise<DraftedGroup> {
+  const file = `${groupsFolder}/${name}.yaml`;
+  const others = await serviceGroups();
+  if (existsSync(file) || others.some(({ group }) => group.metadata.name === name))
+    throw new UnderstudyError(
+      'BadUsage',
+      `${groupsFolder} already has a group ${name} on other hosts. Choose another name with --name.`,
+    );
+  // Groups do not share a password file: a rotation of one would rotate the other.
+  const stored = (await textOf(`${secretsFolder}/redis-password`)).trim();
+  const isTaken =
+    others.length > 0 || (stored !== '' && stored !== (terms.password ?? (await passwordAt(terms, 0))));
+  const draft = groupDraft(name, hosts)
+    .replaceAll('/run/credentials/understudy.service', secretsFolder)
+    .replace('/redis-password', isTaken ? `/${name}-redis-password` : '$&');
+  const parsed = parseFailoverGroup(draft, file);
+  if (parsed.ok) return { file, group: parsed.group, draft };
+  throw new UnderstudyError(
+    'GroupInvalid',
+    ['These hosts do not form a valid group:', ...parsed.problems.map(formatProblem)].join('\n'),
+  );
+}

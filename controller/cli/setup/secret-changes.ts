@@ -1,0 +1,96 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import { KnownHosts, knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
+import { sshConfigOf } from '../../operations/survey/ssh-config.ts';
+import { passwordAt, type SurveyTerms } from '../../operations/survey/survey.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { AdminLogin, Session } from './admin-logins.ts';
+import { type Change, thisMachine } from './changes.ts';
+import { fingerprintLines, type HostKeys, hostKeysOf, knownHostsLines } from './host-keys.ts';
+import { putFile, textOf } from './local-files.ts';
+import { secretFile } from './service-group.ts';
+
+export async function keyChanges({ temporaryFolder }: Session, spec: FailoverGroupSpec): Promise<Change[]> {
+  const file = await secretFile(spec.ssh?.privateKeyFrom);
+  if (file === undefined || existsSync(file)) return [];
+  const apply = async (): Promise<void> => {
+    const fresh = join(temporaryFolder, 'key');
+    await promisify(execFile)('ssh-keygen', [
+      '-q',
+      '-t',
+      'ed25519',
+      '-N',
+      '',
+      '-C',
+      'understudy',
+      '-f',
+      fresh,
+    ]);
+    await putFile(`${file}.pub`, await textOf(`${fresh}.pub`), 0o644);
+    await putFile(file, await textOf(fresh), 0o600);
+  };
+  return [{ on: thisMachine, summary: `Create the controller's SSH key, ${file}`, apply }];
+}
+
+/** An existing file is never replaced, since that would start a rotation. */
+export async function passwordChanges(
+  { redis, nodes }: FailoverGroupSpec,
+  terms: SurveyTerms,
+): Promise<Change[]> {
+  const file = await secretFile(redis.auth?.passwordFrom);
+  if (file === undefined || (await textOf(file)) !== '') return [];
+  const isDefaultUser = (redis.auth?.username ?? 'default') === 'default';
+  const password =
+    terms.password ?? (isDefaultUser ? await passwordAt({ ...terms, port: nodes[0]?.redis.port }, 0) : '');
+  if (password === '')
+    throw new UnderstudyError(
+      'SecretUnavailable',
+      `${file} is missing, and the password is not in the config file of Redis. Add --password-from FILE.`,
+    );
+  return [
+    {
+      on: thisMachine,
+      summary: `Save the Redis password as ${file}`,
+      apply: () => putFile(file, `${password}\n`, 0o600),
+    },
+  ];
+}
+
+/** For the nodes, their fences and the backup server. */
+export async function hostKeyChanges(
+  spec: FailoverGroupSpec,
+  logins: readonly AdminLogin[],
+): Promise<Change[]> {
+  const file = await secretFile(spec.ssh?.knownHostsFrom);
+  if (file === undefined) return [];
+  const known = new KnownHosts(await textOf(file));
+  const targets = [
+    ...spec.nodes.map(({ ssh }) => ssh),
+    ...spec.nodes.map(({ fence }) => fence?.ssh),
+    spec.backup?.to.ssh,
+  ];
+  const missing = new Map<string, HostKeys>();
+  for (const [index, target] of targets.entries()) {
+    if (target === undefined) continue;
+    const { host, port } = target;
+    const name = knownHostsName(host, port);
+    if (missing.has(name) || known.keysOf(host, port).accepted.length > 0) continue;
+    const keys =
+      logins[index]?.hostKeys ??
+      (await hostKeysOf(await sshConfigOf(host, [`-oHostName=${host}`, `-oPort=${port}`]), file));
+    missing.set(name, { ...keys, host, port });
+  }
+  if (missing.size === 0) return [];
+  const added = [...missing].map(([name, { keys }]) => knownHostsLines(name, keys)).join('');
+  return [
+    {
+      on: thisMachine,
+      summary: `Trust host keys in ${file}`,
+      details: [...missing.values()].flatMap(fingerprintLines),
+      apply: async () => putFile(file, `${(await textOf(file)).trimEnd()}\n${added}`.trimStart(), 0o644),
+    },
+  ];
+}

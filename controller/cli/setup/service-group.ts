@@ -1,0 +1,114 @@
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import type { FailoverGroup, NodeSpec, SecretSource } from '../../../crd/failover-group.ts';
+import { formatProblem } from '../../../crd/parse.ts';
+import { listDocuments, withGroup } from '../../access/open-group.ts';
+import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-config.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { originOf, serviceOf, unitText } from '../../secrets/service-credentials.ts';
+import { type AdminLogin, type Destination, destinationOf, logIn, type Session } from './admin-logins.ts';
+import { groupsFolder, secretsFolder } from './local-files.ts';
+import type { ChangeFlags, SetupFlags } from './setup-options.ts';
+import { readRecord } from './setup-record.ts';
+
+/** A group in the folder of understudy.service. */
+export interface ServiceGroup {
+  readonly file: string;
+  readonly group: FailoverGroup;
+}
+
+/** Teardown appends this to the name of the group's file, so that no controller picks it up. */
+export const removingSuffix = '.removing';
+
+export function unfinishedTeardown(): string | undefined {
+  const name = (existsSync(groupsFolder) ? readdirSync(groupsFolder) : []).find((one) =>
+    one.endsWith(removingSuffix),
+  );
+  return name === undefined ? undefined : join(groupsFolder, name);
+}
+
+/** Throws if a file is invalid, since it may describe the same hosts or use the same secrets. */
+export async function serviceGroups(): Promise<ServiceGroup[]> {
+  if (!existsSync(groupsFolder)) return [];
+  const { documents } = await listDocuments({ file: groupsFolder });
+  return documents.map(({ location, parsed }) => {
+    if (parsed.ok) return { file: location, group: parsed.group };
+    throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
+  });
+}
+
+/** The group that --file and --group select. */
+export async function chosenGroup({ file = groupsFolder, group }: ChangeFlags): Promise<ServiceGroup> {
+  const found = await withGroup({ file, group }, async (access) => ({
+    file: access.location,
+    group: access.group,
+  }));
+  if (existsSync(groupsFolder) && realpathSync(dirname(found.file)) === realpathSync(groupsFolder))
+    return { ...found, file: join(groupsFolder, basename(found.file)) };
+  throw new UnderstudyError(
+    'BadUsage',
+    `The service manages only the groups in ${groupsFolder}. Move ${found.file} there first.`,
+  );
+}
+
+const leadsTo = ({ host, addresses, port }: SshConfig, { ssh }: NodeSpec): boolean =>
+  ssh?.port === port && [host, ...addresses].includes(ssh.host);
+
+/** The existing group of these hosts; undefined if they need a new one. */
+export async function groupOfHosts(
+  destinations: readonly Destination[],
+  flags: SetupFlags,
+): Promise<ServiceGroup | undefined> {
+  const all = await serviceGroups();
+  const name = flags.group ?? flags.name;
+  const hasHost = ({ group }: ServiceGroup, { config }: Destination): boolean =>
+    group.spec.nodes.some(
+      (node) => leadsTo(config, node) && (flags.port ?? node.redis.port) === node.redis.port,
+    );
+  const matching = all.filter((one) =>
+    name === undefined
+      ? destinations.length === 0 || destinations.some((host) => hasHost(one, host))
+      : one.group.metadata.name === name,
+  );
+  const isAmbiguous = matching.length > 1 || (destinations.length === 0 && all.length > 0);
+  const found =
+    flags.file !== undefined || isAmbiguous ? await chosenGroup({ ...flags, group: name }) : matching[0];
+  const stranger = found && destinations.find((host) => !hasHost(found, host));
+  if (found === undefined || stranger === undefined) return found;
+  throw new UnderstudyError(
+    'BadUsage',
+    `${stranger.place} is not a node of the group ${found.group.metadata.name}. Add it to spec.nodes in ${found.file}, then run this again.`,
+  );
+}
+
+/** One login per node, in the order of the spec. A name from ssh_config is used only if it leads to the node's address. */
+export async function logInToNodes(
+  session: Session,
+  { group }: ServiceGroup,
+  given: readonly Destination[],
+): Promise<AdminLogin[]> {
+  const record = await readRecord(group.metadata.name);
+  const destinations = group.spec.nodes.map(async (node) => {
+    if (node.ssh === undefined)
+      throw new UnderstudyError(
+        'NotSupported',
+        `The node ${node.name} has no ssh in the spec, which this command needs.`,
+      );
+    const named = given.find(({ config }) => leadsTo(config, node));
+    if (named !== undefined) return named;
+    const place = record?.logins[node.name] ?? node.name;
+    const config = await sshConfigOf(place);
+    return leadsTo(config, node)
+      ? { place, config }
+      : destinationOf(node.ssh.host, [`-oPort=${node.ssh.port}`]);
+  });
+  return logIn(session, await Promise.all(destinations), await secretFile(group.spec.ssh?.knownHostsFrom));
+}
+
+/** The file that root edits; undefined if the secret is not in a file. */
+export async function secretFile(source: SecretSource | undefined): Promise<string | undefined> {
+  if (source?.file === undefined) return undefined;
+  const file = resolve(groupsFolder, source.file);
+  if (serviceOf(file) === undefined) return file;
+  return (await originOf(file, unitText)) ?? join(secretsFolder, basename(file));
+}

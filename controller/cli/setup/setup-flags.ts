@@ -1,0 +1,33 @@
+import type { Command } from 'commander';
+import { type Frame, portNumber } from '../program-frame.ts';
+import type { ChangeFlags, SetupFlags } from './setup-options.ts';
+
+const withChangeFlags = (command: Command): Command =>
+  command
+    .option('-y, --yes', 'do not ask, and trust host keys that are not known yet')
+    .option('--dry-run', 'list the changes without making them')
+    .option('--as <login>', 'SSH user: root, or a user with passwordless sudo (default: same as ssh)')
+    .option('--identity <file>', 'SSH private key for that user (default: same as ssh)')
+    .option('--json', 'print one JSON document as the last line; progress goes to stderr');
+
+export function addSetupCommands(program: Command, { terminal, ended, choice }: Frame): void {
+  // These commands are about the service, so ./failovergroup.yaml is no default for them.
+  const chosen = (): ChangeFlags => ({ ...choice(), file: program.opts<ChangeFlags>().file });
+  withChangeFlags(program.command('setup'))
+    .description('protect running hosts with the service on this machine; repeat it after an edit or upgrade')
+    .argument('[host...]', 'SSH hosts (default: the nodes of the existing group)')
+    .option('--name <name>', 'name of a new group (default: the common prefix of its program names)')
+    .option('--paused', 'leave a new group paused')
+    .option('--port <n>', 'Redis port, if a host runs several instances', portNumber)
+    .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)')
+    .action(async (places: string[], flags: SetupFlags) => {
+      const { setupCommand } = await import('./setup-command.ts');
+      ended(await setupCommand(terminal, places, { ...chosen(), ...flags }));
+    });
+  withChangeFlags(program.command('teardown'))
+    .description('undo setup on the nodes and this machine; Redis and the programs keep running')
+    .action(async (flags: ChangeFlags) => {
+      const { teardownCommand } = await import('./teardown-command.ts');
+      ended(await teardownCommand(terminal, { ...chosen(), ...flags }));
+    });
+}

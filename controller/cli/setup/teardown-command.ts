@@ -1,0 +1,192 @@
+import { existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { forgetState } from '../../access/file/forget-state.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { ExitCode } from '../exit-code.ts';
+import { printOutcome } from '../outcome.ts';
+import type { Terminal } from '../terminal.ts';
+import { asRoot, withSession } from './admin-logins.ts';
+import { applyChanges, type Change, changeDocuments, review, textTerminal, thisMachine } from './changes.ts';
+import { secretsFolder } from './local-files.ts';
+import { inspectNodes, installedParts, type NodeState, restartDropIn, runInstaller } from './node-changes.ts';
+import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
+import {
+  chosenGroup,
+  logInToNodes,
+  removingSuffix,
+  type ServiceGroup,
+  secretFile,
+  serviceGroups,
+  unfinishedTeardown,
+} from './service-group.ts';
+import type { ChangeFlags } from './setup-options.ts';
+import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
+
+interface Removal extends ServiceGroup {
+  readonly stateDir: string | undefined;
+  readonly record: SetupRecord;
+  readonly primary: string;
+  /** The groups that stay. */
+  readonly others: readonly ServiceGroup[];
+}
+
+/** Undoes setup, or an installation made by hand. Every node must be reachable. */
+export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): Promise<ExitCode> {
+  checkMachine();
+  const removal = await findRemoval(flags);
+  if (removal === undefined)
+    return printOutcome(terminal, flags, {
+      code: ExitCode.done,
+      text: 'The service has no group: nothing to undo.',
+      document: { outcome: 'done', changes: [] },
+    });
+  const { group, primary, others } = removal;
+  const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
+    const nodes = await inspectNodes(group, await logInToNodes(session, removal, []));
+    // The primary's watchdog has to go before its lease expires.
+    nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
+    const changes = [
+      release(removal),
+      ...nodes.flatMap((node) => nodeRemoval(removal, node)),
+      ...(others.length === 0 ? [serviceRemoval()] : []),
+      await fileRemoval(removal),
+    ];
+    const done = {
+      code: ExitCode.done,
+      text: `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`,
+      document: { outcome: 'done', group: group.metadata.name, primary, changes: changeDocuments(changes) },
+    };
+    return (
+      (await review(session.terminal, changes, flags)) ?? (await applyChanges(terminal, changes)) ?? done
+    );
+  });
+  return printOutcome(terminal, flags, outcome);
+}
+
+async function findRemoval(flags: ChangeFlags): Promise<Removal | undefined> {
+  const { stateDir } = flags;
+  const all = await serviceGroups();
+  const begun = unfinishedTeardown();
+  if (begun === undefined && all.length === 0 && flags.file === undefined) return undefined;
+  const found = await chosenGroup({ ...flags, file: begun ?? flags.file });
+  const file = begun?.slice(0, -removingSuffix.length) ?? found.file;
+  const record = (await readRecord(found.group.metadata.name)) ?? emptyRecord;
+  const primary = existsSync(file)
+    ? await settledPrimary(file, stateDir)
+    : (record.lastPrimary ?? found.group.spec.primary);
+  if (primary === undefined)
+    throw new UnderstudyError(
+      'EditFailed',
+      'A change of primary, drill or restore is in progress. Nothing was changed. Check: understudy status',
+    );
+  return {
+    file,
+    group: found.group,
+    stateDir,
+    record,
+    primary,
+    others: all.filter((one) => one.file !== file),
+  };
+}
+
+/** Undefined while the controller is in the middle of something. */
+function settledPrimary(file: string, stateDir: string | undefined): Promise<string | undefined> {
+  return withGroup({ file, stateDir }, async (access) => {
+    const { status } = await access.record();
+    const isBusy = (status.transition ?? status.drills?.open ?? status.restores?.open) !== undefined;
+    return isBusy ? undefined : (status.currentPrimary ?? access.group.spec.primary);
+  });
+}
+
+/** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */
+function release({ file, group, stateDir, record, primary, others }: Removal): Change {
+  const apply = async (): Promise<void> => {
+    await stopService();
+    try {
+      if (existsSync(file)) {
+        if ((await settledPrimary(file, stateDir)) !== primary)
+          throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
+        await writeRecord(group.metadata.name, { ...record, lastPrimary: primary });
+        await rename(file, file + removingSuffix);
+      }
+      await forgetState(file, group.metadata.name, stateDir);
+    } finally {
+      if (others.length > 0 || existsSync(file)) await systemctl('start', service);
+    }
+  };
+  return {
+    on: thisMachine,
+    summary: others.length === 0 ? `Stop ${service}` : `Restart ${service} without this group`,
+    details: [
+      'clients of its Sentinel port, proxy checks or virtual IP lose the primary',
+      'its status and requests are deleted',
+    ],
+    apply,
+  };
+}
+
+function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState): Change[] {
+  const { name: on, login } = node;
+  const resets = { 'min-replicas-to-write': '0', ...record.settings[on] };
+  const dropIn = restartDropIn(group);
+  const enabled = group.spec.units
+    .map(({ name }) => name)
+    .filter((unit) => record.enabled.includes(unit) && !node.missingUnits.includes(unit));
+  const changes: Change[] = [
+    {
+      on,
+      summary: 'Remove the node script and guards, and restore ordinary replication',
+      details: [
+        ...installedParts(group, node),
+        'the Redis users understudy-replica-NODE',
+        ...Object.entries(resets).map(([name, value]) => `CONFIG SET ${name} ${value}`),
+      ],
+      apply: async (report) => {
+        for (const line of await runInstaller(file + removingSuffix, node, resets)) report(line);
+      },
+    },
+  ];
+  if (node.hasRestartDropIn)
+    changes.push({
+      on,
+      summary: `Delete ${dropIn}`,
+      apply: () =>
+        asRoot(
+          login,
+          `rm ${shellWord(dropIn)}; rmdir ${shellWord(dirname(dropIn))} || :; systemctl daemon-reload`,
+        ),
+    });
+  if (on === primary && enabled.length > 0)
+    changes.push({
+      on,
+      summary: 'Enable the programs at boot, here only, so that they cannot run twice',
+      details: enabled,
+      apply: () => asRoot(login, `systemctl enable -- ${enabled.map(shellWord).join(' ')}`),
+    });
+  return changes;
+}
+
+/** The secrets that setup creates, unless the operator keeps them elsewhere or another group uses them. */
+async function fileRemoval({ file, group: { metadata, spec }, others }: Removal): Promise<Change> {
+  const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, spec.redis.auth?.passwordFrom];
+  const inUse = JSON.stringify(others);
+  const secrets = (await Promise.all(sources.map(secretFile)))
+    .flatMap((secret) => secret ?? [])
+    .filter((secret) => dirname(secret) === secretsFolder && !inUse.includes(`/${basename(secret)}"`))
+    .flatMap((secret) => [secret, `${secret}.pub`])
+    .filter((secret) => existsSync(secret));
+  const files = [...secrets, recordFile(metadata.name)];
+  const apply = async (): Promise<void> => {
+    for (const one of files) await rm(one, { force: true });
+    await rename(file + removingSuffix, `${file}.removed`);
+  };
+  return {
+    on: thisMachine,
+    summary: `Delete the group's credentials, and keep its spec as ${file}.removed`,
+    details: files,
+    apply,
+  };
+}

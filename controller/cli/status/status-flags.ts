@@ -1,0 +1,23 @@
+import { type Command, Option } from 'commander';
+import { type Frame, type GroupFlags, onGroup } from '../program-frame.ts';
+
+export function addStatusCommands(program: Command, { terminal, ended, choice }: Frame): void {
+  onGroup(program.command('status'))
+    .description('show the state of the group and what to do next')
+    .addOption(new Option('-w, --watch', 'refresh every second; press q to quit').conflicts('json'))
+    .action(async (flags: GroupFlags & { watch?: boolean }) => {
+      if (flags.watch === true) {
+        const { watchStatus } = await import('./watch-status.ts');
+        ended(await watchStatus(terminal, { ...choice(), ...flags }));
+        return;
+      }
+      const { statusCommand } = await import('./status-command.ts');
+      ended(await statusCommand(terminal, { ...choice(), ...flags }));
+    });
+  onGroup(program.command('plan'))
+    .description('show what the controller would do now, and why; changes nothing')
+    .action(async (flags: GroupFlags) => {
+      const { planCommand } = await import('./plan-command.ts');
+      ended(await planCommand(terminal, { ...choice(), ...flags }));
+    });
+}

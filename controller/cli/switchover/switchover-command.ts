@@ -1,0 +1,44 @@
+import { moveRequest, submitMove } from '../../operations/move-request.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import { checkNode } from '../check-node.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type CommandOutcome, printOutcome } from '../outcome.ts';
+import { shouldWait, type WaitFlags } from '../program-frame.ts';
+import { requested, withGitWarning } from '../spec-edit.ts';
+import type { Terminal } from '../terminal.ts';
+import { checkMove } from './move-check.ts';
+import { movePrimary } from './move-primary.ts';
+
+/** Makes a node the primary without losing a write. */
+export async function switchoverCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  node: string,
+  options: WaitFlags,
+): Promise<ExitCode> {
+  const names = access.group.spec.nodes.map(({ name }) => name);
+  checkNode(names, node);
+  const edit = (apply: typeof submit): Promise<CommandOutcome> =>
+    withGitWarning(terminal, access, { primary: node }, () => apply(access, node));
+  if (!shouldWait(options)) return printOutcome(terminal, options, await edit(submit));
+  const move = await checkMove(access, node);
+  const outcome = move.isThere ? edit(alreadyThere) : movePrimary(terminal, access, move, options.timeout);
+  return printOutcome(terminal, options, await outcome);
+}
+
+async function submit(access: GroupAccess, node: string): Promise<CommandOutcome> {
+  const { status } = await access.record();
+  await submitMove(access, moveRequest(status, node, status.currentPrimary));
+  return requested(access, { kind: 'switchover', node });
+}
+
+/** The node is primary already. A request for another node is cancelled, or the primary would move after all. */
+async function alreadyThere(access: GroupAccess, node: string): Promise<CommandOutcome> {
+  const before = access.group.spec.primary;
+  const edited = before !== node && (await access.editSpec({ primary: node }));
+  const note = edited ? ` ${access.location} named ${before} as spec.primary; it names ${node} now.` : '';
+  const cancelled = edited ? before : undefined;
+  // `withdrawn` is the name that c05b4ec released.
+  const document = { outcome: 'alreadyThere', to: node, cancelled, withdrawn: cancelled };
+  return { code: ExitCode.done, text: `${node} is already primary.${note}`, document };
+}

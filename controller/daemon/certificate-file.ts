@@ -1,0 +1,80 @@
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { watchFile } from 'node:fs';
+import { shellWord } from '../../reconcilers/facts/shell-word.ts';
+import type { Certificate } from '../ports/certificate.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { readablePath } from '../secrets/secret-path.ts';
+import type { Log } from '../telemetry/log.ts';
+import { textIn } from './secret-file.ts';
+
+interface FileTerms {
+  /** The option that names the file. */
+  readonly option: string;
+  /** Hears of what is wrong with a certificate that is served all the same. */
+  readonly warn: (detail: string) => void;
+  /** How often (ms) to look whether the file has changed. */
+  readonly lookMs?: number;
+}
+
+export const certificateLog =
+  (log: Log) =>
+  (detail: string): void =>
+    log.write('warn', 'certificate problem', { detail });
+
+const parsed = <T>(parse: () => T): T | undefined => {
+  try {
+    return parse();
+  } catch {
+    return undefined;
+  }
+};
+
+/** Why a server cannot use this file, with the command that helps. */
+function problemOf(file: string, pem: string): string | undefined {
+  const certificate = parsed(() => new X509Certificate(pem));
+  const key: KeyObject | undefined = parsed(() => createPrivateKey(pem));
+  const join = `Put both into one file: cat tls.crt tls.key >${shellWord(file)}`;
+  if (certificate === undefined) return `${file} has no certificate in PEM. ${join}`;
+  if (/^-----BEGIN ENCRYPTED PRIVATE KEY|^Proc-Type: 4,ENCRYPTED/m.test(pem))
+    return `The private key in ${file} has a passphrase. To remove it, run: openssl pkey -in ${shellWord(file)} -out tls.key`;
+  if (key === undefined) return `${file} has no private key in PEM. ${join}`;
+  if (certificate.checkPrivateKey(key)) return undefined;
+  return `The private key in ${file} belongs to another certificate than the first one there. The server's own certificate must come before those of its authorities.`;
+}
+
+function expired(file: string, pem: string): string | undefined {
+  const { validTo } = new X509Certificate(pem);
+  if (Date.parse(validTo) > Date.now()) return undefined;
+  return `The certificate in ${file} has expired (${validTo}): clients refuse it. Renew it; a new file is read within a minute.`;
+}
+
+/** The certificate and its key in a file. A renewed one is used without a restart. Throws UnderstudyError. */
+export async function certificateIn(
+  file: string,
+  { option, warn, lookMs = 60_000 }: FileTerms,
+): Promise<Certificate> {
+  const pem = await textIn(file, option);
+  const problem = problemOf(file, pem);
+  if (problem !== undefined) throw new UnderstudyError('BadUsage', `${option}: ${problem}`);
+  const checkAge = (text: string): void => {
+    const old = expired(file, text);
+    if (old !== undefined) warn(`${option}: ${old}`);
+  };
+  checkAge(pem);
+  const renew = async (changed: (pem: string) => void): Promise<void> => {
+    const next = await textIn(file, option);
+    const fault = problemOf(file, next);
+    if (fault !== undefined) {
+      warn(`${option}: ${fault} The previous certificate stays in use.`);
+      return;
+    }
+    changed(next);
+    checkAge(next);
+  };
+  const watch: Certificate['watch'] = (changed) => {
+    watchFile(readablePath(file), { interval: lookMs, persistent: false }, () => {
+      renew(changed).catch((cause: Error) => warn(cause.message));
+    });
+  };
+  return { pem, watch };
+}

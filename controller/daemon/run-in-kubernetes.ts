@@ -1,0 +1,180 @@
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import type { ControllerEvent } from '../loop/controller.ts';
+import { performTask } from '../operations/tasks/perform-task.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { clusterAdvice } from '../render/controller-advice.ts';
+import { Directory, type ListedGroup } from '../serve/clients/directory.ts';
+import type { FindDocument } from '../serve/page/group-feed.ts';
+import { KubeAccess } from '../stores/kubernetes/kube-access.ts';
+import { type ElectionEvent, LeaderElection } from '../stores/kubernetes/leader-election.ts';
+import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
+import { mayNamePrimary, whyNotReady } from '../stores/kubernetes/readiness.ts';
+import { Replica, type ReplicaTerms } from '../stores/kubernetes/replica.ts';
+import type { Log, LogLevel } from '../telemetry/log.ts';
+import { stderrLog } from '../telemetry/log.ts';
+import { Metrics } from '../telemetry/metrics.ts';
+import { monotonicClock } from '../time/monotonic-clock.ts';
+import { certificateLog } from './certificate-file.ts';
+import { certificateFindings } from './certificate-findings.ts';
+import { type HttpOptions, type HttpSide, httpSide } from './http-side.ts';
+import { openPort } from './open-port.ts';
+import { endSignal, exitOnFault } from './own-process.ts';
+import type { SentinelOptions, SentinelSide } from './sentinel-side.ts';
+import { StandbyPage } from './standby-page.ts';
+import { StoreAlarm } from './store-alarm.ts';
+import { LeaseProbe } from './store-probes.ts';
+
+export interface ClusterRunOptions
+  extends Partial<Omit<HttpOptions, 'httpTokenFrom'>>,
+    Partial<SentinelOptions> {
+  readonly probeMs: number;
+  readonly logLevel: LogLevel;
+  /** Absent: the one that kubectl would use, or the pod's service account. */
+  readonly kubeconfig?: string;
+  /** Absent: the whole cluster. */
+  readonly namespace?: string;
+  /** Where the Lease of the election is. Absent: the namespace of the pod. */
+  readonly leaseNamespace?: string;
+  /** The first part of this process's name in the election; absent: the host's name. */
+  readonly identity?: string;
+  /** See ReplicaTerms. */
+  readonly over?: ReplicaTerms['over'];
+}
+
+const leaseName = 'understudy-controller';
+
+/** Manages the groups of a cluster while this replica leads, until SIGTERM. Throws UnderstudyError. */
+export async function runInKubernetes(options: ClusterRunOptions): Promise<void> {
+  const { namespace, probeMs, over } = options;
+  const log = stderrLog(options.logLevel);
+  exitOnFault(log);
+  const metrics = new Metrics();
+  const access = KubeAccess.from(options.kubeconfig, { note: (call) => metrics.call(call) });
+  const identity = `${options.identity ?? hostname()}_${randomBytes(8).toString('hex')}`;
+  const served: { side?: HttpSide; directory?: Directory } = {};
+  const note = (event: ControllerEvent): void => {
+    served.directory?.note(event);
+    alarm.note(event);
+    served.side?.feed.note(event);
+  };
+  const ownNamespace =
+    options.leaseNamespace ?? process.env.POD_NAMESPACE ?? access.namespace ?? 'understudy-system';
+  const replica = new Replica(access, {
+    findingSources: await certificateFindings(options),
+    performTask: (task, context) => performTask(task, context, { over: over ?? withoutLocalHosts }),
+    namespace,
+    ownNamespace,
+    identity,
+    probeMs,
+    log,
+    metrics,
+    over,
+    note,
+  });
+  const { store, secrets } = replica;
+  const lease = new LeaseProbe(options.identity ?? hostname());
+  const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => lease.problem });
+  // A standby answers, too, as long as the cluster tells it what the leader writes.
+  const directory = new Directory({ store, isFresh: () => mayNamePrimary(store.staleMs) });
+  served.directory = directory;
+  store.onSeen((key) => directory.refresh(key));
+  const ending = new AbortController();
+  const ended = endSignal(log).then(() => ending.abort());
+  const { http: place = '[::]:8080', httpCertFrom, httpHost } = options;
+  served.side = await httpSide(
+    { http: place, httpCertFrom, httpHost },
+    {
+      metrics,
+      directory,
+      warn: certificateLog(log),
+      whyNotReady: () => whyNotReady(store.staleMs),
+      find: documentIn(store),
+    },
+  );
+  const sentinel = await sentinelFor(options, directory, { log, ending: ending.signal });
+  log.write('info', 'started', {
+    detail: `${namespace ?? 'the whole cluster'}; http port ${await served.side.open()}`,
+  });
+  await Promise.race([replica.mirror(), ended]);
+  const standbyPage = new StandbyPage({
+    feed: served.side.feed,
+    store,
+    secrets: replica.secrets,
+    find: documentIn(store),
+    isStoreReachable: () => mayNamePrimary(store.staleMs),
+  });
+  standbyPage.start();
+  const election = new LeaderElection(access, {
+    namespace: ownNamespace,
+    name: leaseName,
+    identity,
+    tell: (event) => {
+      noteElection(event, log, metrics);
+      if (event.kind === 'leading') standbyPage.stop();
+      lease.note(event);
+      if (event.kind === 'following') alarm.forgetWrites();
+      // What this replica knows of the groups grows old from now on.
+      if (event.kind === 'lost') {
+        served.side?.feed.clear();
+        directory.clear();
+        standbyPage.start();
+      }
+      if (event.kind === 'fault') replica.faults.note('leases', event.fault);
+    },
+  });
+  await election.run(ending.signal, (term) => replica.lead(term));
+  standbyPage.stop();
+  alarm.stop();
+  await replica.stop();
+  await served.side.close();
+  await sentinel?.close();
+  log.write('info', 'stopped');
+  log.flush();
+}
+
+async function sentinelFor(
+  options: ClusterRunOptions,
+  directory: Directory,
+  { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
+): Promise<SentinelSide | undefined> {
+  const { sentinel } = options;
+  if (sentinel === undefined) return undefined;
+  const { sentinelSide } = await import('./sentinel-side.ts');
+  const failover = async ({ key }: ListedGroup): Promise<void> => {
+    const [namespace, name] = key.split('/');
+    const message = `In a cluster this is decided by kubectl: understudy switchover NODE --namespace ${namespace} --group ${name}`;
+    throw new UnderstudyError('NotSupported', message);
+  };
+  const side = sentinelSide({ ...options, sentinel }, { directory, failover, warn: certificateLog(log) });
+  await openPort(side, 'sentinel', { log, ending });
+  return side;
+}
+
+/** The groups of a cluster, as the page names them. */
+const documentIn =
+  (store: Replica['store']): FindDocument =>
+  (key) => {
+    const stored = store.get(key);
+    if (stored === undefined) return undefined;
+    const { group, commandOptions } = stored;
+    return { location: key, group, commandOptions, controllerAdvice: clusterAdvice() };
+  };
+
+function noteElection(event: ElectionEvent, log: Log, metrics: Metrics): void {
+  switch (event.kind) {
+    case 'leading':
+      metrics.leading = true;
+      log.write('info', 'leading');
+      break;
+    case 'lost':
+      metrics.leading = false;
+      log.write('warn', 'no longer leading', { detail: event.why });
+      break;
+    case 'following':
+      log.write('info', 'following', { detail: event.leader });
+      break;
+    case 'fault':
+      break;
+  }
+}

@@ -1,0 +1,78 @@
+import { shellWord } from '../../reconcilers/facts/shell-word.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { withoutNewline } from '../secrets/resolve-secret.ts';
+import type { Directory, ListedGroup } from '../serve/clients/directory.ts';
+import type { SentinelDesk } from '../serve/sentinel/commands.ts';
+import { Peers } from '../serve/sentinel/peers.ts';
+import { SentinelServer } from '../serve/sentinel/server.ts';
+import { certificateIn } from './certificate-file.ts';
+import { textIn } from './secret-file.ts';
+
+export interface SentinelOptions {
+  /** host:port that answers as a Redis Sentinel. */
+  readonly sentinel: string;
+  /** A file with the password that clients give a Sentinel. */
+  readonly sentinelPasswordFrom?: string | undefined;
+  /** A file with a certificate and its key. */
+  readonly sentinelCertFrom?: string | undefined;
+  /** host:port of the other controllers that do so. */
+  readonly sentinelPeers?: readonly string[] | undefined;
+}
+
+interface SentinelTerms {
+  readonly directory: Directory;
+  readonly failover: (group: ListedGroup) => Promise<void>;
+  /** Hears of a certificate that clients will refuse. */
+  readonly warn: (detail: string) => void;
+}
+
+export interface SentinelSide {
+  /** Begins to listen, and gives the port. Throws UnderstudyError; it may be called again then. */
+  open(): Promise<number>;
+  close(): Promise<void>;
+}
+
+const place = (text: string): { host: string; port: number } => {
+  const at = text.lastIndexOf(':');
+  return { host: text.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(text.slice(at + 1)) };
+};
+
+/** Clients judge by it what a server can do. */
+const version = '7.0.15';
+
+async function passwordIn(file: string): Promise<string> {
+  const password = withoutNewline(await textIn(file, '--sentinel-password-from'));
+  if (password !== '') return password;
+  const message = `--sentinel-password-from: ${file} is empty. To make a password, run: openssl rand -hex 32 >${shellWord(file)}`;
+  throw new UnderstudyError('BadUsage', message);
+}
+
+/** Everything that speaks the protocol of Sentinels. */
+export function sentinelSide(
+  options: SentinelOptions,
+  { directory, failover, warn }: SentinelTerms,
+): SentinelSide {
+  const { sentinel, sentinelPasswordFrom: passwordFile, sentinelCertFrom: certificateFile } = options;
+  const peers = new Peers((options.sentinelPeers ?? []).map(place));
+  let server: SentinelServer | undefined;
+  return {
+    open: async () => {
+      const certificate =
+        certificateFile === undefined
+          ? undefined
+          : await certificateIn(certificateFile, { option: '--sentinel-cert-from', warn });
+      const password = async () => (passwordFile === undefined ? undefined : passwordIn(passwordFile));
+      await password();
+      const desk: SentinelDesk = { directory, version, peers: () => peers.answering, password, failover };
+      const next = new SentinelServer(desk, certificate);
+      const { host, port } = place(sentinel);
+      const opened = await next.listen(host, port);
+      server = next;
+      return opened;
+    },
+    close: async () => {
+      peers.close();
+      await server?.close();
+    },
+  };
+}

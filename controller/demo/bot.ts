@@ -1,0 +1,52 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { BotRecord } from './bot-record.ts';
+import type { BotSettings } from './bot-settings.ts';
+
+const tickMs = 10;
+/** Every so many ticks the bot looks whether anyone still reads its record. */
+const ticksBetweenLooks = 100;
+
+/** A stand-in for a trading bot: it works every 10 ms, writes to the primary, and must never run twice. */
+async function run(settingsFile: string): Promise<void> {
+  const settings = JSON.parse(readFileSync(settingsFile, 'utf8')) as BotSettings;
+  // It loads all that it needs, and then waits at its gate until its node is primary.
+  const { DEFAULT_BACKOFF_MS, EndpointClient } = await import('./traffic/endpoint-client.ts');
+  readFileSync(process.env.UNDERSTUDY_GATE ?? '/dev/null');
+  const record = new BotRecord(settings.records, settings.bot, settings.node);
+  process.on('SIGTERM', () => {
+    if (settings.deafFile !== undefined && existsSync(settings.deafFile)) return;
+    record.note('end');
+    process.exit(0);
+  });
+  const client = new EndpointClient({
+    endpoints: settings.endpoints,
+    password: readFileSync(settings.passwordFile, 'utf8').trim(),
+    backoffMs: DEFAULT_BACKOFF_MS,
+    connectTimeoutMs: 1_000,
+    commandTimeoutMs: 1_000,
+  });
+  let ticks = 0;
+  let writing = false;
+  const write = async () => {
+    // Its sign of life.
+    const outcome = await client.set(`bot:${settings.bot}`, String(Date.now()));
+    if (outcome.kind === 'acked') record.note('ack');
+  };
+  const tick = () => {
+    record.note('tick');
+    ticks += 1;
+    // Whoever started the demo is gone for good when the folder is: no bot shall be left behind.
+    if (ticks % ticksBetweenLooks === 0 && !existsSync(record.file)) process.exit(0);
+    if (writing) return;
+    writing = true;
+    void write().then(() => {
+      writing = false;
+    });
+  };
+  tick();
+  setInterval(tick, tickMs);
+}
+
+const [, , settingsFile] = process.argv;
+if (settingsFile === undefined) throw new Error('usage: bot.ts SETTINGS.json');
+await run(settingsFile);

@@ -1,0 +1,111 @@
+import { readFile, rename, writeFile } from 'node:fs/promises';
+import type { Status } from '../../crd/status.ts';
+import { startUnit } from '../hosts/local/unit-control.ts';
+import { readBotRuns } from './bot-record.ts';
+import { understudy } from './controller-process.ts';
+import { crash } from './crash.ts';
+import { isReady, type Play, type Step } from './play.ts';
+import { botNames, type NodeName, redisUnit, type Stage } from './stage.ts';
+import { until, untilBotsWorkOn, untilStandbyReady, untilStatus } from './waits.ts';
+
+export const switchover: Step = {
+  name: 'switchover',
+  says: 'A planned move. The demo changes spec.primary in group.yaml from ct100 to ct101 while four clients keep writing. No confirmed write may be lost, and no bot may run twice.',
+  act: async (play) => {
+    await untilStandbyReady(play, 'ct101');
+    const before = play.status.latest.epoch ?? 0;
+    play.narrator.tell('group.yaml: primary: ct101');
+    await editPrimary(play.stage, 'ct100', 'ct101');
+    await untilMoved(play, { to: 'ct101', kind: 'Switchover', before });
+  },
+};
+
+export const failover: Step = {
+  name: 'failover',
+  says: 'A crash at the worst moment. The demo cuts replication, so the latest writes exist only on the primary, and then kills the primary. Understudy promotes the standby and moves the bots.',
+  act: async (play) => {
+    await untilStandbyReady(play, 'ct100');
+    const before = play.status.latest.epoch ?? 0;
+    await crash(play, 'ct101', 'ct100');
+    await untilMoved(play, { to: 'ct100', kind: 'Failover', before });
+  },
+};
+
+export const rejoin: Step = {
+  name: 'rejoin',
+  says: 'The crashed server restarts as a second primary (split brain), with writes that the new primary lacks. Understudy preserves them in a snapshot, then makes the server a replica.',
+  act: async (play) => {
+    play.narrator.tell(`ct101: ${redisUnit} started again`);
+    await startUnit(play.stage.units('ct101'), redisUnit);
+    const follows = (status: Status) =>
+      isReady(status) &&
+      status.nodes?.some(
+        ({ name, role, linkStatus }) => name === 'ct101' && role === 'replica' && linkStatus === 'up',
+      ) === true;
+    await untilStatus(play, 'ct101 is a replica of ct100', follows);
+    await untilStatus(
+      play,
+      'the preserved snapshot is recorded',
+      ({ lastTransition }) => lastTransition?.preserved !== undefined,
+    );
+  },
+};
+
+export const failback: Step = {
+  name: 'failback',
+  says: '`understudy failback` moves the primary back to the node in spec.primary. With failback.policy: Manual, that happens only on request.',
+  act: async (play) => {
+    await untilStandbyReady(play, 'ct101');
+    const before = play.status.latest.epoch ?? 0;
+    play.narrator.tell('understudy failback --file group.yaml');
+    await understudy('failback', '--file', play.stage.groupFile);
+    await untilMoved(play, { to: 'ct101', kind: 'Failback', before });
+  },
+};
+
+export const hang: Step = {
+  name: 'hang',
+  says: 'A bot hangs: its process is alive but does no work. After 15 s without a heartbeat (a key in Redis), Understudy restarts it. The other bot keeps running.',
+  act: async (play) => {
+    const [bot] = botNames;
+    await untilStatus(
+      play,
+      'the controller has read both heartbeats',
+      ({ heartbeats }) => heartbeats?.length === botNames.length,
+    );
+    const latestRun = () => readBotRuns(play.stage.records, 'ct101').findLast((one) => one.bot === bot);
+    const run = latestRun();
+    if (run === undefined) throw new Error(`${bot} does not run on ct101`);
+    process.kill(run.pid, 'SIGSTOP');
+    play.narrator.tell(`SIGSTOP to ${bot} (pid ${run.pid}); this takes about 20 s`);
+    const isRestarted = ({ hungUnits }: Status) => hungUnits?.some(({ restarts }) => restarts > 0) === true;
+    await untilStatus(play, `${bot} is restarted`, isRestarted);
+    // Status records the restart before it happens, and the old process may write once more while it stops.
+    await until(play, `${bot} has a new process`, () => latestRun()?.pid !== run.pid);
+    await untilBotsWorkOn(play, 'ct101');
+    await untilStatus(play, 'the group is Ready', isReady);
+  },
+};
+
+/** As an editor does it: a new file, renamed over the old one; nothing but the one word differs. */
+async function editPrimary({ groupFile }: Stage, from: NodeName, to: NodeName): Promise<void> {
+  const text = await readFile(groupFile, 'utf8');
+  await writeFile(`${groupFile}.edited`, text.replace(`  primary: ${from}`, `  primary: ${to}`));
+  await rename(`${groupFile}.edited`, groupFile);
+}
+
+async function untilMoved(play: Play, move: { to: NodeName; kind: string; before: number }): Promise<void> {
+  await untilStatus(
+    play,
+    `the ${move.kind} to ${move.to} is complete`,
+    ({ currentPrimary, transition, lastTransition }) =>
+      [
+        currentPrimary === move.to,
+        transition === undefined,
+        lastTransition?.kind === move.kind && lastTransition.epoch > move.before,
+      ].every(Boolean),
+  );
+  await untilBotsWorkOn(play, move.to);
+  // After a failover the other node is down: only a planned move ends with everything as it should be.
+  if (move.kind !== 'Failover') await untilStatus(play, 'the group is Ready', isReady);
+}

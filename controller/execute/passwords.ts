@@ -1,0 +1,40 @@
+import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import { skippedDetail, unsavedDetail } from '../../reconcilers/plan/settings/config-files.ts';
+import type { GroupNode } from '../ports/group-nodes.ts';
+import { RedisReason } from '../redis/refusals.ts';
+import { inOrder, refused } from './outcomes.ts';
+import { persist } from './roles.ts';
+
+/** One stage of a rotation at one node, kept in its config file. */
+export function rotatePassword(node: GroupNode, stage: 'accept' | 'retire', epoch: number): Promise<Outcome> {
+  const { redis } = node;
+  return inOrder([
+    () => redis.claim(epoch),
+    () => (stage === 'accept' ? redis.acceptPassword() : redis.retirePassword()),
+    () => persist(node),
+  ]);
+}
+
+export async function setPasswordHash(
+  node: GroupNode,
+  { hash, isAccepted }: EffectOf<'setPasswordHash'>,
+  epoch: number,
+): Promise<Outcome> {
+  const { redis } = node;
+  const changed = await inOrder([
+    () => redis.claim(epoch),
+    async () =>
+      redis.setPasswordHash?.(hash, isAccepted) ??
+      refused(RedisReason.CommandRefused, 'it has no passwords.'),
+  ]);
+  if (changed.kind !== 'done') return changed;
+  const saved = await persist(node);
+  const isSkipped = saved.kind === 'done' && saved.detail?.[skippedDetail] !== undefined;
+  // A restart would bring back the old password and lock the controller out.
+  return isSkipped && isAccepted && !changed.detail?.aclFile
+    ? refused(RedisReason.CommandRefused, `it cannot be saved. ${saved.detail?.[unsavedDetail]}`)
+    : saved;
+}
+
+export const disconnectClients = ({ redis }: GroupNode, epoch: number): Promise<Outcome> =>
+  inOrder([() => redis.claim(epoch), () => redis.dropClients()]);

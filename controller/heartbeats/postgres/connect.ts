@@ -1,0 +1,104 @@
+import type { Client, ClientConfig } from 'pg';
+import { type ConnectionParameters, invalidString, parseConnectionString } from './connection-string.ts';
+import { requestedSslMode, tlsAttempts } from './ssl-mode.ts';
+
+interface Connection {
+  readonly client: Client;
+  /** Opens further connections to the same server in the same way. */
+  readonly config: ClientConfig;
+}
+
+/** Parameters that node-postgres takes under the same name. */
+const passedOn = [
+  'user',
+  'password',
+  'options',
+  'application_name',
+  'sslnegotiation',
+  'statement_timeout',
+  'lock_timeout',
+  'idle_in_transaction_session_timeout',
+];
+
+/** What a server must satisfy for each value of target_session_attrs. */
+const sessionTests: Readonly<Record<string, string>> = {
+  'read-write': "current_setting('transaction_read_only') = 'off'",
+  'read-only': "current_setting('transaction_read_only') = 'on'",
+  primary: 'NOT pg_is_in_recovery()',
+  standby: 'pg_is_in_recovery()',
+};
+
+/** Connects as psql does: to each host in turn, with or without TLS as sslmode allows. `limitMs` applies to each attempt. */
+export async function connectPostgres(connectionString: string, limitMs: number): Promise<Connection> {
+  return connect(parseConnectionString(connectionString), limitMs);
+}
+
+/** Whether the string asks for TLS without full verification, although the server would pass it. */
+export async function skipsVerification(connectionString: string, limitMs: number): Promise<boolean> {
+  const parameters = parseConnectionString(connectionString);
+  if (!['allow', 'prefer', 'require', 'verify-ca'].includes(requestedSslMode(parameters) ?? '')) return false;
+  const verified = await connect({ ...parameters, sslmode: 'verify-full' }, limitMs).catch(() => undefined);
+  await verified?.client.end();
+  return verified !== undefined && verified.config.ssl !== false;
+}
+
+async function connect(parameters: ConnectionParameters, limitMs: number): Promise<Connection> {
+  if (parameters.service !== undefined)
+    throw invalidString(
+      'uses service=, which is not supported. Write the parameters of that service into it.',
+    );
+  const common: ClientConfig = {
+    application_name: 'understudy',
+    ...Object.fromEntries(Object.entries(parameters).filter(([name]) => passedOn.includes(name))),
+    database: parameters.dbname,
+    connectionTimeoutMillis: limitMs,
+    query_timeout: limitMs,
+    enableChannelBinding: ['require', 'prefer'].includes(parameters.channel_binding ?? ''),
+  };
+  const faults: Error[] = [];
+  for (const { name, ...server } of serversOf(parameters))
+    for (const ssl of await tlsAttempts(parameters, name)) {
+      const opened = await open({ ...common, ...server, ssl }, parameters.target_session_attrs);
+      if (!(opened instanceof Error)) return opened;
+      faults.push(opened);
+      if (/timeout expired/.test(opened.message)) break;
+    }
+  // That one transport is not offered explains less than what went wrong on the other.
+  throw (
+    faults.find(({ message }) => !/does not support SSL|no pg_hba\.conf entry/.test(message)) ?? faults.at(-1)
+  );
+}
+
+async function open(config: ClientConfig, sessionAttributes = 'any'): Promise<Connection | Error> {
+  const { default: pg } = await import('pg');
+  const client = new pg.Client(config);
+  // The running query reports a lost connection; an event without a listener would end the process.
+  client.on('error', () => undefined);
+  try {
+    await client.connect();
+    const test = sessionTests[sessionAttributes];
+    if (test !== undefined && (await client.query(`SELECT 1 WHERE ${test}`)).rowCount === 0)
+      throw invalidString('names no reachable server that matches its target_session_attrs.');
+    return { client, config };
+  } catch (cause) {
+    void client.end().catch(() => undefined);
+    return cause instanceof Error ? cause : new Error(String(cause));
+  }
+}
+
+/** `name` is what the certificate must match. */
+function serversOf({
+  host,
+  hostaddr,
+  port,
+}: ConnectionParameters): readonly { name: string; host: string; port: number }[] {
+  const { PGHOST, PGPORT = '' } = process.env;
+  const ports = (port ?? PGPORT).split(',').map((text) => Number(text || 5432));
+  if (!ports.every((one) => Number.isInteger(one) && one > 0 && one < 65_536))
+    throw invalidString('has an invalid port. If its password contains a /, write that as %2F.');
+  return (host ?? hostaddr ?? PGHOST ?? 'localhost,/var/run/postgresql').split(',').map((name, at) => ({
+    name,
+    host: hostaddr?.split(',')[at] || name,
+    port: ports[at] ?? ports[0] ?? 5432,
+  }));
+}

@@ -1,0 +1,146 @@
+import { constants, existsSync, readFileSync } from 'node:fs';
+import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { HostCopy, HostView } from '../../../reconcilers/facts/observation.ts';
+import { copyOfLine } from '../../ports/copy-index.ts';
+import type { CopiedFile, CopyOrder } from '../../ports/host.ts';
+import { HostFault, wordsOf } from './host-fault.ts';
+
+/** A copy that takes longer than this (ms) goes on in the background. */
+const patienceMs = 1_000;
+
+/**
+ * The copies of diverged data in one folder, `<date>-epoch<N>-<name>`, and an index of them. Only one copy is made at a
+ * time. If this process ends during a copy, the next process has to start it again.
+ */
+export class KeptCopies {
+  #running: Promise<CopiedFile> | undefined;
+  #failure: string | undefined;
+
+  /** Begins a copy. Throws PreserveImpossible when it fails at once. A failed copy leaves no partial file. */
+  async begin(folder: string, order: CopyOrder): Promise<CopiedFile | 'underway'> {
+    if (this.#running !== undefined)
+      throw new HostFault('HostBusy', `${folder}: another copy is still being made.`);
+    this.#failure = undefined;
+    const running = copyInto(folder, order);
+    this.#running = running;
+    const ended = running
+      .catch((cause) => {
+        this.#failure = wordsOf(cause);
+      })
+      .finally(() => {
+        this.#running = undefined;
+      });
+    const waited = new AbortController();
+    const late = delay(patienceMs, 'underway' as const, { signal: waited.signal, ref: false });
+    late.catch(() => undefined);
+    void ended.then(() => waited.abort());
+    return Promise.race([running, late]);
+  }
+
+  view(folder: string): Pick<Extract<HostView, { state: 'answers' }>, 'copies' | 'copying'> {
+    const copies = indexed(folder)?.filter(({ path }) => existsSync(path));
+    return {
+      ...(copies === undefined ? {} : { copies }),
+      ...(this.#running === undefined ? {} : { copying: { state: 'running' } }),
+      ...(this.#failure === undefined ? {} : { copying: { state: 'failed', message: this.#failure } }),
+    };
+  }
+}
+
+const indexIn = (folder: string): string => join(folder, 'index');
+
+function indexed(folder: string): HostCopy[] | undefined {
+  if (!existsSync(indexIn(folder))) return undefined;
+  const lines = readFileSync(indexIn(folder), 'utf8').split('\n');
+  return lines.map((line) => copyOfLine(line, folder)).filter((copy) => copy !== undefined);
+}
+
+async function copyInto(folder: string, order: CopyOrder): Promise<CopiedFile> {
+  const { path: source, epoch, replicationId, offset, keep } = order;
+  const time = new Date().toISOString();
+  const path = join(folder, `${time.replaceAll(':', '-')}-epoch${epoch}-${basename(source)}`);
+  const partial = join(folder, `.partial-${process.pid}-${basename(source)}`);
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await copyWhole(source, partial);
+    const bytes = await flushed(partial);
+    const made = { path, bytes, epoch, replicationId, offset, time };
+    const { kept, surplus } = divide([made, ...(await copiesIn(folder))], keep);
+    // The index comes first: a look ignores entries whose file does not exist yet.
+    await writeIndex(folder, kept);
+    await rename(partial, path);
+    await flushed(folder);
+    for (const old of surplus) await rm(old.path, { force: true });
+    return { path, bytes };
+  } catch (cause) {
+    await rm(partial, { force: true }).catch(() => undefined);
+    const message = `${source} could not be copied to ${folder}: ${wordsOf(cause)}`;
+    throw new HostFault('PreserveImpossible', message, { cause });
+  }
+}
+
+/** Shares the file's blocks if the file system can. Otherwise it copies the data, but only if the disk has room for it. */
+async function copyWhole(source: string, target: string): Promise<void> {
+  try {
+    return await copyFile(source, target, constants.COPYFILE_FICLONE_FORCE);
+  } catch {
+    await rm(target, { force: true });
+  }
+  const { size } = await stat(source);
+  const { bavail, bsize } = await statfs(join(target, '..'));
+  if (bavail * bsize < size) throw new Error(`it takes ${size} bytes, and ${bavail * bsize} are free`);
+  await copyFile(source, target);
+}
+
+/** Calls fsync on the file and gives its size. */
+async function flushed(path: string): Promise<number> {
+  const file = await open(path, 'r');
+  try {
+    await file.sync();
+    return (await file.stat()).size;
+  } finally {
+    await file.close();
+  }
+}
+
+/** The copies on the disk, the newest first. Older versions wrote no index, so some copies may not be in it. */
+async function copiesIn(folder: string): Promise<HostCopy[]> {
+  const known = indexed(folder) ?? [];
+  const names = (await readdir(folder)).filter((name) => /^\d{4}-[\dT.-]+Z-epoch\d+-/.test(name));
+  const found = names.toSorted().reverse();
+  return Promise.all(
+    found.map(async (name) => {
+      const path = join(folder, name);
+      const epoch = Number(/-epoch(\d+)-/.exec(name)?.[1]);
+      return (
+        known.find((copy) => copy.path === path) ?? { path, bytes: await sizeOf(path), epoch, offset: 0 }
+      );
+    }),
+  );
+}
+
+const sizeOf = async (path: string): Promise<number> => (await stat(path)).size;
+
+/** Keeps the newest copy of each history, for the newest `keep` histories. */
+function divide(copies: readonly HostCopy[], keep: number): { kept: HostCopy[]; surplus: HostCopy[] } {
+  const kept: HostCopy[] = [];
+  for (const copy of copies) {
+    const isOlder = kept.some(
+      ({ replicationId }) => replicationId !== undefined && replicationId === copy.replicationId,
+    );
+    if (!isOlder && kept.length < Math.max(keep, 1)) kept.push(copy);
+  }
+  return { kept, surplus: copies.filter((copy) => !kept.includes(copy)) };
+}
+
+async function writeIndex(folder: string, copies: readonly HostCopy[]): Promise<void> {
+  const lines = copies.map(({ path, bytes, epoch, replicationId = '-', offset, time = '-' }) =>
+    [bytes, epoch, replicationId, offset, time, basename(path)].join(' '),
+  );
+  const draft = join(folder, '.index');
+  await writeFile(draft, `${lines.join('\n')}\n`, { mode: 0o600 });
+  await flushed(draft);
+  await rename(draft, indexIn(folder));
+}

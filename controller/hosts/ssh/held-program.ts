@@ -1,0 +1,83 @@
+import type { NodeSSH } from 'node-ssh';
+import type { ClientChannel } from 'ssh2';
+import type { Deadline } from '../../redis/transport/deadline.ts';
+import { type Answer, QuestionChannel } from './question-channel.ts';
+
+/** A program that stays on a connection, answers questions and carries out orders. */
+export class HeldProgram {
+  readonly #ssh: NodeSSH;
+  #channel: QuestionChannel | undefined;
+  #hasRoom = true;
+  #isOrdered = false;
+
+  constructor(ssh: NodeSSH) {
+    this.#ssh = ssh;
+  }
+
+  /**
+   * One question at a time; `command` starts the program when it is not running. undefined: the program gives no answers
+   * here. late: no answer came in time. The channel is closed then, so that a late answer is never taken for that to another
+   * question.
+   */
+  async ask(question: string, command: string, deadline: Deadline): Promise<Answer | 'late' | undefined> {
+    // The node's script ends without an answer when its file was replaced: the new one is asked at once.
+    const answer = this.#channel && (await answerOf(this.#channel, question, deadline));
+    if (answer !== undefined) return answer;
+    const channel = await this.#open(command, deadline);
+    if (channel === 'late' || channel === undefined) return channel;
+    this.#channel = channel;
+    return answerOf(channel, question, deadline);
+  }
+
+  /**
+   * An order is sent once, and only where the program runs already. undefined: it was not sent. cut: the program has ended,
+   * and may have carried it out.
+   */
+  async order(order: string, deadline: Deadline): Promise<Answer | 'late' | 'cut' | undefined> {
+    const channel = this.#channel;
+    if (channel?.isOpen !== true) return undefined;
+    this.#isOrdered = true;
+    const answer = await answerOf(channel, order, deadline);
+    this.#isOrdered = false;
+    if (!this.#hasRoom) channel.close();
+    return answer ?? 'cut';
+  }
+
+  /** The host allows so few sessions that this one is in the way of the others. An order there is carried out first. */
+  makeRoom(): void {
+    this.#hasRoom = false;
+    if (!this.#isOrdered) this.#channel?.close();
+  }
+
+  async #open(command: string, deadline: Deadline): Promise<QuestionChannel | 'late' | undefined> {
+    if (!this.#hasRoom) return undefined;
+    const opening = this.#start(command);
+    const channel = await deadline.race(opening, 'late' as const);
+    if (channel === 'late') void opening.then((opened) => opened?.close());
+    return channel;
+  }
+
+  async #start(command: string): Promise<QuestionChannel | undefined> {
+    const { connection } = this.#ssh;
+    if (connection === null) return undefined;
+    try {
+      const channel = await new Promise<ClientChannel>((resolve, reject) => {
+        connection.exec(command, (error, opened) => (error === undefined ? resolve(opened) : reject(error)));
+      });
+      return new QuestionChannel(channel);
+    } catch {
+      // The host opens no further session, or the connection has just been lost.
+      return undefined;
+    }
+  }
+}
+
+async function answerOf(
+  channel: QuestionChannel,
+  question: string,
+  deadline: Deadline,
+): Promise<Answer | 'late' | undefined> {
+  const answer = await deadline.race(channel.ask(question), 'late' as const);
+  if (answer === 'late') channel.close();
+  return answer;
+}

@@ -1,0 +1,147 @@
+import type { HostCopy, LeaseView, UnitView } from '../../../reconcilers/facts/observation.ts';
+import { copyOfLine } from '../../ports/copy-index.ts';
+import { remoteText } from './remote-text.ts';
+import { unitView } from './unit-show.ts';
+
+/** The result of one `observe` of the node's script. */
+export interface NodeLook {
+  readonly bootId: string;
+  /** Seconds since boot, as the node itself counts. */
+  readonly uptime: number;
+  readonly epoch: number;
+  readonly freeDiskBytes?: number;
+  readonly copies?: readonly HostCopy[];
+  readonly copying?: { readonly state: 'running' | 'failed'; readonly message?: string };
+  /** undefined: the host does not know it. */
+  readonly redisUnit?: UnitView;
+  readonly units: readonly UnitView[];
+  /** Redis's data folder, where root did not name it in `node install`. */
+  readonly dataNotSetUp?: string;
+  readonly leaving?: 'waits' | 'goes';
+  /** See HostView. */
+  readonly addressSetUp?: string;
+  readonly addressTaken?: string;
+  /** How long ago the watch there last stopped units. */
+  readonly stoppedByWatchSeconds?: number;
+  /** `terms`: the name of the terms that the watch there has. */
+  readonly lease: LeaseView & { readonly terms?: string };
+}
+
+const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
+  armed: 'armed',
+  'carrying-on': 'carryingOn',
+  expired: 'expired',
+  absent: 'absent',
+};
+
+/** Reads the lines of an `observe`, in whatever order; `names`: Redis's unit first. undefined: something is missing. */
+export function nodeLook(lines: readonly string[], names: readonly string[]): NodeLook | undefined {
+  const { facts, shown } = divide(lines);
+  const uptime = number(facts.get('uptime'), /^\d+(\.\d+)?$/);
+  const epoch = number(facts.get('epoch'), /^\d{1,15}$/);
+  const disk = number(facts.get('disk'), /^\d+$/);
+  const cpu = number(facts.get('cpu'), /^\d+$/);
+  const endedAt = number(facts.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
+  const bootId = facts.get('boot');
+  const leaving = facts.get('leaving');
+  const lease = leaseOf(facts.get('lease'));
+  if (uptime === undefined || epoch === undefined || lease === undefined) return undefined;
+  if (bootId === undefined || !/^[0-9a-f-]{36}$/.test(bootId)) return undefined;
+  const strange = new Set(facts.get('not-set-up')?.split(' '));
+  const gates = gatesIn(lines);
+  const views = names.map((name, index) => {
+    const view = unitView(name, shown.get(index) ?? [], uptime);
+    const gate = gates.get(index);
+    if (view === undefined) return view;
+    return {
+      ...view,
+      ...(strange.has(name) ? { notSetUp: true } : {}),
+      ...(gate === undefined ? {} : { gate }),
+    };
+  });
+  const [redis, ...units] = views;
+  if (redis === undefined || units.some((view) => view === undefined)) return undefined;
+  return {
+    bootId,
+    uptime,
+    epoch,
+    ...(disk === undefined ? {} : { freeDiskBytes: disk }),
+    ...copiesOf(lines, facts),
+    ...(redis.state === 'unknownUnit' ? {} : { redisUnit: withCpu(redis, cpu) }),
+    units: units.filter((view) => view !== undefined),
+    ...(facts.has('data-not-set-up') ? { dataNotSetUp: remoteText(facts.get('data-not-set-up') ?? '') } : {}),
+    ...(leaving === 'waits' || leaving === 'goes' ? { leaving } : {}),
+    ...(facts.has('address') ? { addressSetUp: remoteText(facts.get('address') ?? '') } : {}),
+    ...(facts.has('address-taken') ? { addressTaken: remoteText(facts.get('address-taken') ?? '') } : {}),
+    ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
+    lease,
+  };
+}
+
+const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;
+
+/** `gate INDEX STATE`, for each unit that has a gate there. */
+function gatesIn(lines: readonly string[]): ReadonlyMap<number, (typeof gateStates)[number]> {
+  return new Map(
+    lines.flatMap((line) => {
+      const [, index, word] = /^gate (\d+) (\w+)$/.exec(line) ?? [];
+      const state = gateStates.find((known) => known === word);
+      return state === undefined ? [] : [[Number(index), state] as const];
+    }),
+  );
+}
+
+/** The node counts in hundredths of a second. */
+const withCpu = (unit: UnitView, cpu: number | undefined): UnitView =>
+  cpu === undefined ? unit : { ...unit, cpuSeconds: cpu / 100 };
+
+/** `copies`, and a `copy …` for each; `copying running`, or `copying failed WHY`. An older script says none of it. */
+function copiesOf(
+  lines: readonly string[],
+  facts: ReadonlyMap<string, string>,
+): Pick<NodeLook, 'copies' | 'copying'> {
+  const copies = lines.flatMap((line) =>
+    line.startsWith('copy ') ? (copyOfLine(line.slice('copy '.length)) ?? []) : [],
+  );
+  const [state, ...why] = (facts.get('copying') ?? '').split(' ');
+  return {
+    ...(facts.has('copies') ? { copies } : {}),
+    ...(state === 'running' ? { copying: { state } } : {}),
+    ...(state === 'failed' ? { copying: { state, message: remoteText(why.join(' ')) } } : {}),
+  };
+}
+
+/** The facts by their first word, and the `systemctl show` lines of each unit by its index. */
+function divide(lines: readonly string[]): {
+  facts: ReadonlyMap<string, string>;
+  shown: ReadonlyMap<number, readonly string[]>;
+} {
+  const facts = new Map<string, string>();
+  const shown = new Map<number, string[]>();
+  let unit: string[] | undefined;
+  for (const line of lines) {
+    const index = /^unit (\d+)$/.exec(line)?.[1];
+    if (index !== undefined) {
+      unit = [];
+      shown.set(Number(index), unit);
+    } else if (unit !== undefined && line.includes('=')) unit.push(line);
+    else {
+      const [word = '', ...rest] = line.split(' ');
+      if (word !== '') facts.set(word, rest.join(' '));
+    }
+  }
+  return { facts, shown };
+}
+
+function number(text: string | undefined, shape: RegExp): number | undefined {
+  return text !== undefined && shape.test(text) ? Number(text) : undefined;
+}
+
+/** `STATE UNTIL TERMS [refuses-all]` */
+function leaseOf(text: string | undefined): NodeLook['lease'] | undefined {
+  const [word = '', , terms, ...facts] = (text ?? '').split(' ');
+  const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
+  if (state === undefined) return undefined;
+  const refusal = facts.includes('refuses-all') ? { refusesAll: true } : {};
+  return terms === undefined || terms === '-' ? { state } : { state, terms, ...refusal };
+}

@@ -1,0 +1,129 @@
+import { connect } from 'node:net';
+import { NodeSSH } from 'node-ssh';
+import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { remoteText } from '../remote-text.ts';
+import { fingerprint, hostKeyAlgorithms, KnownHosts, keyType, knownHostsName } from './known-hosts.ts';
+import { publicKeyOf } from './private-key.ts';
+import type { SshCredentials, SshLogin, Unreached } from './ssh-login.ts';
+import { loginName } from './ssh-login.ts';
+import { SshSession } from './ssh-session.ts';
+
+/** From the first packet to the login (ms): what a loop that looks every second can wait for. */
+const connectMs = 2_000;
+/** A host that falls silent is noticed after three of these (ms). */
+const keepaliveMs = 1_000;
+const keepaliveMisses = 2;
+
+/** Connects and logs in by key, to a host whose key is known, within `limitMs`. Never rejects. */
+export async function openSession(login: SshLogin, limitMs = connectMs): Promise<SshSession | Unreached> {
+  try {
+    const credentials = await login.read();
+    return await logIn(login, credentials, new KnownHosts(credentials.knownHosts), limitMs);
+  } catch (cause) {
+    if (cause instanceof UnderstudyError) return unusable(cause.message);
+    const why = cause instanceof Error ? cause.name : 'no reason given';
+    return unusable(`${loginName(login)}: no connection could be made (${why}).`);
+  }
+}
+
+async function logIn(
+  login: SshLogin,
+  credentials: SshCredentials,
+  known: KnownHosts,
+  limitMs: number,
+): Promise<SshSession | Unreached> {
+  const { host, port, user, places, agent } = login;
+  const privateKey = usableKey(login, credentials);
+  const keys = known.keysOf(host, port);
+  const serverHostKey = hostKeyAlgorithms(keys.accepted);
+  if (serverHostKey.length === 0) return unusable(unknownHost(login, keys.hasAuthority));
+  let refusal: string | undefined;
+  const socket = connect({ host, port, noDelay: true });
+  const ssh = new NodeSSH();
+  const connecting = ssh.connect({
+    sock: socket,
+    username: user,
+    ...(privateKey === undefined ? {} : { privateKey }),
+    ...(agent === undefined ? {} : { agent }),
+    // As an array: by default an empty login is tried first.
+    authHandler: [
+      ...(privateKey === undefined ? [] : ['publickey' as const]),
+      ...(agent === undefined ? [] : ['agent' as const]),
+    ],
+    readyTimeout: limitMs,
+    keepaliveInterval: keepaliveMs,
+    keepaliveCountMax: keepaliveMisses,
+    algorithms: { serverHostKey },
+    // Synchronous: ssh2 takes a promise for a yes.
+    hostVerifier: (key: Buffer): boolean => {
+      const verdict = known.judge(host, port, key);
+      if (verdict !== 'accepted') refusal = differentKey(login, key, verdict);
+      return verdict === 'accepted';
+    },
+  });
+  // node-ssh takes its own listener off when the login is done; an error after that would end the process.
+  ssh.connection?.on('error', () => undefined);
+  try {
+    await connecting;
+    return new SshSession(ssh, socket);
+  } catch (cause) {
+    socket.destroy();
+    return refusal === undefined ? why(login, cause, places.privateKey) : unusable(refusal);
+  }
+}
+
+/** One with a passphrase is left to the agent. Throws UnderstudyError when there is neither. */
+function usableKey({ agent, places }: SshLogin, { privateKey }: SshCredentials): string | undefined {
+  try {
+    publicKeyOf(privateKey, places.privateKey);
+    return privateKey.reveal();
+  } catch (cause) {
+    if (agent === undefined) throw cause;
+    return undefined;
+  }
+}
+
+/** For each negotiation that can fail, an algorithm that both this client and OpenSSH support. */
+const algorithmSettings: readonly (readonly [RegExp, string])[] = [
+  [/no matching key exchange/i, 'curve25519-sha256 to KexAlgorithms'],
+  [/no matching .*cipher/i, 'aes256-gcm@openssh.com to Ciphers'],
+  [/no matching .*MAC/, 'hmac-sha2-256-etm@openssh.com to MACs'],
+];
+
+function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
+  const { level, message = 'no reason given' } = cause as { level?: string; message?: string };
+  const name = loginName(login);
+  if (level === 'client-authentication') {
+    const keys = login.agent === undefined ? '' : ', nor one of your ssh-agent';
+    const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there.`;
+    return { state: 'unusable', detail, refusesKey: true };
+  }
+  const setting = algorithmSettings.find(([pattern]) => pattern.test(message));
+  if (setting !== undefined)
+    return unusable(
+      `${name}: ${remoteText(message)}. In its sshd_config, add ${setting[1]}, and reload sshd.`,
+    );
+  if (level === 'handshake' && /no matching/i.test(message))
+    return unusable(
+      `${name}: ${remoteText(message)}. Its host key may be of another kind than the one in ${login.places.knownHosts}; see with: ${keyscan(login)}`,
+    );
+  return { state: 'silent', detail: `${name} cannot be reached: ${remoteText(message)}` };
+}
+
+function unknownHost(login: SshLogin, hasAuthority: boolean): string {
+  const name = knownHostsName(login.host, login.port);
+  const authority = hasAuthority ? ' (its @cert-authority line is not supported)' : '';
+  return `The host key of ${name} is not in ${login.places.knownHosts}${authority}. Compare the key with the one on its console and add it: ${keyscan(login)}`;
+}
+
+function differentKey(login: SshLogin, key: Buffer, verdict: 'revoked' | 'different'): string {
+  const name = knownHostsName(login.host, login.port);
+  const shown = `${name} shows the ${remoteText(keyType(key))} key ${fingerprint(key)}`;
+  if (verdict === 'revoked') return `${shown}, which is @revoked in ${login.places.knownHosts}.`;
+  return `${shown}, but ${login.places.knownHosts} has another one: the host was reinstalled, or another machine answers in its place. If you know why, replace its line there: ${keyscan(login)}`;
+}
+
+const keyscan = ({ host, port }: SshLogin): string =>
+  `ssh-keyscan${port === 22 ? '' : ` -p ${port}`} ${host}`;
+
+const unusable = (detail: string): Unreached => ({ state: 'unusable', detail });

@@ -1,0 +1,216 @@
+import type { Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { NodeSSH, SSHExecCommandResponse } from 'node-ssh';
+import PQueue from 'p-queue';
+import type { ClientChannel, SFTPWrapper } from 'ssh2';
+import { Deadline } from '../../../redis/transport/deadline.ts';
+import { HeldProgram } from '../held-program.ts';
+import type { Answer } from '../question-channel.ts';
+import { remoteText } from '../remote-text.ts';
+
+export interface Command {
+  readonly command: string;
+  readonly stdin?: string;
+  /** No longer than this (ms), waiting for a free channel included. */
+  readonly limitMs: number;
+}
+
+/** The result of a command. */
+export type Ran =
+  | {
+      readonly kind: 'ended';
+      readonly code: number;
+      readonly stdout: string;
+      readonly stderr: string;
+      /** On the monotonic clock (performance.now), when it was sent and when its end was heard. */
+      readonly sentAt: number;
+      readonly heardAt: number;
+    }
+  /** Lost, or not ended in time: it may have run, or run still. */
+  | { readonly kind: 'lost'; readonly detail: string };
+
+/** Beside the held program. OpenSSH takes 10 sessions a connection (MaxSessions) and hosts are often set to fewer. */
+const mostChannels = 4;
+/** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1): OpenSSH says so when it has no session left. */
+const openFailed = 2;
+const retryMs = 20;
+const mostOutputBytes = 1_048_576;
+
+/** One connection that is logged in. It ends once and does not come back. */
+export class SshSession {
+  readonly #ssh: NodeSSH;
+  readonly #socket: Socket;
+  readonly #channels = new PQueue({ concurrency: mostChannels });
+  readonly #held: HeldProgram;
+  /** Resolves when the connection has ended, whoever ended it. */
+  readonly ended: Promise<'ended'>;
+  isOpen = true;
+  /** The held program is at work. */
+  isAsked = false;
+
+  constructor(ssh: NodeSSH, socket: Socket) {
+    this.#ssh = ssh;
+    this.#socket = socket;
+    this.#held = new HeldProgram(ssh);
+    this.ended = new Promise((resolve) => {
+      const end = () => {
+        this.isOpen = false;
+        resolve('ended');
+      };
+      if (socket.destroyed) end();
+      else socket.once('close', end);
+    });
+  }
+
+  /** Runs a command line. Never rejects. */
+  async run({ command, stdin, limitMs }: Command): Promise<Ran> {
+    return this.#inTurn(limitMs, (deadline) => this.#within(deadline, command, stdin));
+  }
+
+  /**
+   * Asks the held program, which `command` starts when it is not running. One question at a time: see `isAsked`. Never
+   * rejects. undefined: the program gives no answers here.
+   */
+  ask(question: string, command: string, limitMs: number): Promise<Ran | undefined> {
+    return this.#hold(limitMs, (deadline) => this.#held.ask(question, command, deadline));
+  }
+
+  /** Gives an order to the held program, in the same way. undefined: it does not run, and the order was not sent. */
+  order(order: string, limitMs: number): Promise<Ran | undefined> {
+    return this.#hold(limitMs, (deadline) => this.#held.order(order, deadline));
+  }
+
+  async #hold(
+    limitMs: number,
+    say: (deadline: Deadline) => Promise<Answer | 'late' | 'cut' | undefined>,
+  ): Promise<Ran | undefined> {
+    this.isAsked = true;
+    try {
+      return await this.#inTurn<Ran | undefined>(limitMs, async (deadline) => {
+        const answer = await say(deadline);
+        if (answer === 'cut') return lost('it ended without an answer');
+        if (answer !== 'late') return answer && { kind: 'ended', code: 0, stderr: '', ...answer };
+        // A question brings nothing back before its answer, so this says nothing about the connection. While others wait
+        // on it, the keepalives decide whether it is dead.
+        if (this.#channels.pending <= 1) this.close();
+        return lost('there was no answer in time');
+      });
+    } finally {
+      this.isAsked = false;
+    }
+  }
+
+  /** What a command prints, as it comes. Closing the stream ends it. */
+  stream(command: string, stdin: string): Promise<ClientChannel> {
+    return new Promise((resolve, reject) => {
+      const { connection } = this.#ssh;
+      if (connection === null) reject(new Error('the connection was lost'));
+      connection?.exec(command, (cause, channel) => {
+        if (cause !== undefined) return reject(cause);
+        channel.end(stdin);
+        resolve(channel);
+      });
+    });
+  }
+
+  /** The files of the login, for as long as the connection lasts. */
+  files(): Promise<SFTPWrapper> {
+    return this.#ssh.requestSFTP();
+  }
+
+  close(): void {
+    this.isOpen = false;
+    this.#socket.destroy();
+  }
+
+  async #inTurn<T>(limitMs: number, work: (deadline: Deadline) => Promise<T>): Promise<T | Ran> {
+    const deadline = new Deadline(limitMs);
+    const granted = Promise.withResolvers<'free'>();
+    const released = Promise.withResolvers<void>();
+    void this.#channels.add(() => {
+      granted.resolve('free');
+      return released.promise;
+    });
+    try {
+      const got = await deadline.race(Promise.race([granted.promise, this.ended]), 'late' as const);
+      if (got === 'free') return await work(deadline);
+      return lost(got === 'late' ? 'its connection was busy all the time' : 'the connection was lost');
+    } finally {
+      released.resolve();
+    }
+  }
+
+  async #within(deadline: Deadline, command: string, stdin: string | undefined): Promise<Ran> {
+    for (;;) {
+      const heardBefore = this.#socket.bytesRead;
+      const channels: ClientChannel[] = [];
+      const sentAt = performance.now();
+      const running = this.#execute(command, stdin, channels);
+      const result = await deadline.race(running, 'late' as const);
+      if (result === 'late') {
+        this.#abandon(channels, heardBefore);
+        return lost('there was no answer in time');
+      }
+      if (result === 'busy') {
+        this.#held.makeRoom();
+        await delay(Math.min(retryMs, deadline.left));
+        if (deadline.left > 0) continue;
+        return lost('the host opens no further session on the connection');
+      }
+      if ('kind' in result) return result;
+      const { code, signal, stdout, stderr } = result;
+      // node-ssh also reports a connection that was lost in the middle this way.
+      if (code === null)
+        return lost(signal === null ? 'the connection was lost' : `it was ended by ${signal}`);
+      return {
+        kind: 'ended',
+        code,
+        stdout: utf8(stdout),
+        stderr: utf8(stderr),
+        sentAt,
+        heardAt: performance.now(),
+      };
+    }
+  }
+
+  async #execute(
+    command: string,
+    stdin: string | undefined,
+    channels: ClientChannel[],
+  ): Promise<SSHExecCommandResponse | Ran | 'busy'> {
+    let bytes = 0;
+    const count = (chunk: Buffer): void => {
+      bytes += chunk.length;
+      if (bytes > mostOutputBytes) for (const channel of channels) channel.destroy();
+    };
+    try {
+      const result = await this.#ssh.execCommand(command, {
+        ...(stdin === undefined ? {} : { stdin }),
+        // Decoded once at the end: a character may be torn between two chunks.
+        encoding: 'latin1',
+        noTrim: true,
+        onStdout: count,
+        onStderr: count,
+        onChannel: (channel) => {
+          channel.on('error', () => undefined);
+          channels.push(channel);
+        },
+      });
+      // Its end may have been on the way already when the channel was given up.
+      return bytes > mostOutputBytes ? lost(`it said more than ${mostOutputBytes} bytes`) : result;
+    } catch (cause) {
+      if ((cause as { reason?: number }).reason === openFailed) return 'busy';
+      return lost(cause instanceof Error ? remoteText(cause.message) : 'the connection was lost');
+    }
+  }
+
+  /** A connection on which nothing came back is taken for dead, unless others wait on it, too. */
+  #abandon(channels: readonly ClientChannel[], heardBefore: number): void {
+    if (this.#channels.pending <= 1 || this.#socket.bytesRead === heardBefore) this.close();
+    else for (const channel of channels) channel.close();
+  }
+}
+
+const lost = (detail: string): Ran => ({ kind: 'lost', detail });
+
+const utf8 = (latin1: string): string => Buffer.from(latin1, 'latin1').toString('utf8');

@@ -1,0 +1,30 @@
+import type { BackupResult } from '../backup/manual-backup.ts';
+import type { PerformTask } from '../ports/task.ts';
+import { TaskRunner } from '../tasks/task-runner.ts';
+import type { ConnectedGroups, Connecting } from './connected-groups.ts';
+
+interface TaskOptions extends Pick<Connecting, 'store' | 'clock' | 'secrets'> {
+  readonly performTask?: PerformTask | undefined;
+  readonly tell: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
+}
+
+/** Gives tasks the controller's secrets, and lets manual backups take turns with scheduled ones. */
+export function taskRunnerFor(
+  { store, clock, secrets, performTask, tell }: TaskOptions,
+  groups: ConnectedGroups,
+  onEnd: (key: string) => void,
+): TaskRunner | undefined {
+  if (performTask === undefined || secrets === undefined) return undefined;
+  return new TaskRunner({
+    store,
+    clock,
+    onEnd,
+    onFault: (key, cause) => tell({ kind: 'fault', key, cause }),
+    perform: (task, { key, group, status, commandOptions }, control) => {
+      const work = (): Promise<unknown> =>
+        performTask(task, { group, status, commandOptions, secrets, runBy: 'controller', ...control });
+      const backups = task.kind === 'backup' ? groups.get(key)?.backups : undefined;
+      return backups?.manual(work as () => Promise<BackupResult>) ?? work();
+    },
+  });
+}

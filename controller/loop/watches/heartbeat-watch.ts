@@ -1,0 +1,73 @@
+import type { FailoverGroup, UnitSpec } from '../../../crd/failover-group.ts';
+import type { HeartbeatView } from '../../../reconcilers/facts/observation.ts';
+import { sourceOf } from '../../../reconcilers/facts/programs/heartbeat.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { ReadHeartbeat } from '../../ports/heartbeat.ts';
+import { unreadable } from '../../ports/sign-of-life.ts';
+
+/** How often a source is asked: so many times in the time that a program may be silent, and at least this often (ms). */
+const asksPerSilence = 6;
+const rarestMs = 10_000;
+const longestProblem = 300;
+
+/** The polling of one source. An edit replaces it, so that a reading of the old source never proves the new one. */
+interface Poll {
+  readonly source: string;
+  askedAt: number;
+  isPending: boolean;
+  view?: HeartbeatView;
+}
+
+/** Asks the sources of the programs' heartbeats. No look waits for them: each answer goes with the next look. */
+export class HeartbeatWatch {
+  readonly #clock: Clock;
+  readonly #read: ReadHeartbeat;
+  readonly #polls = new Map<string, Poll>();
+
+  constructor(clock: Clock, read: ReadHeartbeat) {
+    this.#clock = clock;
+    this.#read = read;
+  }
+
+  /** The last answers. Asks again when it is time. */
+  take(group: FailoverGroup, primary: GroupNode | undefined): readonly HeartbeatView[] {
+    return group.spec.units.flatMap((unit) => {
+      const { name, heartbeat } = unit;
+      if (heartbeat === undefined) return [];
+      const periodMs = Math.min(rarestMs, (heartbeat.staleAfterSeconds * 1000) / asksPerSilence);
+      const poll = this.#pollOf(name, sourceOf(heartbeat));
+      const isDue = this.#clock.now() - poll.askedAt >= periodMs && !poll.isPending;
+      if (isDue && primary !== undefined) void this.#ask(poll, group, unit, primary);
+      return poll.view ?? [];
+    });
+  }
+
+  #pollOf(unit: string, source: string): Poll {
+    const known = this.#polls.get(unit);
+    if (known?.source === source) return known;
+    const poll = { source, askedAt: Number.NEGATIVE_INFINITY, isPending: false };
+    this.#polls.set(unit, poll);
+    return poll;
+  }
+
+  async #ask(poll: Poll, group: FailoverGroup, unit: UnitSpec, primary: GroupNode): Promise<void> {
+    const { name } = unit;
+    const askedAt = this.#clock.now();
+    poll.askedAt = askedAt;
+    poll.isPending = true;
+    const reply = await this.#read(group, unit, primary).catch((cause: unknown) =>
+      unreadable(`${cause instanceof Error ? cause.message : String(cause)}.`.slice(0, longestProblem)),
+    );
+    poll.isPending = false;
+    const readAt = this.#clock.now();
+    if (reply.kind !== 'done') {
+      poll.view = { unit: name, readAt, problem: reply.message };
+      return;
+    }
+    const { ageSeconds, node } = reply.value;
+    const tookMs = readAt - askedAt;
+    const beat = ageSeconds === undefined ? {} : { beatAt: readAt - ageSeconds * 1000, tookMs };
+    poll.view = { unit: name, readAt, ...beat, ...(node === undefined ? {} : { node }) };
+  }
+}

@@ -1,0 +1,55 @@
+import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
+import { skipsVerification } from '../heartbeats/postgres/connect.ts';
+import type { SecretsPort } from '../ports/secrets.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { plainLoginWarning, smtpUrl } from './smtp-url.ts';
+
+export interface SecretProblem {
+  readonly kind: 'unreadable' | 'mailWithoutTls' | 'postgresUnverified';
+  /** Such as spec.notify[0].email.smtpFrom. */
+  readonly field: string;
+  readonly message: string;
+}
+
+const connectMs = 5_000;
+
+/** Reads every secret that the spec names, and reports those that are unreadable or unsafe. */
+export async function checkSecrets(
+  { spec, metadata: { namespace } }: FailoverGroup,
+  secrets: Pick<SecretsPort, 'read'>,
+): Promise<readonly SecretProblem[]> {
+  const checks = sourcesIn(spec, 'spec').map(async ([field, source]): Promise<readonly SecretProblem[]> => {
+    const isPassword = field.startsWith('spec.redis.auth.');
+    const found = (kind: SecretProblem['kind'], message: string | undefined): readonly SecretProblem[] =>
+      message === undefined
+        ? []
+        : [{ kind, field, message: message.startsWith(field) ? message : `${field}: ${message}` }];
+    try {
+      const value = await secrets.read(source, {
+        field,
+        isPassword,
+        ...(namespace === undefined ? {} : { namespace }),
+      });
+      const text = value.current.reveal().trim();
+      if (field.endsWith('.smtpFrom')) return found('mailWithoutTls', plainLoginWarning(smtpUrl(text)));
+      if (field.endsWith('.postgres.connectionFrom') && (await skipsVerification(text, connectMs)))
+        return found(
+          'postgresUnverified',
+          "As in psql, this sslmode does not fully verify the server's certificate, although it is valid. Set sslmode=verify-full.",
+        );
+      return [];
+    } catch (cause) {
+      if (cause instanceof UnderstudyError) return found('unreadable', cause.message);
+      throw cause;
+    }
+  });
+  return (await Promise.all(checks)).flat();
+}
+
+/** Every field that holds a secret source is named `…From`, so a new one is checked without a change here. */
+function sourcesIn(value: unknown, field: string): readonly (readonly [string, SecretSource])[] {
+  if (typeof value !== 'object' || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap((item, at) => sourcesIn(item, `${field}[${at}]`));
+  if (field.endsWith('From')) return [[field, value as SecretSource]];
+  return Object.entries(value).flatMap(([name, item]) => sourcesIn(item, `${field}.${name}`));
+}

@@ -1,0 +1,93 @@
+import type { SecretSource } from '../../crd/failover-group.ts';
+import type { Notice } from '../../crd/notice-status.ts';
+import { isoTime } from '../../reconcilers/facts/iso-time.ts';
+import type { Recipient } from '../../reconcilers/notices/recipients.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
+import { MessageSink, type SinkTerms } from './message-sink.ts';
+import type { OnRecord } from './sink.ts';
+
+export interface Outage {
+  readonly since: number;
+  readonly message: string;
+}
+
+const subject = 'store';
+/** Above the IDs of the recorded outbox. */
+const firstId = 1_000_000_000;
+const maxQueued = 10;
+
+/** One sink's notifications about an unreachable store. They are queued in memory, since the outbox is in that store. */
+export class StoreNotices {
+  readonly #recipient: Recipient;
+  readonly #terms: SinkTerms;
+  readonly #sink: MessageSink;
+  #outbox: Notice[] = [];
+  #firing: Notice | undefined;
+  #lastId = firstId;
+
+  constructor(recipient: Recipient, terms: SinkTerms) {
+    this.#recipient = recipient;
+    this.#terms = terms;
+    this.#sink = new MessageSink(terms);
+  }
+
+  /** Nothing is firing or waiting for delivery. */
+  get isIdle(): boolean {
+    return this.#firing === undefined && this.#outbox.length === 0;
+  }
+
+  update(stored: OnRecord, outage: Outage | undefined): void {
+    const { name, afterMs } = this.#recipient;
+    if (outage !== undefined && this.#terms.clock.now() - outage.since >= afterMs)
+      this.#firing ??= this.#queue(
+        'firing',
+        'No failover is possible: status cannot be saved',
+        outage.message,
+      );
+    if (outage === undefined && this.#firing !== undefined) {
+      this.#queue('resolved', 'Status can be saved again', 'The controller has reached its store again.');
+      this.#firing = undefined;
+    }
+    const delivered = this.#sink.report?.delivered ?? [];
+    this.#outbox = this.#outbox.filter(({ id }) => !delivered.includes(id)).slice(-maxQueued);
+    const troubles = [this.#firing ?? []].flat().map(({ kind, severity, title, text, time }) => ({
+      subject,
+      reason: Reason.StoreUnavailable,
+      since: time,
+      reasonSince: time,
+      told: [name],
+      as: { kind, severity, title, text },
+    }));
+    this.#sink.offer({
+      ...stored,
+      status: { notices: { last: this.#lastId, outbox: this.#outbox, troubles } },
+    });
+  }
+
+  #queue(state: Notice['state'], title: string, text: string): Notice | undefined {
+    const { name, kinds } = this.#recipient;
+    const kind = (['ProtectionLost', 'ActionNeeded'] as const).find((one) => kinds.includes(one));
+    if (kind === undefined) return undefined;
+    this.#lastId += 1;
+    const time = isoTime(this.#terms.clock.now());
+    const notice: Notice = {
+      id: this.#lastId,
+      kind,
+      state,
+      subject,
+      severity: 'critical',
+      title,
+      text,
+      time,
+      to: [name],
+    };
+    this.#outbox.push(notice);
+    return notice;
+  }
+}
+
+/** The secret sources in a sink's settings: the fields whose names end in From. */
+export function sourcesOf(spec: SinkTerms['spec']): SecretSource[] {
+  const fields = Object.values(spec).flatMap((service) => Object.entries(service ?? {}));
+  return fields.flatMap(([name, source]) => (name.endsWith('From') ? [source as SecretSource] : []));
+}

@@ -1,0 +1,41 @@
+import type { Status } from '../../crd/status.ts';
+import { connectGroups } from '../connect-group.ts';
+import type { GroupAccess } from '../ports/group-access.ts';
+import type { GroupNode } from '../ports/group-nodes.ts';
+
+type Source = Pick<GroupAccess, 'group' | 'secrets'>;
+
+interface ConnectOptions {
+  readonly status?: Status;
+  readonly commandTimeoutMs?: number;
+}
+
+/** Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws UnderstudyError. */
+export function connectNodes(
+  { group, secrets }: Source,
+  { status = {}, commandTimeoutMs = 2_000 }: ConnectOptions = {},
+): Promise<readonly GroupNode[]> {
+  return connectGroups({ secrets, commandTimeoutMs, connectionPrefix: 'understudy-look' })(group, status);
+}
+
+export function closeNodes(nodes: readonly GroupNode[]): void {
+  for (const { redis, host, fence } of nodes) {
+    redis.close();
+    host?.close();
+    fence?.close();
+  }
+}
+
+/** Connects for the duration of `use`. */
+export async function withNodes<T>(
+  source: Source,
+  use: (nodes: readonly GroupNode[]) => Promise<T>,
+  options: ConnectOptions = {},
+): Promise<T> {
+  const nodes = await connectNodes(source, options);
+  try {
+    return await use(nodes);
+  } finally {
+    closeNodes(nodes);
+  }
+}

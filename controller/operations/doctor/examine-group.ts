@@ -1,0 +1,168 @@
+import { stat } from 'node:fs/promises';
+import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
+import { type Examination, examination, examine } from '../../../reconcilers/doctor/examine.ts';
+import type { Ailment, ExaminedNode, Patient } from '../../../reconcilers/doctor/patient.ts';
+import { examinedSettings } from '../../../reconcilers/doctor/redis-checks.ts';
+import { derive } from '../../../reconcilers/facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
+import { recordedFindings } from '../../../reconcilers/findings/current.ts';
+import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { startupConfig } from '../../execute/startup-config.ts';
+import { NodeScript } from '../../hosts/ssh/node-script.ts';
+import { checkSecrets, type SecretProblem } from '../../notify/secret-checks.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { TaskContext } from '../../ports/task.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { fileAdvice } from '../../render/controller-advice.ts';
+import { Looker } from '../look.ts';
+import { refusedClients } from '../redis-clients.ts';
+import { machineExam } from './machine-exam.ts';
+
+type Context = Omit<TaskContext, 'say' | 'signal'>;
+
+/** Probes a group and runs the checks that are too costly for every pass. Changes nothing. */
+export async function examineGroup(
+  context: Context,
+  isControllerRunning: boolean = context.runBy === 'controller',
+): Promise<Examination> {
+  const { group: document, status } = context;
+  const recorded = isControllerRunning ? recordedFindings(status, Date.now()) : undefined;
+  let all: readonly GroupNode[];
+  try {
+    all = await context.connect();
+  } catch (error) {
+    // A command's own lack of access says nothing about the group.
+    if (!(error instanceof UnderstudyError) || context.runBy === 'command') throw error;
+    const unconnected = reported(
+      {},
+      { reason: Reason.Unconnected, severity: 'critical', message: error.message },
+    );
+    return examination(document.spec, inOrder([...(recorded ?? []), unconnected]), []);
+  }
+  const source = {
+    group: document,
+    secrets: context.secrets,
+    controllerAdvice: fileAdvice(document.metadata.name),
+    location: document.metadata.name,
+    commandOptions: context.commandOptions,
+    record: async () => ({ status, generation: status.observedGeneration ?? 0 }),
+    isControllerRunning: async () => isControllerRunning,
+  };
+  const look = await new Looker(source, all).patientLook();
+  const group = derive({ ...look.situation, status: look.decision.status });
+  const primary = look.decision.verdict.current;
+  const script = (await NodeScript.read()).version;
+  const patient: Patient = {
+    group,
+    primary,
+    recorded,
+    nodes: await Promise.all(all.map((node) => examined(node, group, { primary, script, all }))),
+    hasController: isControllerRunning || look.controllers.length > 0,
+    // During a rotation, the controller itself may try a password that a node does not accept yet.
+    refusedLogins: status.passwordRotation === undefined ? await refusedLogins(all) : [],
+    openSecrets: await openSecrets(document),
+  };
+  return examine(patient, (await checkSecrets(document, context.secrets)).map(secretAilment));
+}
+
+const secretSubjects: Readonly<Record<SecretProblem['kind'], string>> = {
+  unreadable: 'unreadable-secret',
+  mailWithoutTls: 'mail-without-tls',
+  postgresUnverified: 'postgres-unverified',
+};
+
+const secretAilment = ({ kind, field, message }: SecretProblem): Ailment => ({
+  subject: secretSubjects[kind],
+  about: field,
+  urgency: 2,
+  message,
+});
+
+/** How long (s) a refused login is news. */
+const newsSeconds = 600;
+
+async function refusedLogins(nodes: readonly GroupNode[]): Promise<Patient['refusedLogins']> {
+  return (await refusedClients(nodes))
+    .filter(({ age }) => age < newsSeconds)
+    .map(({ node, address, program }) => ({
+      node,
+      who: `${address.replace(/:\d+$/, '')}${program === undefined ? '' : ` (${program})`}`,
+    }));
+}
+
+interface Surroundings {
+  readonly primary: string | undefined;
+  readonly script: string;
+  readonly all: readonly GroupNode[];
+}
+
+async function examined(
+  node: GroupNode,
+  group: GroupFacts,
+  { primary, script, all }: Surroundings,
+): Promise<ExaminedNode> {
+  const facts = group.nodes.find(({ name }) => name === node.name) as NodeFacts;
+  const others = all.filter(({ name }) => name !== node.name);
+  const peers = new Map(others.map(({ name, endpoint }) => [`${endpoint.host}:${endpoint.port}`, name]));
+  const nowSeconds = Date.now() / 1000;
+  const [told, settings, off, config] = await Promise.all([
+    node.host?.examine?.(others.map(({ endpoint }) => endpoint)),
+    settingsOf(node),
+    node.fence?.isOff(),
+    startupConfig(node),
+  ]);
+  const isStanding = node.name === primary;
+  return {
+    facts,
+    machine: told?.kind === 'done' ? machineExam(told.value, { nowSeconds, script, peers }) : undefined,
+    ...(told === undefined || told.kind === 'done' ? {} : { examFailure: told }),
+    settings,
+    ...(config?.kind === 'done' ? { config: config.value } : {}),
+    logs: isStanding ? await logsOf(node, facts, group) : {},
+    // refused: it is not off, as it should be.
+    ...(off?.kind === 'unknown' ? { fenceProblem: off.message } : {}),
+  };
+}
+
+async function settingsOf(node: GroupNode): Promise<Readonly<Record<string, string>>> {
+  const client = node.direct?.();
+  try {
+    const answers = await Promise.all(
+      examinedSettings.map((name) => client?.callBuffer('CONFIG', 'GET', name) as Promise<Buffer[]>),
+    );
+    return Object.fromEntries(answers.map(([name, value]) => [String(name), String(value)]));
+  } catch {
+    return {};
+  } finally {
+    client?.disconnect();
+  }
+}
+
+/** Of the programs that should run there and do not. */
+async function logsOf(
+  node: GroupNode,
+  { host }: NodeFacts,
+  { held }: GroupFacts,
+): Promise<ExaminedNode['logs']> {
+  const units = host.state === 'answers' ? host.units : [];
+  const down = units.filter(
+    ({ name, state }) => !['running', 'starting'].includes(state) && !held.some((one) => one.name === name),
+  );
+  const logs = down.map(async ({ name }) => {
+    const told = await node.host?.logOf?.(name);
+    return [name, told?.kind === 'done' ? told.value : []] as const;
+  });
+  return Object.fromEntries(await Promise.all(logs));
+}
+
+/** Files of secrets that everybody on this machine may read. */
+async function openSecrets({ spec }: FailoverGroup): Promise<readonly string[]> {
+  const sources: readonly (SecretSource | undefined)[] = [
+    spec.redis.auth?.passwordFrom,
+    spec.ssh?.privateKeyFrom,
+  ];
+  const files = sources.flatMap((source) => source?.file ?? []);
+  const modes = await Promise.all(files.map((file) => stat(file).catch(() => undefined)));
+  return files.filter((_file, at) => ((modes[at]?.mode ?? 0) & 0o004) !== 0);
+}

@@ -1,0 +1,168 @@
+import { isTrue } from '../../reconcilers/facts/condition-of.ts';
+import type { NodeObservation, Observation } from '../../reconcilers/facts/observation.ts';
+import type { Situation } from '../../reconcilers/facts/situation.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
+import { reconcile } from '../../reconcilers/reconcile.ts';
+import { recordedRival } from '../../reconcilers/report/other-controller.ts';
+import { controllerPrefix } from '../connect-group.ts';
+import { Observer } from '../loop/observe.ts';
+import { overridesOf } from '../loop/overrides.ts';
+import type { GroupAccess } from '../ports/group-access.ts';
+import type { GroupNode } from '../ports/group-nodes.ts';
+import type { Look } from '../render/look.ts';
+import { monotonicClock } from '../time/monotonic-clock.ts';
+import { closeNodes, connectNodes } from './connect-nodes.ts';
+import { recalled } from './recalled-memory.ts';
+
+export type LookSource = Pick<
+  GroupAccess,
+  | 'group'
+  | 'specProblem'
+  | 'location'
+  | 'commandOptions'
+  | 'controllerAdvice'
+  | 'secrets'
+  | 'record'
+  | 'isControllerRunning'
+>;
+
+const commandTimeoutMs = 500;
+const patienceMs = 8_000;
+const pauseMs = 200;
+
+const silentHosts = ({ situation }: Look): readonly NodeObservation[] =>
+  situation.observation.nodes.filter(({ host }) => host.state === 'silent');
+
+/** A Redis timed out although status has it as reachable. On a busy machine, this process may be the slow one. */
+const hasUnconfirmedTimeout = ({ situation, recorded }: Look): boolean =>
+  situation.observation.nodes.some(
+    ({ name, redis }) =>
+      redis.state === 'silent' && recorded.nodes?.some((node) => node.name === name && node.reachable),
+  );
+
+const isProbablySlow = (look: Look): boolean =>
+  silentHosts(look).some(({ redis }) => redis.state === 'answers') ||
+  (look.controllerRunning && hasUnconfirmedTimeout(look));
+
+/** The running controller reaches every node, and this process does not. */
+const contradictsController = (look: Look): boolean =>
+  look.controllerRunning &&
+  isTrue(look.recorded, 'Ready') &&
+  isTrue(look.recorded, 'FailoverReady') &&
+  isProbablySlow(look);
+
+/** Looks at a group's nodes and changes nothing there: no call is made that asks for a claim. */
+export class Looker {
+  readonly #access: LookSource;
+  readonly #nodes: readonly GroupNode[];
+  readonly #clock = monotonicClock();
+  readonly #observer = new Observer(this.#clock);
+
+  constructor(access: LookSource, nodes: readonly GroupNode[]) {
+    this.#access = access;
+    this.#nodes = nodes;
+  }
+
+  /** Throws UnderstudyError when a secret is missing or a host cannot be reached by this version. */
+  static async connect(access: LookSource): Promise<Looker> {
+    const { status } = await access.record();
+    return new Looker(access, await connectNodes(access, { status, commandTimeoutMs }));
+  }
+
+  /** Probes a second time after a timeout: the first connection may be slow. */
+  async patientLook(): Promise<Look> {
+    const look = await this.look();
+    return silentHosts(look).length === 0 && !hasUnconfirmedTimeout(look) ? look : this.#lookAgain();
+  }
+
+  /**
+   * Before a change: a busy machine may need seconds for a login, and refusing the change would be wrong. So a host is
+   * asked again for a while when its Redis answers, since then the machine is up. So is a Redis that the controller reaches.
+   */
+  async lookBeforeChange(isSlow = isProbablySlow): Promise<Look> {
+    const end = this.#clock.now() + patienceMs;
+    let look = await this.patientLook();
+    while (isSlow(look) && this.#clock.now() < end) {
+      await this.#clock.sleep(pauseMs);
+      look = await this.#lookAgain();
+    }
+    return look;
+  }
+
+  /** A host that was silent gets its whole time to answer again. */
+  #lookAgain(): Promise<Look> {
+    return this.look(new Observer(this.#clock));
+  }
+
+  async look(observer = this.#observer): Promise<Look> {
+    const { location, group, commandOptions, controllerAdvice, specProblem } = this.#access;
+    const [record, controllerRunning, observation] = await Promise.all([
+      this.#access.record(),
+      this.#access.isControllerRunning(),
+      observer.observe(this.#nodes),
+    ]);
+    const controllers = await this.#controllers(observation);
+    const now = this.#clock.now();
+    const invalid =
+      specProblem === undefined ? undefined : { reason: Reason.SpecInvalid, message: specProblem };
+    const problem = (controllerRunning ? recordedRival(record.status) : undefined) ?? invalid;
+    const situation: Situation = {
+      spec: group.spec,
+      generation: record.generation,
+      overrides: overridesOf(group.metadata.annotations ?? {}),
+      status: record.status,
+      observation,
+      memory: recalled(record.status, { observation, now }),
+      now,
+      ...(problem === undefined ? {} : { problem }),
+      isUnattended: !controllerRunning && controllers.length === 0,
+      ...(commandOptions === undefined ? {} : { commandOptions }),
+    };
+    return {
+      document: { location, group, commandOptions, controllerAdvice },
+      controllerRunning,
+      controllers,
+      recorded: record.status,
+      ...(record.problem === undefined ? {} : { recordProblem: record.problem }),
+      situation,
+      decision: reconcile(situation),
+    };
+  }
+
+  /** The controllers' addresses, from the node that most are connected to: each keeps a connection to every node. */
+  async #controllers({ nodes }: Observation): Promise<readonly string[]> {
+    const name = `${controllerPrefix}:${this.#access.group.metadata.name}`;
+    const answering = nodes.filter(({ redis }) => redis.state === 'answers').map((node) => node.name);
+    const asked = this.#nodes.filter((node) => answering.includes(node.name));
+    const lists = await Promise.all(asked.map(({ redis }) => redis.controllers?.(name) ?? []));
+    const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
+    // One controller has a connection for each node, and two nodes may have led it to one server.
+    const isDoubled = nodes.some(
+      ({ redis }) => redis.state === 'unusable' && redis.sameServerAs !== undefined,
+    );
+    return isDoubled ? longest.slice(0, 1) : longest;
+  }
+
+  close(): void {
+    closeNodes(this.#nodes);
+  }
+}
+
+/** One look with connections of its own. */
+export async function lookOnce(access: GroupAccess): Promise<Look> {
+  return withLooker(access, (looker) => looker.lookBeforeChange(contradictsController));
+}
+
+/** The same for a command that changes something if all is well. */
+export async function lookBeforeChange(access: GroupAccess): Promise<Look> {
+  return withLooker(access, (looker) => looker.lookBeforeChange());
+}
+
+async function withLooker(access: GroupAccess, look: (looker: Looker) => Promise<Look>): Promise<Look> {
+  const looker = await Looker.connect(access);
+  try {
+    return await look(looker);
+  } finally {
+    looker.close();
+  }
+}

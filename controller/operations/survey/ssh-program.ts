@@ -1,0 +1,60 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { lastLine } from '../../hosts/ssh/remote-text.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+
+/** An unreachable machine fails after 10 s, and one that is lost later after 30 s. */
+const batchOptions = ['-T', '-oBatchMode=yes', '-oConnectTimeout=10', '-oServerAliveInterval=10'];
+
+interface RemoteProgram {
+  readonly command: string;
+  readonly stdin?: string;
+}
+
+interface SshResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs this machine's ssh, with the operator's settings and keys. Exit code 255 is ssh's own. */
+export async function ssh(args: readonly string[], stdin = ''): Promise<SshResult> {
+  const child = spawn('ssh', [...batchOptions, ...args]);
+  // A host that ends early closes the pipe: its exit code says why.
+  child.stdin.on('error', () => undefined).end(stdin);
+  const [stdout, stderr, code] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'close').then(
+      ([ended]) => (ended as number | null) ?? 255,
+      (cause: Error) => {
+        throw new UnderstudyError('BadUsage', `ssh cannot be run here: ${cause.message}.`, { cause });
+      },
+    ),
+  ]);
+  return { code, stdout, stderr };
+}
+
+export function identityOptions(identity: string | undefined): string[] {
+  if (identity === undefined) return [];
+  // ssh itself only warns, and continues without the key.
+  if (!existsSync(identity))
+    throw new UnderstudyError('BadUsage', `--identity: there is no file ${identity}.`);
+  return ['-i', identity];
+}
+
+/** Runs a command that inspects a machine, and returns its stdout. Throws UnderstudyError. */
+export async function runOverSsh(
+  place: string,
+  options: readonly string[],
+  { command, stdin }: RemoteProgram,
+): Promise<string> {
+  const { code, stdout, stderr } = await ssh([...options, '--', place, command], stdin);
+  if (code === 0) return stdout;
+  const why = lastLine(stderr).replace(/\.$/, '') || `exit code ${code}`;
+  const advice =
+    code === 255 ? ` This must work without a question: ssh ${place} true` : ' It needs root there, by sudo.';
+  throw new UnderstudyError('BadUsage', `${place} cannot be examined: ${why}.${advice}`);
+}

@@ -1,0 +1,22 @@
+import { operatorCommand } from '../../reconcilers/facts/operator-command.ts';
+import type { GroupAccess } from '../ports/group-access.ts';
+
+/** Whether a controller is running, or likely to be back soon. */
+export const expectsController = async (access: GroupAccess): Promise<boolean> =>
+  access.isRemote === true || access.isControllerRunning();
+
+/** Why a submitted request has to wait, as the end of a message. */
+export async function nobodyActs(access: GroupAccess): Promise<string | undefined> {
+  if (!(await expectsController(access)))
+    return `${access.controllerAdvice.absent}. The next one that starts acts on it.`;
+  if (!access.group.spec.paused) return undefined;
+  return `The group is paused, so the controller acts on it when you run: ${operatorCommand(access, 'resume')}`;
+}
+
+/** Why a command that needs an active controller throughout cannot start. */
+export async function whyNotNow(access: GroupAccess): Promise<string | undefined> {
+  if (!(await access.isControllerRunning()))
+    return `${access.controllerAdvice.absent}, and this needs one. Start it, then run this again.`;
+  if (!access.group.spec.paused) return undefined;
+  return `The group is paused. Run this again after: ${operatorCommand(access, 'resume')}`;
+}

@@ -1,0 +1,99 @@
+import type { FailoverGroup, FailoverGroupSpec, SecretSource } from '../../crd/failover-group.ts';
+import type { ParsedGroup } from '../../crd/parse.ts';
+import type { Status } from '../../crd/status.ts';
+import type { Advice } from '../../reconcilers/reasons.ts';
+import type { SecretsPort } from './secrets.ts';
+
+/** The options that select a group. Only controller/access interprets them. */
+export interface GroupChoice {
+  /** --file: a file or a folder. */
+  readonly file: string;
+  /** --group: required when there are several. */
+  readonly group?: string | undefined;
+  readonly stateDir?: string | undefined;
+  readonly namespace?: string | undefined;
+  readonly kubeconfig?: string | undefined;
+}
+
+/** What the controller wrote last. */
+export interface RecordedStatus {
+  readonly generation: number;
+  readonly status: Status;
+  /** Why the record could not be read or understood. */
+  readonly problem?: string;
+}
+
+/** The spec fields that commands change. */
+export type SpecEdit = Partial<Pick<FailoverGroupSpec, 'primary' | 'paused'>>;
+
+/** How messages refer to the controller of a group. */
+export interface ControllerAdvice {
+  /** A clause without a full stop, such as "No controller is running on this machine". */
+  readonly absent: string;
+  /** How to start it. Ends with a command. */
+  readonly start: Advice;
+}
+
+export interface WritableSecret {
+  /** For messages: a path, or a key of a Secret. */
+  readonly location: string;
+  /** Replaces the value atomically, and makes sure that the controller gets it. */
+  write(value: string): Promise<void>;
+}
+
+/** How commands and the web UI reach one group, wherever it is stored. Methods reject with UnderstudyError. */
+export interface GroupAccess {
+  /** The result of `read` when the group was opened. */
+  readonly group: FailoverGroup;
+  /** For messages: a path, or NAMESPACE/NAME. */
+  readonly location: string;
+  /** The options that select this group in a printed command; undefined if it needs none. */
+  readonly commandOptions: string | undefined;
+  readonly controllerAdvice: ControllerAdvice;
+  /**
+   * The controller runs on other machines, under a supervisor. The caller may lack its network and secrets, and an
+   * absent controller is expected back.
+   */
+  readonly isRemote?: boolean;
+  /** The stored spec is invalid, and `group` has the last valid one. */
+  readonly specProblem?: string;
+  /** Resolves secrets with the caller's rights. */
+  readonly secrets: Pick<SecretsPort, 'read'>;
+  /** The current spec and metadata. The annotations include submitted requests. */
+  read(): Promise<FailoverGroup>;
+  /** The current record, even while the spec is invalid. */
+  record(): Promise<RecordedStatus>;
+  /** Calls `onChange` whenever spec, requests or status may have changed. Returns a function that stops it. */
+  watch(onChange: () => void): () => void;
+  /** Changes all given fields or none. Resolves with whether anything changed. */
+  editSpec(edit: SpecEdit): Promise<boolean>;
+  /**
+   * Submits a request by computing an annotation from its current value. The empty string means no request, and
+   * withdraws one. Concurrent calls lose nothing, so `edit` may run more than once.
+   */
+  request(annotation: string, edit: (value: string) => string): Promise<void>;
+  /** Rejects with NotSupported if a command cannot change this secret. */
+  writableSecret(source: SecretSource): Promise<WritableSecret>;
+  /** False only if it is known that no controller would act on a request. */
+  isControllerRunning(): Promise<boolean>;
+  /** The tool whose next sync would undo this edit, such as "Argo CD". Ask before making the edit. */
+  revertedBy(edit: SpecEdit): Promise<string | undefined>;
+  close(): void;
+}
+
+/** A stored document, which may be invalid. */
+export interface ListedDocument
+  extends Pick<
+    GroupAccess,
+    'location' | 'commandOptions' | 'controllerAdvice' | 'record' | 'isControllerRunning'
+  > {
+  readonly parsed: ParsedGroup;
+}
+
+/** All documents of a file, folder or namespace. */
+export interface Listing {
+  readonly location: string;
+  readonly documents: readonly ListedDocument[];
+  /** The message for a listing without documents. */
+  readonly whenEmpty: string;
+}

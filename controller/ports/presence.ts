@@ -1,0 +1,19 @@
+/** A controller's connection to a Redis server. */
+export interface ControllerConnection {
+  readonly group: string;
+  /** host:port, as the server sees it. */
+  readonly address: string;
+  readonly idleSeconds: number;
+  /** Its age relative to the connection that asked. */
+  readonly rank: 'older' | 'own' | 'newer';
+}
+
+/** Shows which controllers use a Redis server. Lists are undefined when the server is unreachable. */
+export interface PresencePort {
+  /** Lists them over the controller's own connection, which the others can see. */
+  list(): Promise<readonly ControllerConnection[] | undefined>;
+  /** Lists them over a temporary connection that does not count as a controller's. */
+  peek(): Promise<readonly ControllerConnection[] | undefined>;
+  /** Resets the idle time of the controller's own connection. Resolves with whether the server answered. */
+  touch(): Promise<boolean>;
+}

@@ -1,0 +1,23 @@
+import type { FailoverGroup } from '../../crd/failover-group.ts';
+import type { Task } from '../../crd/requests/task-request.ts';
+import type { Status } from '../../crd/status.ts';
+import type { GroupNode } from './group-nodes.ts';
+import type { SecretsPort } from './secrets.ts';
+
+/** What a task may use. The controller provides it, or the command when no controller takes the request. */
+export interface TaskContext {
+  readonly group: FailoverGroup;
+  readonly status: Status;
+  readonly commandOptions?: string | undefined;
+  readonly secrets: Pick<SecretsPort, 'read'>;
+  readonly runBy: 'controller' | 'command';
+  /** The task's own connections, without a claim. They are closed when it ends. Throws UnderstudyError. */
+  connect(): Promise<readonly GroupNode[]>;
+  /** Reports progress. The text goes into status, so it must hold no secret. */
+  say(step: string): void;
+  /** Aborted when the request is withdrawn, the task times out or the controller stops. */
+  readonly signal: AbortSignal;
+}
+
+/** Does a task in the controller. The result is plain JSON. */
+export type PerformTask = (task: Task, context: Omit<TaskContext, 'connect'>) => Promise<unknown>;

@@ -1,0 +1,30 @@
+/** Control characters, line separators, and the marks that reorder the text around them. */
+const unsafe = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
+const named: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+
+const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
+
+/** JSON.stringify leaves everything from DEL upwards alone, so those get the form that is also valid in JSON. */
+function escaped(character: string): string {
+  const code = character.charCodeAt(0);
+  return named[character] ?? (code < 0x20 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`);
+}
+
+/** Untrusted text as one line that a terminal displays and never interprets. Bytes that are not UTF-8 are shown as `\xff`. */
+export function terminalText(value: string | Buffer): string {
+  const text = value.toString();
+  if (typeof value === 'string' || value.equals(Buffer.from(text))) return text.replace(unsafe, escaped);
+  return terminalText(
+    value.toString('latin1').replace(/[\x7f-\xff]/g, (one) => `\\x${hex(one.charCodeAt(0), 2)}`),
+  );
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences of `Paint` begin with ESC
+const layoutAndColours = /([\n\t]|\x1b\[(?:1|2|22|3[1239])m)/;
+
+/** The same for all that a command prints: line breaks and tabs stay, and so do our own colours if they are on. */
+export const terminalOutput = (text: string, hasColours: boolean): string =>
+  text
+    .split(hasColours ? layoutAndColours : /([\n\t])/)
+    .map((part, at) => (at % 2 === 0 ? terminalText(part) : part))
+    .join('');

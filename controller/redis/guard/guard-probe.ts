@@ -1,0 +1,56 @@
+import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';
+import type { Answer, Command } from '../transport/connection.ts';
+import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
+import { isGuardUser, permissionTrial } from './guard-users.ts';
+
+/** While a permission is missing, only one full probe in this many asks again: each refusal goes to the ACL LOG. */
+const probesBetween = 6;
+
+export const isDenial = (answer: Answer | undefined): boolean =>
+  answer !== undefined && 'error' in answer && /^(NOPERM|ERR unknown command)/.test(answer.error);
+
+/** The part of a full probe that reads the resync guard. */
+export class GuardProbe {
+  static readonly questions: readonly Command[] = [permissionTrial, listUsers, countCommands];
+
+  readonly options: GuardOptions;
+  /** The connection on which the permissions were confirmed. */
+  #allowedOver: object | undefined;
+  #probesLeft = 0;
+  #users: Answer | undefined;
+  #counts: Answer | undefined;
+
+  constructor(options: GuardOptions) {
+    this.options = options;
+  }
+
+  /** Call this once for each full probe, since it counts them. */
+  commands(connection: object): readonly Command[] {
+    if (this.#allowedOver === connection) return [listUsers, countCommands];
+    this.#probesLeft -= 1;
+    return this.#probesLeft < 0 ? GuardProbe.questions : [];
+  }
+
+  take(connection: object, answerTo: (question: Command) => Answer | undefined): void {
+    const users = answerTo(listUsers);
+    if (users === undefined) return;
+    if (isDenial(users) || isDenial(answerTo(permissionTrial))) this.denied();
+    else if ('value' in users) {
+      this.#allowedOver = connection;
+      this.#users = users;
+      this.#counts = answerTo(countCommands);
+    }
+  }
+
+  /** The server has refused an ACL command. */
+  denied(): void {
+    this.#allowedOver = undefined;
+    this.#users = undefined;
+    this.#probesLeft = probesBetween;
+  }
+
+  view(info: Answer | undefined, masteruser: string | undefined): GuardView {
+    if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
+    return new GuardState(this.options, { info, masteruser, users: this.#users, counts: this.#counts }).view;
+  }
+}

@@ -1,0 +1,128 @@
+import type { Outcome } from '../../../reconcilers/action.ts';
+import type { Reply } from '../../ports/redis-node.ts';
+import { list } from '../answers.ts';
+import { failureOf } from '../epoch-claim.ts';
+import { isWithoutAclFile } from '../node-password.ts';
+import { RedisReason, refused } from '../refusals.ts';
+import { type SaveKind, stampOfInfo, unsafeCount } from '../save-stamp.ts';
+import { type Answer, type Command, textOf } from '../transport/connection.ts';
+import { type GuardProbe, isDenial } from './guard-probe.ts';
+import { countCommands, GuardState, listUsers } from './guard-state.ts';
+import { guardUser, switchUser } from './guard-users.ts';
+import type { ReplicationLogin } from './replication-login.ts';
+
+/** Pipelines commands on one claimed connection, and so to one server process. An error reply counts as an answer. */
+export type Pipeline = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
+
+/** Redis sends masteruser only together with a password. The node script knows this value, too. */
+const placeholder = 'understudy-no-password';
+
+const saveCommands: Readonly<Record<SaveKind, Command>> = {
+  configRewrites: ['config', 'REWRITE'],
+  aclSaves: ['acl', 'SAVE'],
+};
+
+const done: Outcome = { kind: 'done' };
+
+const outcomeOf = (reply: Reply<readonly Answer[]>): Outcome =>
+  reply.kind === 'done' ? (failureOf({ kind: 'answered', answers: reply.value }) ?? done) : reply;
+
+type Step = (state: GuardState, run: Pipeline) => Promise<Outcome>;
+
+/** Changes the resync guard of one server. Every save of its ACL users goes through here, so that no admission reaches the disk. */
+export class ResyncGuard {
+  readonly #probe: GuardProbe;
+  readonly #login: ReplicationLogin | undefined;
+  readonly #open: () => Promise<Reply<Pipeline>>;
+
+  constructor(probe: GuardProbe, login: ReplicationLogin | undefined, open: () => Promise<Reply<Pipeline>>) {
+    this.#probe = probe;
+    this.#login = login;
+    this.#open = open;
+  }
+
+  admit(replicas: readonly string[], runId: string): Promise<Outcome> {
+    return this.#with(async (state, run) => {
+      if (state.current.runId !== runId)
+        return refused(
+          RedisReason.NotConnected,
+          'Nothing was changed: Redis has restarted since it was checked.',
+        );
+      const reply = await run(state.admit(replicas));
+      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
+      return outcomeOf(reply);
+    });
+  }
+
+  /** Switches the replication login. The caller rewrites the config file, and retries until that has worked. */
+  async set(on: boolean): Promise<Outcome> {
+    let isAclFileDue = false;
+    const outcome = await this.#with(async (state, run) => {
+      const aclFile = await run([['config', 'GET', 'aclfile']]);
+      if (aclFile.kind !== 'done') return aclFile;
+      const hasAclFile = Boolean(list(aclFile.value[0])[1]);
+      const isAclChanged = on ? state.safe.aclSaves !== state.current.aclSaves : state.admitted.length > 0;
+      const password: Command[] =
+        this.#login === undefined ? [['config', 'SET', 'masterauth', on ? placeholder : '']] : [];
+      const { configRewrites } = state.current;
+      const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
+      const reply = await run([['config', 'SET', 'masteruser', this.#user(on)], ...password, ...stamp]);
+      // An ACL file may be maintained by hand, so it is overwritten only where it must be.
+      isAclFileDue = isAclChanged && hasAclFile;
+      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
+      return outcomeOf(reply);
+    });
+    return outcome.kind === 'done' && isAclFileDue ? this.save('aclSaves') : outcome;
+  }
+
+  /** Corrects masterauth and masteruser, and leaves the guard on or off. */
+  correctLogin(login: ReplicationLogin): Promise<Outcome> {
+    return this.#with(async ({ isOn }, run) => {
+      const settings = Object.entries({ ...login.settings(), masteruser: this.#user(isOn) });
+      const outcome = outcomeOf(await run(settings.map((setting): Command => ['config', 'SET', ...setting])));
+      return outcome.kind === 'done'
+        ? outcome
+        : { ...outcome, message: `masterauth: ${login.redact(outcome.message)}` };
+    });
+  }
+
+  /** While the guard is on, its users are disabled during the save. That does not affect established links. */
+  save(kind: SaveKind): Promise<Outcome> {
+    return this.#with(async (state, run) => {
+      const hidden = state.isOn ? state.admitted : [];
+      const reply = await run([
+        ...hidden.map((node) => switchUser(node, 'off')),
+        saveCommands[kind],
+        ...hidden.map((node) => switchUser(node, 'on')),
+        countCommands,
+      ]);
+      if (reply.kind !== 'done') return reply;
+      const isSafe = hidden.length === state.admitted.length;
+      const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
+      // If the stamp is lost, the next probe asks for another save.
+      if (state.isSetUp) await run([state.stamp({ [kind]: count })]);
+      return outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isWithoutAclFile(answer)) });
+    });
+  }
+
+  #user(isGuarded: boolean): string {
+    const { node, username = '' } = this.#probe.options;
+    return isGuarded ? guardUser(node) : username;
+  }
+
+  async #with(step: Step): Promise<Outcome> {
+    const opened = await this.#open();
+    if (opened.kind !== 'done') return opened;
+    const run = opened.value;
+    const reply = await run([['info', 'server'], countCommands, listUsers, ['config', 'GET', 'masteruser']]);
+    if (reply.kind !== 'done') return reply;
+    // Without the permission to list users there is no guard, and files are saved as they are.
+    const read = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isDenial(answer)) });
+    if (read.kind !== 'done') return read;
+    const [info, counts, users, login] = reply.value;
+    return step(
+      new GuardState(this.#probe.options, { info, counts, users, masteruser: list(login)[1] }),
+      run,
+    );
+  }
+}

@@ -1,0 +1,17 @@
+import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
+import { contentsOfInfo, parseInfo, positionOfInfo } from './probe/info.ts';
+import { RedisReason, refused } from './refusals.ts';
+import { type Answer, type Command, textOf } from './transport/connection.ts';
+
+/** Sent in one round trip; Redis 6.2 accepts one section per INFO. The offset comes first, so the counts are no older. */
+export const positionQuestions: readonly Command[] = [
+  ['info', 'replication'],
+  ['info', 'keyspace'],
+];
+
+export function positionIn(answers: readonly Answer[]): Reply<ReplicationPosition> {
+  const info = parseInfo(answers.map(textOf).join(''));
+  const position = positionOfInfo(info);
+  if (position !== undefined) return { kind: 'done', value: { ...position, ...contentsOfInfo(info) } };
+  return refused(RedisReason.CommandRefused, 'Its INFO shows no replication offset.');
+}

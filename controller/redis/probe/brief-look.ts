@@ -1,0 +1,79 @@
+import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import { viewOfErrorReply } from '../transport/classify-fault.ts';
+import type { Answer, Command } from '../transport/connection.ts';
+import { textOf } from '../transport/connection.ts';
+import type { BesideInfo, InfoFields } from './info.ts';
+import { parseInfo, viewOfInfo } from './info.ts';
+
+/** The sections of INFO that such a look asks for. The others hardly change while a server runs, or matter little for seconds. */
+const moving = ['replication', 'persistence', 'keyspace'];
+
+/** The counters in `stats` are compared between nodes, so an old value is worse than none. */
+const notRecalled = [...moving, 'stats'];
+
+/** What a complete look has found. */
+interface Known {
+  /** The connection, which ends with the server's process. */
+  readonly over: object;
+  readonly fields: InfoFields;
+  /** The fields that a brief look does not ask for. */
+  readonly resting: InfoFields;
+  readonly beside: BesideInfo;
+}
+
+/**
+ * A look at a server that was asked everything a moment ago: the settings and the like are recalled.
+ */
+export class BriefLook {
+  static readonly question: Command = ['info', ...moving];
+
+  #known: Known | undefined;
+
+  /** `info`: the answer that the fields are from. */
+  remember(known: Omit<Known, 'resting'>, info: string): void {
+    this.#known = { ...known, resting: parseInfo(withoutMoving(info)) };
+  }
+
+  forget(): void {
+    this.#known = undefined;
+  }
+
+  isEnough(connection: object): boolean {
+    return this.#known?.over === connection;
+  }
+
+  /** undefined: something is not as it was, so the server must be asked everything. */
+  view(answer: Answer | undefined): RedisView | undefined {
+    const known = this.#known;
+    if (known === undefined || answer === undefined) return undefined;
+    if ('error' in answer) return viewOfErrorReply(answer.error);
+    const fields = parseInfo(textOf(answer));
+    return isAsKnown(fields, known.fields)
+      ? viewOfInfo(new Map([...known.resting, ...fields]), known.beside)
+      : undefined;
+  }
+}
+
+/** INFO has this field only while min-replicas-to-write is set. */
+const onlyIfRefusing = 'min_slaves_good_slaves';
+
+/**
+ * Whether the role is the same, the replica's link is up, and the server still refuses writes without a replica, or still does
+ * not: a failover relies on that.
+ */
+function isAsKnown(now: InfoFields, before: InfoFields): boolean {
+  const role = now.get('role');
+  const isLinked = role === 'master' || now.get('master_link_status') === 'up';
+  const isSame = role === before.get('role') && now.get('loading') === '0';
+  // ACL LOAD removes the guard users, which disconnects the replicas.
+  const hasLostReplica = Number(now.get('connected_slaves')) < Number(before.get('connected_slaves'));
+  return isSame && isLinked && !hasLostReplica && now.has(onlyIfRefusing) === before.has(onlyIfRefusing);
+}
+
+/** The answer without the sections that are asked for again: a replica that has left must not stay in its list. */
+function withoutMoving(info: string): string {
+  const sections = info.split(/^(?=# )/m);
+  return sections.filter((text) => !notRecalled.includes(titleOf(text))).join('');
+}
+
+const titleOf = (section: string): string => /^# (\w+)/.exec(section)?.[1]?.toLowerCase() ?? '';

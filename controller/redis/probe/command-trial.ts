@@ -1,0 +1,58 @@
+import type { Answer, Command } from '../transport/connection.ts';
+
+/**
+ * The commands that a failover needs, with invalid arguments. Redis checks the user's rights first and the arguments after
+ * that, so NOPERM shows a missing right, and no command ever takes effect. Commands that work with any arguments are left
+ * out: CLIENT UNPAUSE, CONFIG REWRITE, PSYNC.
+ */
+const trials: readonly (readonly [command: string, trial: Command])[] = [
+  ['replicaof', ['replicaof', 'understudy-trial', 'no-port']],
+  ['config|set', ['config', 'SET', 'understudy-trial', 'no-setting']],
+  ['client|pause', ['client', 'PAUSE', 'no-time', 'WRITE']],
+  ['client|kill', ['client', 'KILL', 'TYPE', 'no-type']],
+  ['bgsave', ['bgsave', 'no-schedule']],
+  ['replconf', ['replconf', 'no-value']],
+];
+
+/** While a right is missing, only one look in this many asks again: each refusal adds an entry to the server's ACL LOG. */
+const looksBetween = 30;
+
+/** Whether the server would accept the commands of a failover. Asked once for each connection, together with a look. */
+export class CommandTrial {
+  static readonly questions: readonly Command[] = trials.map(([, trial]) => trial);
+
+  #denied: readonly string[] = [];
+  #renamed: readonly string[] = [];
+  /** The connection over which the server has answered every question. */
+  #settledOver: object | undefined;
+  #looksLeft = 0;
+
+  /** Commands that the user has no right to, and those that redis.conf renames. */
+  get found(): { readonly deniedCommands?: readonly string[]; readonly renamedCommands?: readonly string[] } {
+    return {
+      ...(this.#denied.length > 0 && { deniedCommands: this.#denied }),
+      ...(this.#renamed.length > 0 && { renamedCommands: this.#renamed }),
+    };
+  }
+
+  /** Call this exactly once for each look, since it counts the looks. */
+  isDue(connection: object): boolean {
+    if (this.#settledOver !== connection) return true;
+    if (this.#denied.length === 0) return false;
+    this.#looksLeft -= 1;
+    return this.#looksLeft < 0;
+  }
+
+  /** The answers to `questions`, in their order. */
+  take(connection: object, answers: readonly (Answer | undefined)[]): void {
+    const errors = answers.map((answer) => (answer !== undefined && 'error' in answer ? answer.error : ''));
+    // LOADING, BUSY: the server has not looked at the command yet.
+    if (!errors.every((error) => /^(ERR|NOPERM)\b/.test(error))) return;
+    const commandsWith = (words: RegExp) =>
+      trials.flatMap(([command], at) => (words.test(errors[at] ?? '') ? [command] : []));
+    this.#denied = commandsWith(/^NOPERM/);
+    this.#renamed = commandsWith(/^ERR unknown command/);
+    this.#settledOver = connection;
+    this.#looksLeft = looksBetween;
+  }
+}

@@ -1,0 +1,282 @@
+import type { AttachedReplica, RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
+
+/** The fields that this program reads. `slaveN` and `dbN` are read too. */
+const listed = [
+  'redis_version',
+  'valkey_version',
+  'redis_mode',
+  'server_mode',
+  'run_id',
+  'config_file',
+  'role',
+  'loading',
+  'used_memory',
+  'maxmemory',
+  'mem_not_counted_for_evict',
+  'errorstat_OOM',
+  'connected_clients',
+  'master_host',
+  'master_port',
+  'master_link_status',
+  'master_link_down_since_seconds',
+  'master_last_io_seconds_ago',
+  'master_sync_in_progress',
+  'master_replid',
+  'master_replid2',
+  'master_repl_offset',
+  'second_repl_offset',
+  'connected_slaves',
+  'min_slaves_good_slaves',
+  'slave_repl_offset',
+  'rdb_bgsave_in_progress',
+  'rdb_last_bgsave_status',
+  'aof_enabled',
+  'aof_current_size',
+  'aof_base_size',
+  'aof_buffer_length',
+  'uptime_in_seconds',
+  'server_time_usec',
+  'loading_start_time',
+  'repl_backlog_active',
+  'repl_backlog_first_byte_offset',
+  'unexpected_error_replies',
+  'sync_full',
+  'aof_last_write_status',
+  'aof_rewrite_in_progress',
+] as const;
+
+type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
+
+/**
+ * INFO's `field:value` lines, with Redis's own names (https://redis.io/docs/latest/commands/info/). The type allows only
+ * the fields in `listed`, since no others are parsed.
+ */
+export type InfoFields = ReadonlyMap<InfoField, string>;
+
+const wanted: ReadonlySet<string> = new Set(listed);
+/** A name's first letter and length in one number. Most unwanted lines can be skipped by it without reading their name. */
+const shapeOf = (initial: number, length: number): number => initial * 256 + length;
+const wantedShapes: ReadonlySet<number> = new Set(
+  [...wanted].map((name) => shapeOf(name.charCodeAt(0), name.length)),
+);
+const numbered = /^(?:slave|db)\d+$/;
+const isDigit = (character: number): boolean => character >= 0x30 && character <= 0x39;
+const carriageReturn = 0x0d;
+
+const isWanted = (name: string): name is InfoField => wanted.has(name) || numbered.test(name);
+
+/** Reads the listed fields. Every look brings about two hundred lines, and most of them are skipped. */
+export function parseInfo(text: string): InfoFields {
+  const fields = new Map<InfoField, string>();
+  for (let at = 0; at < text.length; ) {
+    const newline = text.indexOf('\n', at);
+    const next = newline === -1 ? text.length : newline + 1;
+    const colon = text.indexOf(':', at);
+    if (colon === -1) break;
+    const mayBeNumbered = isDigit(text.charCodeAt(colon - 1));
+    if (mayBeNumbered || wantedShapes.has(shapeOf(text.charCodeAt(at), colon - at))) {
+      const name = text.slice(at, colon);
+      const end = newline > at && text.charCodeAt(newline - 1) === carriageReturn ? newline - 1 : next;
+      if (isWanted(name)) fields.set(name, text.slice(colon + 1, end));
+    }
+    at = next;
+  }
+  return fields;
+}
+
+/** The facts that INFO does not show. */
+export interface BesideInfo {
+  readonly config: Readonly<Record<string, string>>;
+  readonly users?: Readonly<Record<string, string>>;
+  readonly modules?: readonly string[];
+  readonly otherAgent: boolean;
+  readonly priority: number;
+  readonly replicationLogin?: 'right' | 'wrong';
+  readonly password?: NonNullable<RedisData['password']>;
+  readonly guard?: NonNullable<RedisData['guard']>;
+  readonly certificate?: NonNullable<RedisData['certificate']>;
+  readonly deniedCommands?: readonly string[];
+  readonly renamedCommands?: readonly string[];
+}
+
+/** Translates INFO's default sections. `unusable` when a field is missing that every supported version has. */
+export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
+  const mode = modeOf(info);
+  if (mode !== 'standalone') return { state: 'unusable', detail: `it runs in ${mode} mode` };
+  // While a replica loads its primary's snapshot, INFO has all fields. While a server starts, it has not.
+  const syncing = info.get('master_sync_in_progress') === '1';
+  if (info.get('loading') === '1' && !syncing) return { state: 'loading', ...uptimeWhileStarting(info) };
+  const place = positionOfInfo(info);
+  const runId = info.get('run_id');
+  if (place === undefined || runId === undefined)
+    return { state: 'unusable', detail: 'its INFO lacks the role, the run id or the replication offset' };
+  const { role, ...position } = place;
+  // Empty when the server was started without a config file.
+  const configFile = info.get('config_file');
+  const file = configFile ? { configFile } : {};
+  const data = { ...position, ...history(info), ...sizes(info), ...version(info), ...file, ...beside, runId };
+  const replicas = role === 'primary' ? attachedReplicas(info) : [];
+  if (!Number.isFinite(data.persistentKeys) || replicas.some((one) => Object.values(one).some(Number.isNaN)))
+    return { state: 'unusable', detail: 'its INFO has a malformed keyspace or replica line' };
+  if (role === 'primary') return { state: 'answers', role, ...data, replicas };
+  const lastIoSeconds = natural(info, 'master_last_io_seconds_ago');
+  const linkDownSeconds = natural(info, 'master_link_down_since_seconds');
+  return {
+    state: 'answers',
+    role,
+    ...data,
+    of: { host: info.get('master_host') ?? '', port: natural(info, 'master_port') ?? 0 },
+    link: syncing ? 'syncing' : info.get('master_link_status') === 'up' ? 'up' : 'down',
+    ...backlog(info),
+    ...(lastIoSeconds !== undefined && { lastIoSeconds }),
+    ...(linkDownSeconds !== undefined && { linkDownSeconds }),
+  };
+}
+
+/** DEBUG RELOAD loads too, in a process that has accepted writes since its start. */
+function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
+  const uptimeSeconds = natural(info, 'uptime_in_seconds');
+  const loadingSeconds = Number(info.get('server_time_usec')) / 1e6 - Number(info.get('loading_start_time'));
+  return uptimeSeconds !== undefined && uptimeSeconds - loadingSeconds < 5 ? { uptimeSeconds } : {};
+}
+
+/** A replica that has discarded its replication state for a full resync shows the offset 1, whatever data it holds. */
+const hasDiscardedState = (info: InfoFields): boolean =>
+  info.get('slave_repl_offset') === '1' &&
+  info.get('repl_backlog_active') === '0' &&
+  (natural(info, 'master_repl_offset') ?? 0) > 1;
+
+function backlog(info: InfoFields): { backlogStart?: number; resyncFailed?: true } {
+  if (hasDiscardedState(info))
+    return info.get('master_sync_in_progress') === '1' ? {} : { resyncFailed: true };
+  const backlogStart = natural(info, 'repl_backlog_first_byte_offset');
+  return backlogStart === undefined ? {} : { backlogStart };
+}
+
+/** `module:name=ReJSON,ver=20609,…`, one line for each module. */
+export function modulesIn(text: string): { modules?: string[] } {
+  const modules = [...text.matchAll(/\nmodule:name=([\w.-]+)/g)].map(([, name = '']) => name);
+  return modules.length === 0 ? {} : { modules: modules.sort() };
+}
+
+/** What shows whether a replica applied every write. INFO must include the keyspace section. */
+export function contentsOfInfo(info: InfoFields): { persistentKeys: number; errorReplies?: number } {
+  const errorReplies = natural(info, 'unexpected_error_replies');
+  return {
+    persistentKeys: countKeys(info) - countKeys(info, 'expires'),
+    ...(errorReplies !== undefined && { errorReplies }),
+  };
+}
+
+/** Valkey 8 calls it server_mode. */
+export const modeOf = (info: InfoFields): string =>
+  info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
+
+/** Valkey also names the Redis that it is compatible with. */
+export function version(info: InfoFields): { version?: string } {
+  const [redis, valkey] = [info.get('redis_version'), info.get('valkey_version')];
+  if (valkey !== undefined) return { version: `Valkey ${valkey}` };
+  return redis === undefined ? {} : { version: `Redis ${redis}` };
+}
+
+interface Position {
+  readonly role: 'primary' | 'replica';
+  readonly replicationId: string;
+  readonly offset: number;
+}
+
+/** A replica's own offset is what it has applied (`slave_repl_offset`). */
+export function positionOfInfo(info: InfoFields): Position | undefined {
+  const wireRole = info.get('role');
+  const replicationId = info.get('master_replid');
+  const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info) > 0;
+  const ownOffset = wireRole === 'slave' && !keptItsData ? natural(info, 'slave_repl_offset') : undefined;
+  const offset = ownOffset ?? natural(info, 'master_repl_offset');
+  if (replicationId === undefined || offset === undefined) return undefined;
+  if (wireRole !== 'master' && wireRole !== 'slave') return undefined;
+  return { role: wireRole === 'master' ? 'primary' : 'replica', replicationId, offset };
+}
+
+/** `master_replid2` is all zeros, and `second_repl_offset` -1, when there is no earlier history. */
+function history(info: InfoFields): { previousReplicationId?: string; previousEndOffset?: number } {
+  const previousReplicationId = info.get('master_replid2');
+  const previousEndOffset = natural(info, 'second_repl_offset');
+  return {
+    ...(previousReplicationId && /[^0]/.test(previousReplicationId) && { previousReplicationId }),
+    ...(previousEndOffset !== undefined && { previousEndOffset }),
+  };
+}
+
+/** Upper limit for the size of an AOF base file that holds only its header. */
+const emptyBaseBytes = 100;
+
+/**
+ * The size includes buffered writes, as the offset does. It excludes an empty base file, which Redis 7 and later count only
+ * after a restart: that would hide a lost tail of the same size.
+ */
+function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: number } {
+  const size = info.get('aof_enabled') === '1' ? natural(info, 'aof_current_size') : undefined;
+  if (size === undefined) return {};
+  const aofBaseBytes = natural(info, 'aof_base_size') ?? 0;
+  const hasEmptyBase = aofBaseBytes <= emptyBaseBytes && info.get('redis_version')?.startsWith('6.') !== true;
+  const aofBytes = size + (natural(info, 'aof_buffer_length') ?? 0) - (hasEmptyBase ? aofBaseBytes : 0);
+  return { aofBytes: Math.max(0, aofBytes), aofBaseBytes };
+}
+
+function sizes(info: InfoFields) {
+  const fullResyncs = natural(info, 'sync_full');
+  const maxMemoryBytes = natural(info, 'maxmemory');
+  const oom = info.get('errorstat_OOM');
+  return {
+    clients: natural(info, 'connected_clients') ?? 0,
+    uncountedMemoryBytes: natural(info, 'mem_not_counted_for_evict') ?? 0,
+    oomErrors: oom === undefined ? 0 : Number(partOf(oom, 'count') ?? 0),
+    keys: countKeys(info),
+    usedMemoryBytes: natural(info, 'used_memory') ?? 0,
+    ...(maxMemoryBytes !== undefined && maxMemoryBytes > 0 && { maxMemoryBytes }),
+    ...contentsOfInfo(info),
+    ...(fullResyncs !== undefined && { fullResyncs }),
+    ...appendOnlyFile(info),
+    ...(info.get('rdb_bgsave_in_progress') === '1' && { isSaving: true }),
+    // Redis refuses writes with MISCONF when one of these is not ok.
+    diskFailing: (['rdb_last_bgsave_status', 'aof_last_write_status'] as const).some(
+      (field) => (info.get(field) ?? 'ok') !== 'ok',
+    ),
+  };
+}
+
+/** `db0:keys=12,expires=0,…`, one line for each database that holds a key. */
+export function countKeys(info: InfoFields, part: 'keys' | 'expires' = 'keys'): number {
+  let keys = 0;
+  for (const field of info.keys())
+    if (field.startsWith('db')) keys += Number(partOf(info.get(field) ?? '', part) ?? 0);
+  return keys;
+}
+
+/** `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=1`; states before online: wait_bgsave, send_bulk. */
+function attachedReplicas(info: InfoFields): AttachedReplica[] {
+  const replicas: AttachedReplica[] = [];
+  for (let index = 0; ; index += 1) {
+    const line = info.get(`slave${index}`);
+    if (line === undefined) return replicas;
+    replicas.push({
+      host: partOf(line, 'ip') ?? '',
+      port: Number(partOf(line, 'port') ?? 0),
+      state: partOf(line, 'state') === 'online' ? 'online' : 'syncing',
+      offset: Number(partOf(line, 'offset') ?? 0),
+      lagSeconds: Number(partOf(line, 'lag') ?? 0),
+    });
+  }
+}
+
+/** The value of `name=` in a line of comma-separated parts. */
+function partOf(line: string, name: string): string | undefined {
+  const part = line.split(',').find((one) => one.startsWith(`${name}=`));
+  return part?.slice(name.length + 1);
+}
+
+/** A whole number from 0; undefined when absent or negative (Redis says -1 for never). */
+function natural(info: InfoFields, field: InfoField): number | undefined {
+  const value = Number(info.get(field) ?? Number.NaN);
+  return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
+}

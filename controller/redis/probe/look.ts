@@ -1,0 +1,190 @@
+import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
+import { list } from '../answers.ts';
+import { GuardProbe } from '../guard/guard-probe.ts';
+import type { ReplicationLogin } from '../guard/replication-login.ts';
+import type { NodePassword } from '../node-password.ts';
+import { viewOfErrorReply } from '../transport/classify-fault.ts';
+import { type Answer, type Command, textOf } from '../transport/connection.ts';
+import { UserList } from '../user-list.ts';
+import { BriefLook } from './brief-look.ts';
+import { CommandTrial } from './command-trial.ts';
+import type { BesideInfo } from './info.ts';
+import { modulesIn, parseInfo, viewOfInfo } from './info.ts';
+
+/** Sentinels that watch a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
+const sentinelChannel = '__sentinel__:hello';
+
+/** The sections of INFO that `viewOfInfo` reads from. */
+const sections = [
+  'server',
+  'clients',
+  'memory',
+  'persistence',
+  'stats',
+  'replication',
+  'modules',
+  'errorstats',
+  'keyspace',
+];
+
+/** Settings that every look reads besides the managed ones. */
+const ownSettings = ['replica-priority', 'masterauth', 'masteruser'];
+
+/** Asked while a replica's link is down: which step of connecting to its primary it is at. */
+const linkQuestion: Command = ['role'];
+
+/** Optional questions: not every look asks them, or the user may lack the right. A refusal does not mean that the node is ill. */
+const asides: ReadonlySet<Command> = new Set([
+  UserList.question,
+  ...CommandTrial.questions,
+  ...GuardProbe.questions,
+  linkQuestion,
+]);
+
+/** What else is known of a look when its answers are read. */
+interface LookTerms {
+  readonly passwordAsked: boolean;
+  readonly certificate?: RedisData['certificate'];
+  readonly password: RedisData['password'];
+  /** `changes` when the server was asked. */
+  readonly changes?: number;
+}
+
+/** The questions of one look, sent in one round trip, and the view that the answers give. */
+export class Look {
+  readonly #settings: readonly string[];
+  readonly #managed: ReadonlySet<string>;
+  readonly #plain: readonly Command[];
+  readonly #terse: readonly Command[];
+  readonly #users = new UserList();
+  readonly #trial = new CommandTrial();
+  readonly #brief = new BriefLook();
+  readonly #guard: GuardProbe | undefined;
+  readonly #isRotating: boolean;
+  /** How often we have changed something there. */
+  #changes = 0;
+  /** The connection whose server is known to accept several names in one command. */
+  #terseOver: object | undefined;
+  #isLinkDown = false;
+  #isInHandshake = false;
+
+  constructor(managedSettings: readonly string[], password?: NodePassword, guard?: GuardProbe) {
+    this.#guard = guard;
+    this.#settings = [...new Set([...ownSettings, ...managedSettings])];
+    this.#managed = new Set(managedSettings);
+    this.#isRotating = password?.isRotating === true;
+    const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel];
+    const asked = password?.question === undefined ? [] : [password.question];
+    const one = this.#settings.map((name): Command => ['config', 'GET', name]);
+    this.#plain = [['info'], subscribers, ...one, ...asked];
+    this.#terse = [['info', ...sections], subscribers, ['config', 'GET', ...this.#settings], ...asked];
+  }
+
+  /**
+   * Servers before 7.0 accept only one name in INFO and CONFIG GET. The first look over a connection finds that out.
+   * `mayRecall`: what rarely changes may be from one of the last looks.
+   */
+  commands(connection: object, mayRecall = false): readonly Command[] {
+    const optional = [
+      ...(this.#users.isDue() ? [UserList.question] : []),
+      ...(this.#trial.isDue(connection) ? CommandTrial.questions : []),
+      ...(this.#isLinkDown ? [linkQuestion] : []),
+    ];
+    const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
+    if (isBrief) return [...optional, BriefLook.question];
+    const guard = this.#guard?.commands(connection) ?? [];
+    return [...optional, ...guard, ...(this.#terseOver === connection ? this.#terse : this.#plain)];
+  }
+
+  /** The view that the answer to a brief look gives, once settled. undefined: the server must be asked everything. */
+  recalled([answer]: readonly Answer[]): RedisView | undefined {
+    const view = this.#brief.view(answer);
+    if (view?.state !== 'answers') this.#brief.forget();
+    return view;
+  }
+
+  /** How often we have changed something there. An answer that was asked for before such a change is not remembered. */
+  get changes(): number {
+    return this.#changes;
+  }
+
+  /** We are about to change something there. */
+  changing(): void {
+    this.#changes += 1;
+    this.#brief.forget();
+  }
+
+  /** Reads the answers to the optional questions, and gives the other answers, for `view`. */
+  settle(connection: object, commands: readonly Command[], answers: readonly Answer[]): readonly Answer[] {
+    const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
+    if (commands.includes(UserList.question)) this.#users.take(answerTo(UserList.question));
+    const trials = CommandTrial.questions.map(answerTo);
+    if (!trials.includes(undefined)) this.#trial.take(connection, trials);
+    this.#guard?.take(connection, answerTo);
+    // slave, host, port, state, offset
+    this.#isInHandshake = list(answerTo(linkQuestion))[3] === 'handshake';
+    const own = answers.filter((_, at) => !asides.has(commands[at] ?? linkQuestion));
+    if (this.#terseOver !== connection && takesSeveralNames(own)) this.#terseOver = connection;
+    return own;
+  }
+
+  /** The view that the answers to the `commands` give, once settled. */
+  view(
+    answers: readonly Answer[],
+    login: ReplicationLogin | undefined,
+    { passwordAsked, password, certificate, changes = this.#changes }: LookTerms,
+  ): RedisView {
+    // The last answer is about the password. A refusal there does not mean that the node is ill.
+    const own = passwordAsked ? answers.slice(0, -1) : answers;
+    const fault = own.find((answer) => 'error' in answer);
+    this.#brief.forget();
+    if (fault !== undefined) return viewOfErrorReply(fault.error);
+    const [info, subscribers, ...settings] = own;
+    const shown = shownSettings(settings);
+    const replicationLogin = login?.verdict(shown.get('masterauth'), shown.get('masteruser'));
+    const beside: BesideInfo = {
+      otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
+      priority: Number(shown.get('replica-priority') ?? 0),
+      config: this.#config(shown),
+      ...modulesIn(textOf(info)),
+      ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
+      ...(replicationLogin === undefined ? {} : { replicationLogin }),
+      ...(password === undefined ? {} : { password }),
+      ...(this.#guard && { guard: this.#guard.view(info, shown.get('masteruser')) }),
+      ...(certificate && { certificate }),
+      ...this.#trial.found,
+    };
+    const fields = parseInfo(textOf(info));
+    const view = viewOfInfo(fields, beside);
+    const over = this.#terseOver;
+    const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
+    if (over !== undefined && isSteady && !this.#isRotating && changes === this.#changes)
+      this.#brief.remember({ over, fields, beside }, textOf(info));
+    const isReplica = view.state === 'answers' && view.role === 'replica';
+    this.#isLinkDown = isReplica && view.link === 'down';
+    return isReplica && this.#isLinkDown && this.#isInHandshake ? { ...view, isInHandshake: true } : view;
+  }
+
+  #config(shown: ReadonlyMap<string, string>): Record<string, string> {
+    const config: Record<string, string> = {};
+    for (const [name, value] of shown)
+      if (this.#managed.has(name) || !ownSettings.includes(name)) config[name] = value;
+    return config;
+  }
+}
+
+/** Whether these answers come from a server that accepts several names in one command: Redis since 7.0. */
+function takesSeveralNames([info]: readonly Answer[]): boolean {
+  const version = /^redis_version:(\d+)/m.exec(textOf(info))?.[1];
+  return Number(version ?? 0) >= 7;
+}
+
+/** The settings in the answers to CONFIG GET. Settings that this server does not know are missing. */
+function shownSettings(answers: readonly Answer[]): ReadonlyMap<string, string> {
+  const shown = new Map<string, string>();
+  for (const answer of answers) {
+    const words = list(answer);
+    for (let at = 0; at + 1 < words.length; at += 2) shown.set(words[at] ?? '', words[at + 1] ?? '');
+  }
+  return shown;
+}

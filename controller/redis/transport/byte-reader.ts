@@ -1,0 +1,60 @@
+/** No line that we wait for is nearly as long: somebody sends without end. */
+const longestLine = 1_048_576;
+
+/** Reads a stream line by line, and then as it comes. */
+export class ByteReader {
+  readonly #source: AsyncIterator<Buffer>;
+  #left: Buffer = Buffer.alloc(0);
+
+  constructor(source: AsyncIterable<Buffer>) {
+    this.#source = source[Symbol.asyncIterator]();
+  }
+
+  /** The next line, without its end. */
+  async line(longest = longestLine): Promise<string> {
+    for (;;) {
+      const end = this.#left.indexOf('\n');
+      if ((end === -1 ? this.#left.length : end) > longest)
+        throw new Error(`a line has no end within ${longest} bytes`);
+      if (end !== -1) {
+        const line = this.#left.subarray(0, end).toString('latin1').replace(/\r$/, '');
+        this.#left = this.#left.subarray(end + 1);
+        return line;
+      }
+      this.#left = Buffer.concat([this.#left, await this.#more()]);
+    }
+  }
+
+  async *exactly(bytes: number): AsyncGenerator<Buffer> {
+    for (let missing = bytes; missing > 0; ) {
+      const chunk = this.#left.length > 0 ? this.#left : await this.#more();
+      const part = chunk.subarray(0, missing);
+      this.#left = chunk.subarray(part.length);
+      missing -= part.length;
+      yield part;
+    }
+  }
+
+  /** Everything before `mark`, which ends it. */
+  async *until(mark: Buffer): AsyncGenerator<Buffer> {
+    let held = this.#left;
+    for (;;) {
+      const end = held.indexOf(mark);
+      if (end !== -1) {
+        this.#left = held.subarray(end + mark.length);
+        if (end > 0) yield held.subarray(0, end);
+        return;
+      }
+      // The mark may be torn between two chunks.
+      const whole = Math.max(0, held.length - mark.length + 1);
+      if (whole > 0) yield held.subarray(0, whole);
+      held = Buffer.concat([held.subarray(whole), await this.#more()]);
+    }
+  }
+
+  async #more(): Promise<Buffer> {
+    const next = await this.#source.next();
+    if (next.done === true) throw new Error('the connection was closed too early');
+    return next.value;
+  }
+}

@@ -1,0 +1,36 @@
+import { buffer } from 'node:stream/consumers';
+import { ByteReader } from './byte-reader.ts';
+
+/** More than any question to a Sentinel has: somebody speaks another protocol. */
+const mostWords = 64;
+const longestWord = 4_096;
+/** Bounds the memory that a connection can hold with an unfinished request. */
+const longestRequest = 16_384;
+
+const sizeIn = (line: string, sign: string, most: number): number => {
+  const size = line.startsWith(sign) ? Number(line.slice(1)) : Number.NaN;
+  if (Number.isInteger(size) && size >= 0 && size <= most) return size;
+  throw new Error(`Protocol error: ${JSON.stringify(line.slice(0, 32))}`);
+};
+
+/** The commands that arrive, each as its words: lists of texts, or a line as a person types it. Throws at anything else. */
+export async function* requests(stream: AsyncIterable<Buffer>): AsyncGenerator<readonly string[]> {
+  const reader = new ByteReader(stream);
+  for (;;) {
+    const line = await reader.line(longestRequest);
+    if (!line.startsWith('*')) {
+      const words = line.split(/\s+/).filter((word) => word !== '');
+      if (words.length > 0) yield words;
+      continue;
+    }
+    const words: string[] = [];
+    let room = longestRequest;
+    for (let missing = sizeIn(line, '*', mostWords); missing > 0; missing -= 1) {
+      const size = sizeIn(await reader.line(longestRequest), '$', Math.min(longestWord, room));
+      room -= size;
+      words.push((await buffer(reader.exactly(size))).toString());
+      await reader.line(longestRequest);
+    }
+    if (words.length > 0) yield words;
+  }
+}

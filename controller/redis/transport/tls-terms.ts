@@ -1,0 +1,27 @@
+import { isIP } from 'node:net';
+import {
+  type ConnectionOptions,
+  checkServerIdentity,
+  createSecureContext,
+  getCACertificates,
+  type PeerCertificate,
+} from 'node:tls';
+import type { RedisNodeOptions } from '../options.ts';
+
+/**
+ * The authorities that a TLS connection trusts, and the name that the certificate must have. Create this once for each
+ * node: reading the system's authorities takes 0.1 s or more. They are read here because Node's default is a built-in list.
+ */
+export function tlsTerms({ host, tls }: RedisNodeOptions): ConnectionOptions | undefined {
+  if (tls === undefined) return undefined;
+  const name = tls.serverName ?? host;
+  const authorities = tls.ca ?? [
+    ...new Set([...getCACertificates('default'), ...getCACertificates('system')]),
+  ];
+  return {
+    secureContext: createSecureContext({ ca: authorities }),
+    checkServerIdentity: (_, certificate: PeerCertificate) => checkServerIdentity(name, certificate),
+    // RFC 6066: an IP address is not allowed as the server name.
+    ...(isIP(name) === 0 && { servername: name }),
+  };
+}

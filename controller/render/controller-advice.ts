@@ -1,0 +1,17 @@
+import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
+import { understudy } from '../../reconcilers/facts/operator-command.ts';
+import type { ControllerAdvice } from '../ports/group-access.ts';
+import { optionsForFile } from '../stores/file/options-for-file.ts';
+
+/** The service comes first, because it outlives the operator's session. */
+export const fileAdvice = (path: string): ControllerAdvice => ({
+  absent: 'No controller is running on this machine',
+  start: say`To start it, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}\nIf it is not set up as a service, run: ${understudy({ commandOptions: optionsForFile(path) }, 'run')}`,
+});
+
+const listPods = ['get', 'pods', '--all-namespaces', '--selector', 'app.kubernetes.io/name=understudy'];
+
+export const clusterAdvice = (kubeconfig?: string): ControllerAdvice => ({
+  absent: 'No controller is running in this cluster',
+  start: say`To see why, run: ${runOn(theController, 'kubectl', ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]), ...listPods)}`,
+});

@@ -1,0 +1,132 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { jobKey } from '../../reconcilers/facts/replication/restoring.ts';
+import { formatBytes } from '../../reconcilers/report/quantities.ts';
+import { noteRestored } from '../backup/backups.ts';
+import { oneChunk, watched } from '../backup/chunks.ts';
+import { findCopy, keptId } from '../backup/find-copy.ts';
+import { inStore } from '../backup/in-store.ts';
+import { whyNotLoadable } from '../backup/loadable.ts';
+import { isRestorable } from '../backup/manifest.ts';
+import { inspectRdb } from '../backup/rdb/read-rdb.ts';
+import { takeBackup } from '../backup/take-backup.ts';
+import type { GroupNode } from '../ports/group-nodes.ts';
+import type { SecretsPort } from '../ports/secrets.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { readRedisSecrets } from '../secrets/redis-secrets.ts';
+import { feedAddress } from './feed-address.ts';
+import { patientNode } from './patient-node.ts';
+import { serveRdb } from './rdb-feed.ts';
+import type { RestoreContext } from './restore-work.ts';
+
+interface Job extends RestoreContext {
+  readonly secrets: Pick<SecretsPort, 'read'>;
+}
+
+/** Does the slow part of the recorded step. Needs no redis-server and no temporary file. */
+export async function runRestoreJob(context: Job): Promise<void> {
+  const { step, members } = context.restore;
+  const nodes = context.nodes.map((node) =>
+    members.includes(node.name) ? patientNode(node, context.signal) : node,
+  );
+  const job = { ...context, nodes };
+  if (step === 'Prepare') await check(job);
+  if (step === 'SaveCurrent') await saveCurrent(job);
+  if (step === 'Load') await feed(job);
+  if (step === 'Replicate') await markUndo(job);
+}
+
+const storeOf = ({ group, secrets, nodes, restore }: Job) => ({
+  group,
+  secrets,
+  nodes,
+  to: restore.directory,
+});
+
+function targetOf({ nodes, restore: { to } }: Job): GroupNode {
+  const node = nodes.find(({ name }) => name === to);
+  if (node === undefined) throw new UnderstudyError('BackupFailed', `${to} was removed from the group.`);
+  return node;
+}
+
+async function check(job: Job): Promise<void> {
+  const { restore, status, nodes, signal } = job;
+  const copy = await findCopy(storeOf(job), status, restore.backup);
+  const summary = await inspectRdb(watched(copy.open(), () => signal.throwIfAborted()));
+  // The memory of a preserved snapshot is only an estimate.
+  const isPreserved = status.preserved?.some((kept) => keptId(kept) === copy.id);
+  const bytes = isPreserved ? copy.rdbBytes : copy.memoryBytes;
+  for (const node of nodes.filter(({ name }) => restore.members.includes(name))) {
+    const why = (await whyNotLoadable(summary, node)) ?? (await whyTooSmall(node, bytes));
+    if (why !== undefined)
+      return job.report({ failure: { kind: 'Failed', message: `${copy.id} cannot be restored: ${why}` } });
+  }
+  await feedAddress(targetOf(job).endpoint);
+  // The backup of the current data goes to this store. Credentials that cannot delete are enough for that.
+  await inStore(storeOf(job), async (store) => {
+    const name = `${randomUUID()}.probe`;
+    await store.write(name, oneChunk('probe'));
+    await store.remove(name).catch(() => undefined);
+  });
+  job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes } });
+}
+
+/** used_memory includes replication buffers, which maxmemory does not count. */
+const memorySlack = 1.1;
+
+async function whyTooSmall({ name, redis }: GroupNode, bytes: number): Promise<string | undefined> {
+  const view = await redis.observe();
+  const limit = view.state === 'answers' ? view.maxMemoryBytes : undefined;
+  if (limit === undefined || bytes <= limit * memorySlack) return undefined;
+  return `it needs ${formatBytes(bytes)}, and maxmemory on ${name} is ${formatBytes(limit)}. Raise that first.`;
+}
+
+async function saveCurrent(job: Job): Promise<void> {
+  const { group, nodes, restore, signal } = job;
+  const options = {
+    group: group.metadata.name,
+    nodes,
+    from: restore.original.node,
+    before: restore.backup ?? '',
+  };
+  const say = (): void => signal.throwIfAborted();
+  const backup = await inStore(storeOf(job), (store) => takeBackup({ ...options, store, say }));
+  if (!isRestorable(backup))
+    throw new UnderstudyError('BackupFailed', `Today's data could not be backed up: ${backup.problem}`);
+  job.report({ backup: { id: backup.id, memoryBytes: backup.memoryBytes } });
+}
+
+async function feed(job: Job): Promise<void> {
+  const { group, secrets, status, restore, signal, report } = job;
+  const { to, failure, backup, before } = restore;
+  const copy = await findCopy(storeOf(job), status, failure === undefined ? backup : before);
+  const { password, formerPasswords } = await readRedisSecrets(group, secrets);
+  const { host, listen } = await feedAddress(targetOf(job).endpoint);
+  // The same in every process, so that a new controller recognises a finished load.
+  const replicationId = createHash('sha256').update(jobKey(restore)).digest('hex').slice(0, 40);
+  const port: number = await serveRdb({
+    listen,
+    signal,
+    replicationId,
+    // The RDB stays on the node's disk with its own offset. After a restart, that must not look newer than the replicas.
+    offset: Math.max(copy.offset ?? 0, status.primaryLastSeen?.offset ?? 0) + 1,
+    passwords: password === undefined ? [] : [password, ...formerPasswords],
+    rdb: () => copy.open(),
+    onFailure: (cause) => {
+      const messages = {
+        notConnected: `${to} did not connect to ${host}:${port}. Check the firewalls and masterauth on ${to}, or set UNDERSTUDY_RESTORE_ADDRESS=HOST:PORT for the ${restore.supplied ? 'command' : 'controller'}.`,
+        notLoaded: `${to} could not load ${copy.id}. Its Redis log has the reason.`,
+      };
+      report({
+        failure: { kind: 'Failed', message: cause instanceof Error ? cause.message : messages[cause] },
+      });
+    },
+  });
+  report({ feed: { host, port, replicationId } });
+}
+
+async function markUndo(job: Job): Promise<void> {
+  const { before: id, backup: before, failure } = job.restore;
+  if (id !== undefined && failure === undefined)
+    await inStore(storeOf(job), (store) => noteRestored(store, { id, before }));
+  job.report({});
+}

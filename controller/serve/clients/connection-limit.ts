@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs';
+import type { Server, Socket } from 'node:net';
+
+/** A port may use this share of the process's file descriptors. The rest is for Redis, SSH and status. */
+const descriptorShare = 0.25;
+
+function descriptorLimit(): number {
+  try {
+    return Number(
+      /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity,
+    );
+  } catch {
+    return 1_024;
+  }
+}
+
+/**
+ * Keeps a server at or below `most` connections. At the limit it closes old connections instead of refusing new ones: a
+ * program that leaks them must not keep others from finding the primary, or fail the liveness probe.
+ */
+export function limitConnections(server: Server, most: number): void {
+  const limit = Math.min(most, Math.floor(descriptorLimit() * descriptorShare));
+  /** Each with its peer's address, oldest first. */
+  const open = new Map<Socket, string>();
+  server.on('connection', (socket: Socket) => {
+    // In batches, so that a flood does not cost a scan for each connection.
+    if (open.size >= limit)
+      for (const victim of expendable(open, Math.ceil(limit / 16))) {
+        open.delete(victim);
+        victim.destroy();
+      }
+    open.set(socket, socket.remoteAddress ?? '');
+    socket.setKeepAlive(true, 60_000).once('close', () => open.delete(socket));
+  });
+}
+
+function expendable(open: ReadonlyMap<Socket, string>, count: number): readonly Socket[] {
+  const sockets = [...open.keys()];
+  const unused = sockets.filter(({ bytesRead }) => bytesRead === 0);
+  // The newest of those are probably about to send their first request.
+  if (unused.length >= 2 * count) return unused.slice(0, count);
+  const byPeer = [...Map.groupBy(sockets, (socket) => open.get(socket)).values()];
+  return byPeer.reduce((most, one) => (one.length > most.length ? one : most)).slice(0, count);
+}

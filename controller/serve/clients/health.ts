@@ -1,0 +1,88 @@
+import type { NodeStatus } from '../../../crd/status.ts';
+import type { Directory, ListedGroup } from './directory.ts';
+
+interface Question {
+  readonly group: ListedGroup;
+  readonly node: string;
+  readonly seen: NodeStatus | undefined;
+  /** How far (bytes) a replica may be behind. */
+  readonly lag: number;
+}
+
+type Check = (question: Question) => boolean;
+
+const isPrimary: Check = ({ group, node }) => group.primary === node;
+const isReplica: Check = ({ group, node, seen, lag }) =>
+  group.primary !== node &&
+  seen?.role === 'replica' &&
+  seen.reachable &&
+  seen.linkStatus === 'up' &&
+  (seen.lagBytes ?? 0) <= lag;
+
+/** What a proxy may ask about a node, by the names that Patroni gave these questions. */
+const checks: Readonly<Record<string, Check>> = {
+  primary: isPrimary,
+  'read-write': isPrimary,
+  replica: isReplica,
+  'read-only': (question) => isPrimary(question) || isReplica(question),
+  health: ({ seen }) => seen?.reachable === true,
+  // HAProxy's agent-check, whose last answer holds while the controller is away.
+  agent: isPrimary,
+};
+
+export interface HealthAnswer {
+  readonly status: number;
+  readonly text: string;
+  /** The text alone, without HTTP around it. */
+  readonly isBare?: true;
+}
+
+const [kilo, mega, giga] = [2 ** 10, 2 ** 20, 2 ** 30];
+const units: Readonly<Record<string, number>> = {
+  '': 1,
+  b: 1,
+  k: kilo,
+  kb: kilo,
+  m: mega,
+  mb: mega,
+  g: giga,
+  gb: giga,
+};
+
+/** `10MB` in bytes; without a limit every lag is small enough. */
+function bytesIn(text: string | null): number | undefined {
+  if (text === null) return Number.POSITIVE_INFINITY;
+  const [, count, unit = ''] = /^(\d+)\s*([kmg]?b?)$/i.exec(text) ?? [];
+  return count === undefined ? undefined : Number(count) * (units[unit.toLowerCase()] ?? 1);
+}
+
+/**
+ * `/GROUP/NODE/primary` and its like: 200, or 503 when it is not so. `?no=404` gives 404 instead, which HAProxy can tell from a
+ * controller that is away. undefined: the path asks for something else.
+ */
+export function healthAnswer(directory: Directory, url: string): HealthAnswer | undefined {
+  if (!URL.canParse(url, 'http://localhost')) return undefined;
+  const { pathname, searchParams } = new URL(url, 'http://localhost');
+  const words = pathname.split('/').filter((word) => word !== '');
+  const [question = '', node = ''] = [words.at(-1), words.at(-2)];
+  const check = Object.hasOwn(checks, question) ? checks[question] : undefined;
+  const name = words.slice(0, -2).join('/');
+  if (check === undefined || name === '') return undefined;
+  const group = directory.find(name);
+  const isAgent = question === 'agent';
+  // HAProxy goes on with what it has heard last.
+  if (isAgent && group?.isKnown !== true) return { status: 200, text: '', isBare: true };
+  if (group === undefined) return { status: 404, text: `there is no group ${name}` };
+  if (!group.nodes.some((one) => one.name === node))
+    return {
+      status: 404,
+      text: `${name} has no node ${node}: ${group.nodes.map((one) => one.name).join(', ')}`,
+    };
+  const lag = bytesIn(searchParams.get('lag'));
+  if (lag === undefined) return { status: 400, text: 'lag must be a size, such as 10MB' };
+  const seen = group.seen.find((one) => one.name === node);
+  const isSo = check({ group, node, seen, lag });
+  if (isAgent) return { status: 200, text: isSo ? 'up' : 'down', isBare: true };
+  const role = group.primary === node ? 'primary' : (seen?.role ?? 'unknown');
+  return { status: isSo ? 200 : searchParams.get('no') === '404' ? 404 : 503, text: `${node}: ${role}` };
+}

@@ -1,0 +1,159 @@
+import { lagChart } from './chart.js';
+import { control } from './control.js';
+import { el, words } from './element.js';
+
+const at = (id) => document.getElementById(id);
+const shown = new Map();
+
+/** Draws a part again only if it has changed, so that a text that somebody is selecting stays. */
+function draw(id, data, make) {
+  const text = JSON.stringify(data ?? null);
+  if (shown.get(id) === text) return;
+  shown.set(id, text);
+  const made = data === undefined || data.length === 0 ? [] : make(data);
+  const place = at(id);
+  const body = place.querySelector('[data-body]') ?? place;
+  place.hidden = made.length === 0;
+  body.replaceChildren(...made);
+}
+
+function nodeCard({ name, isPrimary, facts, programs }) {
+  const known = facts
+    .filter((fact) => fact.name !== 'role')
+    .flatMap((fact, index) => [
+      index === 0 ? '' : ' · ',
+      el('span', { class: fact.tone }, `${fact.name} ${fact.text}`),
+    ]);
+  const role = facts.find((fact) => fact.name === 'role');
+  const kind = isPrimary ? (role === undefined ? 'node dead' : 'node primary') : 'node';
+  const title = isPrimary ? 'primary' : (role?.text ?? 'down');
+  return el(
+    'article',
+    { class: kind },
+    el('h2', {}, name, el('span', { class: `role ${role?.tone ?? ''}` }, title)),
+    el('p', { class: 'facts' }, ...known),
+    el(
+      'ul',
+      {},
+      ...programs.map(({ name: program, state, isRight }) =>
+        el(
+          'li',
+          { class: `program ${state} ${isRight ? '' : 'wrong'}` },
+          el('span', {}, program.replace(/\.service$/, '')),
+          el('span', { class: 'state' }, state),
+        ),
+      ),
+    ),
+  );
+}
+
+function nodes(all) {
+  const primary = all.find((node) => node.isPrimary);
+  const others = all.filter((node) => node !== primary);
+  const standbys = others.map((node) => {
+    const { text, isUp } = node.link;
+    const arrow = el('p', { class: isUp ? 'arrow' : 'arrow down' }, text);
+    return [...(primary === undefined ? [] : [arrow]), nodeCard(node)];
+  });
+  at('nodes').classList.toggle('equals', primary === undefined);
+  if (primary === undefined) return standbys.flat();
+  const first = nodeCard(primary);
+  first.style.setProperty('--standbys', others.length);
+  return [first, ...standbys.flat()];
+}
+
+const lines = (all) => el('div', { class: 'lines' }, ...all.map((line) => el('p', {}, ...words(line))));
+
+function change({ title, steps, lines: said }) {
+  const times = steps.map(({ name, text }) => el('li', {}, el('b', {}, text), el('span', {}, name)));
+  return [
+    el('div', { class: 'change' }, el('p', {}, title), el('ol', { class: 'steps' }, ...times), lines(said)),
+  ];
+}
+
+/** Said aloud when the state has changed, not when a number in it has. */
+function speak(headlines) {
+  const text = headlines.map(({ words: parts }) => parts.map((part) => part.text).join('')).join(' ');
+  const state = text.replaceAll(/\d+/g, '');
+  if (shown.get('spoken') === state) return;
+  shown.set('spoken', state);
+  at('spoken').textContent = text;
+}
+
+function show({ view, groups, mode }) {
+  at('choice').hidden = groups.length < 2;
+  draw('groups', groups.length < 2 ? [] : groups, (all) =>
+    all.map(({ key, isReady }) =>
+      el('option', { value: key, selected: key === view?.group }, `${isReady ? '' : '⚠ '}${key}`),
+    ),
+  );
+  at('groups').hidden = false;
+  const none = 'This controller manages no groups. In Kubernetes, another replica may be the leader.';
+  const headlines = view?.headlines ?? [{ level: 'warn', words: [{ text: none }] }];
+  const [worst] = headlines;
+  document.title = `${worst.level === 'good' ? '' : '⚠ '}${view?.group ?? 'Understudy'}`;
+  at('group').textContent = view === undefined ? 'Understudy' : view.group;
+  speak(headlines);
+  draw('headline', headlines, (all) =>
+    all.map(({ level, words: parts }) => el('p', { class: `headline ${level}` }, ...words(parts))),
+  );
+  draw('nodes', view?.nodes, nodes);
+  draw('problems', view?.problems, (all) =>
+    all.map(({ title, reason, subject, words: parts }) =>
+      el(
+        'li',
+        { class: title.toLowerCase() },
+        el('strong', { title: `${reason} (${subject})` }, title),
+        el('p', {}, ...words(parts)),
+      ),
+    ),
+  );
+  draw('change', view?.change, change);
+  draw(
+    'lag',
+    view?.nodes.filter((node) => !node.isPrimary),
+    lagChart,
+  );
+  draw('sections', view?.sections, (all) =>
+    all.flatMap(({ title, lines: said }) => [el('h2', {}, title), lines(said)]),
+  );
+  control(at('control'), { view, mode });
+}
+
+/** As everywhere else on the page: UTC. */
+const clock = (time) => `${new Date(time).toISOString().slice(11, 19)}Z`;
+
+/** When the last view came (ms), by this machine's clock. */
+let heardAt;
+let source;
+
+function connect(group) {
+  source?.close();
+  shown.clear();
+  source = new EventSource(`/events${group === '' ? '' : `?group=${encodeURIComponent(group)}`}`);
+  source.onmessage = ({ data }) => {
+    heardAt = Date.now();
+    show(JSON.parse(data));
+    tellAge();
+  };
+}
+
+/** Views come about every second. When none does, what is shown may be out of date. */
+function tellAge() {
+  const seconds = heardAt === undefined ? 0 : Math.round((Date.now() - heardAt) / 1000);
+  const isCut = source?.readyState !== EventSource.OPEN;
+  const isLost = heardAt !== undefined && seconds > (isCut ? 2 : 6);
+  document.body.classList.toggle('stale', isLost);
+  at('age').classList.toggle('lost', isLost);
+  if (heardAt === undefined) return;
+  at('age').textContent = isLost
+    ? `No connection to the controller for ${seconds} s. Last update: ${clock(heardAt)}.`
+    : `live, ${clock(heardAt)}`;
+}
+
+setInterval(tellAge, 1000);
+at('groups').addEventListener('change', ({ target }) => {
+  location.hash = target.value;
+});
+addEventListener('hashchange', () => connect(decodeURIComponent(location.hash.slice(1))));
+connect(decodeURIComponent(location.hash.slice(1)));

@@ -1,0 +1,162 @@
+import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { ControllerEvent } from '../../loop/controller.ts';
+import type { GroupDocument, Look } from '../../render/look.ts';
+import { describeFault } from '../../telemetry/event-log.ts';
+import { LagHistory } from './lag-history.ts';
+import { type PageView, pageView, problem } from './page-view.ts';
+
+/** How a group is found by its key; undefined: it is not there any more. */
+export type FindDocument = (key: string) => GroupDocument | undefined;
+
+interface Fault {
+  readonly message: string;
+  readonly findings: readonly ReportedFinding[];
+}
+
+interface Seen {
+  readonly look: Look;
+  readonly lag: LagHistory;
+}
+
+/** A group in the list of all groups. */
+export interface ListedGroup {
+  readonly key: string;
+  readonly isReady: boolean;
+  readonly message: string;
+}
+
+/** The last look of the controller at each group, and who wants to hear of the next. */
+export class GroupFeed {
+  readonly #find: FindDocument;
+  readonly #seen = new Map<string, Seen>();
+  /** Groups that the controller cannot look at, and why. */
+  readonly #faults = new Map<string, Fault>();
+  /** The records of all groups, while this replica is a standby. */
+  #mirrored: ReadonlyMap<string, Status> = new Map();
+  /** Each listener with the group that it shows; undefined for the first one. */
+  readonly #listeners = new Map<(key: string) => void, string | undefined>();
+
+  constructor(find: FindDocument) {
+    this.#find = find;
+  }
+
+  note(event: ControllerEvent): void {
+    const { key } = event;
+    if (event.kind === 'decided') this.#decided(event);
+    else if (event.kind === 'fault')
+      this.#faults.set(key, {
+        message: describeFault(event.cause).split('\n')[0] ?? '',
+        findings: event.findings ?? [],
+      });
+    else if (event.kind === 'acted' && event.action.kind === 'record' && event.outcome.kind === 'done')
+      this.#recorded(key, event.action.status);
+    else if (event.kind === 'gone' || event.kind === 'retired') this.#forget(key);
+    else return;
+    for (const listener of this.#listeners.keys()) listener(key);
+  }
+
+  /** On a standby: lists these groups, and returns those that an open page shows. Probes of the others are dropped. */
+  mirror(records: ReadonlyMap<string, Status>): readonly string[] {
+    this.#mirrored = records;
+    const first = this.list().find(({ key }) => records.has(key))?.key ?? '';
+    const viewed = new Set(
+      [...this.#listeners.values()].map((key) => key ?? first).filter((key) => records.has(key)),
+    );
+    for (const key of [...this.#seen.keys(), ...this.#faults.keys()]) if (!viewed.has(key)) this.#forget(key);
+    return [...viewed];
+  }
+
+  /** Shows a standby's own probe. */
+  show(key: string, look: Look): void {
+    this.#keep(key, look);
+    for (const listener of this.#listeners.keys()) listener(key);
+  }
+
+  /** Calls with the key of every group that may have changed. Gives the function that ends that. */
+  listen(listener: (key: string) => void, viewed?: string): () => void {
+    this.#listeners.set(listener, viewed);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** This replica has gained or lost leadership. */
+  clear(): void {
+    this.#mirrored = new Map();
+    this.#seen.clear();
+    this.#faults.clear();
+  }
+
+  look(key: string): Look | undefined {
+    return this.#seen.get(key)?.look;
+  }
+
+  /** The group of that name, or the first one. */
+  view(key: string | undefined): PageView | undefined {
+    const chosen = key ?? this.list()[0]?.key ?? '';
+    const seen = this.#seen.get(chosen);
+    const fault = this.#faults.get(chosen);
+    if (seen === undefined) return fault === undefined ? undefined : faultView(chosen, fault);
+    const view = pageView(seen.look, chosen, seen.lag);
+    return fault === undefined ? view : { ...view, ...faultView(chosen, fault, view) };
+  }
+
+  /** All groups; those that are not well come first. */
+  list(): readonly ListedGroup[] {
+    const keys = [...new Set([...this.#mirrored.keys(), ...this.#seen.keys(), ...this.#faults.keys()])];
+    return keys
+      .map((key): ListedGroup => {
+        const fault = this.#faults.get(key);
+        const status = this.#mirrored.get(key) ?? this.#seen.get(key)?.look.recorded;
+        const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+        return {
+          key,
+          isReady: fault === undefined && ready?.status === 'True',
+          message: fault?.message ?? ready?.message ?? '',
+        };
+      })
+      .sort((one, other) => Number(one.isReady) - Number(other.isReady) || (one.key < other.key ? -1 : 1));
+  }
+
+  #decided({ key, decision, situation }: Extract<ControllerEvent, { kind: 'decided' }>): void {
+    const document = this.#find(key);
+    if (document === undefined) return;
+    const recorded = situation.status;
+    this.#keep(key, { document, controllerRunning: true, controllers: [], recorded, situation, decision });
+  }
+
+  #keep(key: string, look: Look): void {
+    const { situation, decision } = look;
+    const lag = this.#seen.get(key)?.lag ?? new LagHistory();
+    for (const { name, redis } of situation.observation.nodes) {
+      const known = decision.status.nodes?.find((node) => node.name === name);
+      const isPrimary = name === decision.status.currentPrimary;
+      lag.note(name, isPrimary ? 0 : redis.state === 'answers' ? known?.lagBytes : undefined, situation.now);
+    }
+    this.#seen.set(key, { look, lag });
+    this.#faults.delete(key);
+  }
+
+  #recorded(key: string, status: Status): void {
+    const seen = this.#seen.get(key);
+    if (seen !== undefined) this.#seen.set(key, { ...seen, look: { ...seen.look, recorded: status } });
+  }
+
+  #forget(key: string): void {
+    this.#seen.delete(key);
+    this.#faults.delete(key);
+  }
+}
+
+const faultView = (group: string, fault: Fault, known?: PageView): PageView => ({
+  at: Date.now(),
+  isPaused: false,
+  nodes: [],
+  sections: [],
+  others: [],
+  ...known,
+  problems: fault.findings.map(problem),
+  group,
+  headlines: [
+    { level: 'bad', words: [{ text: `The controller cannot probe this group: ${fault.message}` }] },
+  ],
+});

@@ -1,0 +1,200 @@
+import { readFile } from 'node:fs/promises';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { extname } from 'node:path';
+import { shippedFile } from '../../ports/shipped-files.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { GroupFeed } from './group-feed.ts';
+import type { PageRequests } from './page-requests.ts';
+import type { Sessions } from './sessions.ts';
+
+export interface PageTerms {
+  readonly feed: GroupFeed;
+  /** Absent: the page can only be read. */
+  readonly control?: { readonly sessions: Sessions; readonly requests: PageRequests };
+  readonly isSecure: boolean;
+}
+
+/** The page's own files. Nothing comes from elsewhere, so it works without the internet. */
+const files: Readonly<Record<string, string>> = {
+  '/': 'index.html',
+  '/page.css': 'page.css',
+  '/page.js': 'page.js',
+  '/chart.js': 'chart.js',
+  '/control.js': 'control.js',
+  '/element.js': 'element.js',
+  '/icon.svg': 'icon.svg',
+};
+const types: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.svg': 'image/svg+xml',
+};
+
+const guards = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cache-control': 'no-store',
+};
+
+/** A page that is shown more often than this (ms) helps nobody. */
+const pushMs = 150;
+const longestBody = 10_000;
+const cookieName = 'understudy';
+
+/** The page, its data, and what people may do there. */
+export class PageServer {
+  readonly #terms: PageTerms;
+
+  constructor(terms: PageTerms) {
+    this.#terms = terms;
+  }
+
+  /** Whether the request was for the page; it is answered then. */
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<boolean> {
+    const url = new URL(request.url ?? '/', 'http://page');
+    if (request.method === 'GET' && Object.hasOwn(files, url.pathname)) {
+      await sendFile(response, files[url.pathname] ?? '');
+      return true;
+    }
+    if (request.method === 'GET' && url.pathname === '/events') {
+      this.#stream(request, response, url.searchParams.get('group') ?? undefined);
+      return true;
+    }
+    if (request.method !== 'POST' || !url.pathname.startsWith('/ask/')) return false;
+    const { status, body } = await this.#asked(request, response, url.pathname.slice('/ask/'.length));
+    response.writeHead(status, { ...guards, 'content-type': 'application/json' }).end(JSON.stringify(body));
+    return true;
+  }
+
+  /** Server-sent events: the whole view each time that something may have changed. */
+  #stream(request: IncomingMessage, response: ServerResponse, group: string | undefined): void {
+    const { feed, control } = this.#terms;
+    response.writeHead(200, {
+      ...guards,
+      'content-type': 'text/event-stream; charset=utf-8',
+      'x-accel-buffering': 'no',
+    });
+    let timer: NodeJS.Timeout | undefined;
+    const push = (): void => {
+      timer = undefined;
+      // A reader that does not keep up gets the newest view later.
+      if (response.writableNeedDrain) return;
+      const view = feed.view(group);
+      const groups = feed.list().slice(0, 100);
+      const mode =
+        control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
+      response.write(`data: ${JSON.stringify({ view, groups, mode })}\n\n`);
+    };
+    const end = feed.listen((key) => {
+      if (group === undefined || key === group) timer ??= setTimeout(push, pushMs);
+    }, group);
+    request.on('close', () => {
+      end();
+      clearTimeout(timer);
+    });
+    push();
+  }
+
+  async #asked(
+    request: IncomingMessage,
+    response: ServerResponse,
+    what: string,
+  ): Promise<{ status: number; body: object }> {
+    const { control } = this.#terms;
+    if (control === undefined)
+      return refusal(
+        403,
+        'The web UI is read-only. To enable actions, start the controller with --http-token-from FILE; in Kubernetes, use kubectl.',
+      );
+    // A page of another site cannot send JSON here without being asked first, nor hide where it comes from.
+    if (!isOwnPage(request)) return refusal(403, 'Cross-origin requests are not allowed.');
+    const body = await bodyOf(request);
+    if (body === undefined) return refusal(400, 'The request is malformed.');
+    const id = cookieOf(request);
+    const { sessions, requests } = control;
+    try {
+      if (what === 'login') {
+        const from = request.socket.remoteAddress ?? '';
+        return this.#login(response, await sessions.open(String(body.token ?? ''), from));
+      }
+      if (!(await sessions.mayAsk(id)))
+        return refusal(401, 'You are not logged in, or your session has expired.');
+      if (what === 'logout') {
+        sessions.close(id);
+        return { status: 200, body: { ok: true } };
+      }
+      return await carryOut(requests, what, body);
+    } catch (cause) {
+      if (cause instanceof UnderstudyError) return refusal(409, cause.message);
+      throw cause;
+    }
+  }
+
+  #login(
+    response: ServerResponse,
+    opened: Awaited<ReturnType<Sessions['open']>>,
+  ): { status: number; body: object } {
+    if (opened === 'tooMany') return refusal(429, 'Too many failed logins. Try again in a minute.');
+    if (opened === 'wrong') return refusal(401, 'Invalid token.');
+    const secure = this.#terms.isSecure ? '; Secure' : '';
+    response.setHeader(
+      'set-cookie',
+      `${cookieName}=${opened.id}; Path=/; HttpOnly; SameSite=Strict${secure}`,
+    );
+    return { status: 200, body: { ok: true } };
+  }
+}
+
+const refusal = (status: number, message: string) => ({ status, body: { ok: false, message } });
+
+async function carryOut(
+  requests: PageRequests,
+  what: string,
+  { group, to, confirm, paused }: Readonly<Record<string, unknown>>,
+): Promise<{ status: number; body: object }> {
+  const key = String(group ?? '');
+  if (what === 'plan') return { status: 200, body: requests.plan(key, String(to ?? '')) };
+  if (what === 'switchover') {
+    if (to !== confirm) return refusal(400, `To confirm, type the name of the node: ${to}.`);
+    await requests.switchover(key, String(to ?? ''));
+  } else if (what === 'pause') await requests.pause(key, paused === true);
+  else return refusal(404, 'Unknown action.');
+  return { status: 200, body: { ok: true } };
+}
+
+async function sendFile(response: ServerResponse, name: string): Promise<void> {
+  const text = await readFile(shippedFile('controller/serve/page/assets', name));
+  response.writeHead(200, { ...guards, 'content-type': types[extname(name)] ?? 'text/plain' }).end(text);
+}
+
+function cookieOf({ headers }: IncomingMessage): string | undefined {
+  const pairs = (headers.cookie ?? '').split(';').map((pair) => pair.trim().split('='));
+  return pairs.find(([name]) => name === cookieName)?.[1];
+}
+
+/** A browser says itself whether a page asks its own server. That also holds behind a proxy that changes the name. */
+function isOwnPage({ headers }: IncomingMessage): boolean {
+  const { origin = '', host = '', 'sec-fetch-site': site } = headers;
+  const from = URL.canParse(origin) ? new URL(origin).host : undefined;
+  const isOwn = site === undefined ? from === host : site === 'same-origin';
+  return isOwn && headers['content-type'] === 'application/json';
+}
+
+async function bodyOf(request: IncomingMessage): Promise<Readonly<Record<string, unknown>> | undefined> {
+  let text = '';
+  for await (const chunk of request) {
+    text += String(chunk);
+    if (text.length > longestBody) return undefined;
+  }
+  try {
+    const body: unknown = JSON.parse(text);
+    return typeof body === 'object' && body !== null
+      ? (body as Readonly<Record<string, unknown>>)
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,156 @@
+import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { TransitionRecord } from '../../../crd/status.ts';
+import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
+import { isBehindGate } from '../../../reconcilers/facts/programs/gate.ts';
+import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
+import { lossTexts } from '../../../reconcilers/report/change-lines.ts';
+import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
+import { findingsOf } from '../../render/conditions.ts';
+import { type Headline, headlinesOf } from '../../render/headline.ts';
+import type { Look } from '../../render/look.ts';
+import { type Cell, cellNames, nodeCells } from '../../render/node-cells.ts';
+import { changeSections, programSections, type Section } from '../../render/sections.ts';
+import { partsOf, type TextPart } from '../../render/wrap.ts';
+import type { LagHistory, LagPoint } from './lag-history.ts';
+
+type Words = readonly TextPart[];
+
+interface NodeCard {
+  readonly name: string;
+  readonly isPrimary: boolean;
+  /** Of a standby: how far it is behind, or why it does not replicate. */
+  readonly link?: { readonly text: string; readonly isUp: boolean };
+  readonly facts: readonly (Cell & { readonly name: string })[];
+  readonly programs: readonly { readonly name: string; readonly state: string; readonly isRight: boolean }[];
+  readonly lag: readonly LagPoint[];
+}
+
+/** What the page shows of a group. All words are made here: the page only puts them in their places. */
+export interface PageView {
+  readonly group: string;
+  readonly epoch?: number;
+  /** When the controller looked (ms). */
+  readonly at: number;
+  readonly isPaused: boolean;
+  readonly headlines: readonly (Pick<Headline, 'level'> & { readonly words: Words })[];
+  readonly nodes: readonly NodeCard[];
+  readonly problems: readonly (ReportedFinding & { readonly title: string; readonly words: Words })[];
+  readonly change?: {
+    readonly title: string;
+    readonly steps: readonly Step[];
+    readonly lines: readonly Words[];
+  };
+  readonly sections: readonly { readonly title: string; readonly lines: readonly Words[] }[];
+  /** Nodes that a switchover could be asked for. */
+  readonly others: readonly string[];
+}
+
+interface Step {
+  readonly name: string;
+  readonly seconds: number;
+  readonly text: string;
+}
+
+export function pageView(look: Look, key: string, history: LagHistory): PageView {
+  const { recorded, situation, decision } = look;
+  const { epoch, lastTransition: last } = recorded;
+  const current = decision.verdict.current;
+  const sections = [...programSections(recorded), ...changeSections(recorded, situation)];
+  return {
+    group: key,
+    ...(epoch === undefined ? {} : { epoch }),
+    at: situation.now,
+    isPaused: situation.spec.paused,
+    headlines: headlinesOf(look).map(({ level, text }) => ({ level, words: partsOf(text) })),
+    nodes: situation.observation.nodes.map((node) => nodeCard(look, node, history)),
+    problems: findingsOf(look).map(problem),
+    ...(last === undefined ? {} : { change: lastChange(last) }),
+    sections: sections.filter(({ title }) => title !== 'Last change').map(inWords),
+    others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== current),
+  };
+}
+
+const inWords = ({ title, lines }: Section) => ({ title, lines: lines.map(partsOf) });
+
+const labels = { critical: 'Critical', warning: 'Warning', info: 'Note' } as const;
+
+export const problem = (finding: ReportedFinding): PageView['problems'][number] => ({
+  ...finding,
+  title: finding.acknowledged === true ? 'Acknowledged' : labels[finding.severity],
+  words: partsOf(finding),
+});
+
+function nodeCard(look: Look, node: NodeObservation, history: LagHistory): NodeCard {
+  const { name } = node;
+  const isPrimary = look.decision.verdict.current === name;
+  const cells = nodeCells(look, node).map((cell, at) => ({ ...cell, name: cellNames[at] ?? '' }));
+  const lag = look.decision.status.nodes?.find((one) => one.name === name)?.lagBytes;
+  return {
+    name,
+    isPrimary,
+    ...(isPrimary ? {} : { link: linkOf(node, lag) }),
+    // What the card says elsewhere: its name, and on the arrow the link and the lag.
+    facts: cells.filter((cell) => !['node', 'link', 'lag', 'units'].includes(cell.name) && cell.text !== '–'),
+    programs: programsOn(look, node, isPrimary),
+    lag: history.of(name),
+  };
+}
+
+/** Why a standby that does not answer replicates nothing. */
+const silences = {
+  refused: 'Redis is down',
+  silent: 'unreachable',
+  loading: 'loading data',
+  busy: 'busy with a script',
+  unauthorised: 'wrong password',
+  unusable: 'unusable',
+} as const;
+
+function linkOf({ redis }: NodeObservation, lag: number | undefined): NonNullable<NodeCard['link']> {
+  if (redis.state !== 'answers') return { text: silences[redis.state], isUp: false };
+  if (redis.role === 'primary') return { text: 'not a replica', isUp: false };
+  if (redis.link !== 'up') return { text: `link ${redis.link}`, isUp: false };
+  if (lag === undefined) return { text: 'replicating', isUp: true };
+  return { text: lag === 0 ? 'in sync' : `${formatBytes(lag)} behind`, isUp: true };
+}
+
+function programsOn(
+  { situation }: Look,
+  { host }: NodeObservation,
+  isPrimary: boolean,
+): NodeCard['programs'] {
+  const held = heldUnits(situation).map(({ name }) => name);
+  return situation.spec.units.map(({ name }) => {
+    const unit = host.state === 'answers' ? host.units.find((one) => one.name === name) : undefined;
+    if (unit === undefined) return { name, state: 'unknown', isRight: false };
+    if (held.includes(name) && (unit.state === 'stopped' || unit.state === 'failed'))
+      return { name, state: 'held', isRight: true };
+    const isWaiting = isBehindGate(unit);
+    const state = isWaiting ? (unit.gate === 'closed' ? 'loading' : 'waiting') : unit.state;
+    const isRunning = state === 'running';
+    return { name, state, isRight: isPrimary ? isRunning : !isRunning };
+  });
+}
+
+/** How the last change went, step by step. */
+function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
+  const { kind, from, to, cause, completionTime } = record;
+  const parts: readonly (readonly [string, number | undefined])[] = [
+    ['detected', record.detectSeconds],
+    ['fenced', record.fenceSeconds],
+    ['promoted', record.promoteSeconds],
+    ['programs started', record.unitsSeconds],
+  ];
+  const { writeGapSeconds: gap } = record;
+  const lines = [
+    ...(gap === undefined ? [] : [`write downtime: ${formatSeconds(gap)}`]),
+    ...lossTexts(record),
+  ];
+  return {
+    title: `${kind} ${from === undefined ? '' : `${from} → `}${to} (${cause}), ${formatTime(completionTime)}`,
+    steps: parts.flatMap(([name, seconds]) =>
+      seconds === undefined ? [] : [{ name, seconds, text: formatSeconds(seconds) }],
+    ),
+    lines: lines.map(partsOf),
+  };
+}

@@ -1,0 +1,223 @@
+import { timingSafeEqual } from 'node:crypto';
+import type { Endpoint } from '../../ports/redis-node.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { Directory, ListedGroup } from '../clients/directory.ts';
+import { findWithPrimary } from '../clients/find-with-primary.ts';
+import { idOf, peerFields, primaryFields, primaryOf, replicaFields } from './groups.ts';
+import type { Protocol, Reply } from './resp-reply.ts';
+
+/** What a Sentinel answers from. */
+export interface SentinelDesk {
+  readonly directory: Directory;
+  readonly version: string;
+  readonly peers: () => readonly Endpoint[];
+  /** undefined: nobody must log in. */
+  readonly password: () => Promise<string | undefined>;
+  /** Moves the primary of a group without loss. Throws UnderstudyError. */
+  readonly failover: (group: ListedGroup) => Promise<void>;
+}
+
+/** One client, and what it has said so far. */
+export interface SentinelClient {
+  readonly id: number;
+  protocol: Protocol;
+  hasPassword: boolean;
+  name?: string | undefined;
+  readonly channels: Set<string>;
+  readonly patterns: Set<string>;
+}
+
+type Words = readonly string[];
+type Answer = (desk: SentinelDesk, client: SentinelClient, words: Words) => Reply | Promise<Reply>;
+
+const ok: Reply = { plain: 'OK' };
+const error = (message: string): Reply => ({ error: message });
+const noGroup = error('ERR No such master with that name');
+
+const isSame = (one: string, other: string): boolean => {
+  const [a, b] = [Buffer.from(idOf(one)), Buffer.from(idOf(other))];
+  return timingSafeEqual(a, b);
+};
+
+/** AUTH [user] password. Without a password of ours every one is right: settings that once were for a Sentinel go on working. */
+const logIn: Answer = async (desk, client, words) => {
+  const wanted = await desk.password();
+  if (wanted !== undefined && !isSame(words.at(-1) ?? '', wanted))
+    return error('WRONGPASS invalid username-password pair or user is disabled.');
+  client.hasPassword = true;
+  return ok;
+};
+
+/** HELLO [2|3 [AUTH user password] [SETNAME name]] */
+const hello: Answer = async (desk, client, [version, ...more]) => {
+  if (version !== undefined && version !== '2' && version !== '3')
+    return error('NOPROTO unsupported protocol version');
+  const at = more.findIndex((word) => word.toUpperCase() === 'AUTH');
+  if (at >= 0) {
+    const told = await logIn(desk, client, more.slice(at + 1, at + 3));
+    if (told !== ok) return told;
+  }
+  if (await isLockedOut(desk, client))
+    return error('NOAUTH HELLO must be called with the client already authenticated.');
+  const named = more.findLastIndex((word) => word.toUpperCase() === 'SETNAME');
+  if (named >= 0) client.name = more[named + 1];
+  if (version !== undefined) client.protocol = version === '3' ? 3 : 2;
+  return {
+    fields: {
+      server: 'redis',
+      version: desk.version,
+      proto: client.protocol,
+      id: client.id,
+      mode: 'sentinel',
+      modules: [],
+    },
+  };
+};
+
+export const isLockedOut = async (desk: SentinelDesk, client: SentinelClient): Promise<boolean> =>
+  !client.hasPassword && (await desk.password()) !== undefined;
+
+const info: Answer = ({ directory, version, peers }) => {
+  const groups = directory.groups();
+  const lines = groups.map((group, at) => {
+    const node = primaryOf(group);
+    const address = node === undefined ? '?:0' : `${node.redis.host}:${node.redis.port}`;
+    return `master${at}:name=${group.name},status=${node === undefined ? 'odown' : 'ok'},address=${address},slaves=${group.nodes.length - 1},sentinels=${peers().length + 1}`;
+  });
+  return [
+    '# Server',
+    `redis_version:${version}`,
+    'redis_mode:sentinel',
+    '',
+    '# Sentinel',
+    `sentinel_masters:${groups.length}`,
+    'sentinel_tilt:0',
+    'sentinel_running_scripts:0',
+    'sentinel_scripts_queue_length:0',
+    'sentinel_simulate_failure_flags:0',
+    ...lines,
+    '',
+  ].join('\r\n');
+};
+
+/**
+ * How long (ms) a question for the primary of one group waits while there is none: most failovers take less, and the shortest
+ * timeout that docs/clients.md gives a client takes longer.
+ */
+const patienceMs = 800;
+
+const about =
+  (tell: (desk: SentinelDesk, group: ListedGroup) => Reply | Promise<Reply>): Answer =>
+  (desk, _client, [name = '']) => {
+    const group = desk.directory.find(name);
+    return group === undefined ? noGroup : tell(desk, group);
+  };
+
+const primaryAddress: Answer = async ({ directory }, _client, [name = '']) => {
+  const group = await findWithPrimary(directory, name, patienceMs);
+  const node = group === undefined ? undefined : primaryOf(group);
+  return node === undefined ? null : [node.redis.host, String(node.redis.port)];
+};
+
+const primary = (desk: SentinelDesk, group: ListedGroup): Reply[] => {
+  const node = primaryOf(group);
+  return node === undefined ? [] : [{ fields: primaryFields(group, node, desk.peers().length) }];
+};
+
+const oneOfAll: Answer = async (desk, _client, [name = '']) => {
+  const group = await findWithPrimary(desk.directory, name, patienceMs);
+  return (group === undefined ? undefined : primary(desk, group)[0]) ?? noGroup;
+};
+
+/** Which of them the client wants to know is not said, so nobody waits but for the only one. */
+const all: Answer = async (desk) => {
+  const groups = desk.directory.groups();
+  const [only, second] = groups;
+  if (only === undefined || second !== undefined) return groups.flatMap((group) => primary(desk, group));
+  const group = await findWithPrimary(desk.directory, only.key, patienceMs);
+  return group === undefined ? [] : primary(desk, group);
+};
+
+const replicas = about((_desk, group) =>
+  group.nodes
+    .filter(({ name }) => name !== group.primary)
+    .map((node) => ({ fields: replicaFields(group, node) })),
+);
+
+const failover = about(async (desk, group) => {
+  if ((await desk.password()) === undefined)
+    return error(
+      'NOPERM Anybody could ask for this. To allow it, run the controller with --sentinel-password-from.',
+    );
+  try {
+    await desk.failover(group);
+    return ok;
+  } catch (cause) {
+    if (!(cause instanceof UnderstudyError)) throw cause;
+    return error(`NOGOODSLAVE ${cause.message}`);
+  }
+});
+
+const ofSentinel: Readonly<Record<string, Answer>> = {
+  'GET-MASTER-ADDR-BY-NAME': primaryAddress,
+  // Valkey's names.
+  'GET-PRIMARY-ADDR-BY-NAME': primaryAddress,
+  PRIMARIES: all,
+  PRIMARY: oneOfAll,
+  MASTERS: all,
+  MASTER: oneOfAll,
+  REPLICAS: replicas,
+  SLAVES: replicas,
+  SENTINELS: about(({ peers }) => peers().map((peer) => ({ fields: peerFields(peer) }))),
+  MYID: () => idOf('understudy'),
+  CKQUORUM: about(({ peers }) => ({
+    plain: `OK ${peers().length + 1} usable Sentinels. Quorum and failover authorization can be reached`,
+  })),
+  FAILOVER: failover,
+};
+
+const withoutAnswer = (words: Words, known: readonly string[]): Reply =>
+  error(
+    `ERR unknown command '${words.join(' ').slice(0, 64)}'. This is Understudy in the place of a Sentinel. It knows: ${known.join(', ')}`,
+  );
+
+const commands: Readonly<Record<string, Answer>> = {
+  PING: (_desk, client, [word]) =>
+    client.protocol === 2 && client.channels.size + client.patterns.size > 0
+      ? ['pong', word ?? '']
+      : (word ?? { plain: 'PONG' }),
+  AUTH: logIn,
+  HELLO: hello,
+  INFO: info,
+  ROLE: ({ directory }) => ['sentinel', directory.groups().map(({ name }) => name)],
+  TIME: () => [String(Math.floor(Date.now() / 1000)), '0'],
+  COMMAND: () => [],
+  CLIENT: (_desk, client, [word = '', name]) => {
+    const subcommand = word.toUpperCase();
+    if (subcommand === 'SETNAME') client.name = name || undefined;
+    const reply = { ID: client.id, SETNAME: ok, SETINFO: ok, GETNAME: { optional: client.name } }[subcommand];
+    return reply ?? error(`ERR unknown subcommand '${word.slice(0, 32)}'`);
+  },
+  SENTINEL: (desk, client, [word = '', ...more]) => {
+    const answer = ofSentinel[word.toUpperCase()];
+    return answer === undefined
+      ? withoutAnswer(['SENTINEL', word], Object.keys(ofSentinel))
+      : answer(desk, client, more);
+  },
+};
+
+/** Commands that anybody may send. */
+const open: readonly string[] = ['AUTH', 'HELLO'];
+
+/** Answers everything but SUBSCRIBE and its like. */
+export async function answerCommand(
+  desk: SentinelDesk,
+  client: SentinelClient,
+  [name = '', ...words]: Words,
+): Promise<Reply> {
+  const command = name.toUpperCase();
+  if (!open.includes(command) && (await isLockedOut(desk, client)))
+    return error('NOAUTH Authentication required.');
+  const answer = commands[command];
+  return answer === undefined ? withoutAnswer([name], Object.keys(commands)) : answer(desk, client, words);
+}

@@ -1,0 +1,104 @@
+import { createHash } from 'node:crypto';
+import type { NodeSpec } from '../../../crd/failover-group.ts';
+import type { Endpoint } from '../../ports/redis-node.ts';
+import type { ListedGroup, Move, ReplicaChange } from '../clients/directory.ts';
+import type { Reply } from './resp-reply.ts';
+
+type Fields = Readonly<Record<string, Reply>>;
+
+/** Sentinels know everything by 40 letters. */
+export const idOf = (name: string): string => createHash('sha1').update(name).digest('hex');
+
+export const primaryOf = ({ nodes, primary }: ListedGroup): NodeSpec | undefined =>
+  nodes.find(({ name }) => name === primary);
+
+/** What a Sentinel says of a primary. All values are texts, as clients expect them. */
+export const primaryFields = (group: ListedGroup, node: NodeSpec, peers: number): Fields => ({
+  name: group.name,
+  ip: node.redis.host,
+  port: String(node.redis.port),
+  runid: idOf(`${group.key} ${node.name}`),
+  flags: 'master',
+  'link-pending-commands': '0',
+  'link-refcount': '1',
+  'last-ping-sent': '0',
+  'last-ok-ping-reply': '0',
+  'last-ping-reply': '0',
+  'down-after-milliseconds': '1000',
+  'info-refresh': '0',
+  'role-reported': 'master',
+  'role-reported-time': '0',
+  'config-epoch': '0',
+  'num-slaves': String(group.nodes.length - 1),
+  'num-other-sentinels': String(peers),
+  quorum: '1',
+  'failover-timeout': '60000',
+  'parallel-syncs': '1',
+});
+
+export function replicaFields(group: ListedGroup, node: NodeSpec): Fields {
+  const { host, port } = node.redis;
+  const seen = group.seen.find(({ name }) => name === node.name);
+  const primary = primaryOf(group);
+  const isUp = seen?.reachable === true;
+  return {
+    name: `${host}:${port}`,
+    ip: host,
+    port: String(port),
+    runid: idOf(`${group.key} ${node.name}`),
+    flags: isUp ? 'slave' : 'slave,s_down',
+    'role-reported': 'slave',
+    'master-link-status': seen?.linkStatus === 'up' ? 'ok' : 'err',
+    'master-host': primary?.redis.host ?? '?',
+    'master-port': String(primary?.redis.port ?? 0),
+    'slave-priority': '100',
+    'slave-repl-offset': '0',
+  };
+}
+
+export const peerFields = ({ host, port }: Endpoint): Fields => ({
+  name: idOf(`${host}:${port}`),
+  ip: host,
+  port: String(port),
+  runid: idOf(`${host}:${port}`),
+  flags: 'sentinel',
+});
+
+/** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
+const settleMs = 1_000;
+
+/** What is published when the primary moves. */
+export interface MoveNews {
+  readonly channel: string;
+  readonly text: string;
+  /** How long (ms) after the move. */
+  readonly afterMs: number;
+}
+
+/**
+ * Only node-redis needs +slave, and only when its connection to the old primary is still open, or open again. Otherwise it is
+ * already on its way to the new one: any event makes it begin again, and its writes wait. So that comes when it has arrived.
+ */
+export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
+  const [before, after] = [from, to].map((wanted) => group.nodes.find(({ name }) => name === wanted)?.redis);
+  if (before === undefined || after === undefined) return [];
+  const [old, now] = [`${before.host} ${before.port}`, `${after.host} ${after.port}`];
+  return [
+    { channel: '+switch-master', text: `${group.name} ${old} ${now}`, afterMs: 0 },
+    { channel: '+slave', text: replicaText(group, before, after), afterMs: settleMs },
+  ];
+}
+
+const replicaText = ({ name }: ListedGroup, { host, port }: Endpoint, primary: Endpoint): string =>
+  `slave ${host}:${port} ${host} ${port} @ ${name} ${primary.host} ${primary.port}`;
+
+/** Delayed like +slave, since a failover turns the old primary into a replica that is down. */
+export function replicaNews({ group, node, primary, isDown }: ReplicaChange): readonly MoveNews[] {
+  const [replica, of] = [node, primary].map(
+    (wanted) => group.nodes.find(({ name }) => name === wanted)?.redis,
+  );
+  if (replica === undefined || of === undefined) return [];
+  return [
+    { channel: isDown ? '+sdown' : '-sdown', text: replicaText(group, replica, of), afterMs: settleMs },
+  ];
+}

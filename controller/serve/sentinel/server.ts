@@ -1,0 +1,132 @@
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Certificate } from '../../ports/certificate.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { requests } from '../../redis/transport/resp-request.ts';
+import { answerCommand, isLockedOut, type SentinelClient, type SentinelDesk } from './commands.ts';
+import { matchesGlob } from './glob.ts';
+import { type MoveNews, moveNews, replicaNews } from './groups.ts';
+import { Listener } from './listener.ts';
+import { encodeReply, type Reply } from './resp-reply.ts';
+
+/** Clients subscribe to a handful of channels with short names. More would cost the controller time when it moves a primary. */
+const mostSubscriptions = 64;
+const longestChannel = 128;
+
+/** SUBSCRIBE and its like: which set of the client they change, and what they add. */
+const subscriptions = {
+  SUBSCRIBE: { of: 'channels', adds: true },
+  PSUBSCRIBE: { of: 'patterns', adds: true },
+  UNSUBSCRIBE: { of: 'channels', adds: false },
+  PUNSUBSCRIBE: { of: 'patterns', adds: false },
+} as const;
+
+const isTooLong = (channel: string): boolean => channel.length > longestChannel;
+
+interface Connected extends SentinelClient {
+  readonly socket: Socket;
+}
+
+/** Answers as a Redis Sentinel does, from what the controller knows: programs that are set up for Sentinel follow as they are. */
+export class SentinelServer {
+  readonly #desk: SentinelDesk;
+  readonly #clients = new Set<Connected>();
+  readonly #listener: Listener;
+  #lastId = 0;
+
+  constructor(desk: SentinelDesk, certificate?: Certificate) {
+    this.#desk = desk;
+    this.#listener = new Listener((socket) => void this.#serve(socket), certificate);
+  }
+
+  /** Resolves with the port once it listens. Throws UnderstudyError. */
+  async listen(host: string, port: number): Promise<number> {
+    try {
+      const opened = await this.#listener.listen(host, port);
+      this.#desk.directory.onMove((move) => this.#announce(moveNews(move)));
+      this.#desk.directory.onReplicaChange((change) => this.#announce(replicaNews(change)));
+      return opened;
+    } catch (cause) {
+      const message = `--sentinel ${host}:${port}: cannot listen there (${codeOf(cause)}). Choose another address or port; a real Sentinel has 26379.`;
+      throw new UnderstudyError('BadUsage', message, { cause });
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#listener.close();
+  }
+
+  async #serve(socket: Socket): Promise<void> {
+    const client: Connected = {
+      id: ++this.#lastId,
+      socket,
+      protocol: 2,
+      hasPassword: false,
+      channels: new Set(),
+      patterns: new Set(),
+    };
+    this.#clients.add(client);
+    socket.on('error', () => undefined);
+    try {
+      for await (const words of requests(socket)) {
+        if (words[0]?.toUpperCase() === 'QUIT') {
+          socket.end('+OK\r\n');
+          return;
+        }
+        for (const reply of await this.#answers(client, words)) this.#send(client, reply);
+        // Requests that have arrived already would follow without a pause, and keep the controller from its own work.
+        await nextTurn();
+        // It may also leave without having read everything.
+        if (socket.writableNeedDrain) await Promise.race([once(socket, 'drain'), once(socket, 'close')]);
+      }
+    } catch (cause) {
+      // Somebody's own mistake, or the connection has gone: nothing of it may reach the controller's work.
+      this.#send(client, { error: `ERR ${cause instanceof Error ? cause.message : 'no answer'}` });
+    } finally {
+      this.#clients.delete(client);
+      socket.destroy();
+    }
+  }
+
+  async #answers(client: Connected, words: readonly string[]): Promise<readonly Reply[]> {
+    const [name = '', ...channels] = words;
+    const change = subscriptions[name.toUpperCase() as keyof typeof subscriptions];
+    if (change === undefined || (await isLockedOut(this.#desk, client)))
+      return [await answerCommand(this.#desk, client, words)];
+    const set = client[change.of];
+    const named: readonly (string | null)[] =
+      channels.length > 0 ? channels : change.adds ? [] : set.size > 0 ? [...set] : [null];
+    if (named.length === 0) return [{ error: `ERR wrong number of arguments for '${name}' command` }];
+    const count = client.channels.size + client.patterns.size;
+    if (change.adds && (count + named.length > mostSubscriptions || channels.some(isTooLong)))
+      return [{ error: `ERR at most ${mostSubscriptions} channels of ${longestChannel} letters` }];
+    return named.map((channel) => {
+      if (channel !== null && change.adds) set.add(channel);
+      else if (channel !== null) set.delete(channel);
+      return { push: [name.toLowerCase(), channel, client.channels.size + client.patterns.size] };
+    });
+  }
+
+  #announce(events: readonly MoveNews[]): void {
+    for (const news of events) {
+      if (news.afterMs === 0) this.#publish(news);
+      else setTimeout(() => this.#publish(news), news.afterMs).unref();
+    }
+  }
+
+  #publish({ channel, text }: MoveNews): void {
+    for (const client of this.#clients) {
+      if (client.channels.has(channel)) this.#send(client, { push: ['message', channel, text] });
+      for (const pattern of client.patterns)
+        if (matchesGlob(pattern, channel)) this.#send(client, { push: ['pmessage', pattern, channel, text] });
+    }
+  }
+
+  /** Disconnects a client that does not read: its answers would fill the memory. */
+  #send({ socket, protocol }: Connected, reply: Reply): void {
+    if (socket.writableLength > 1_048_576) socket.destroy();
+    else socket.write(encodeReply(reply, protocol));
+  }
+}

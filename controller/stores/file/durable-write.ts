@@ -1,0 +1,75 @@
+import { randomBytes } from 'node:crypto';
+import { renameSync } from 'node:fs';
+import { open, readdir, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+
+/** The new text is in place, but a power failure may still lose it. */
+export class NotFlushed extends Error {}
+
+interface WriteOptions {
+  readonly ignoreUmask?: boolean;
+  /** A second file that gets the same text at the same moment, if it can be written. */
+  readonly copy?: string | undefined;
+}
+
+/**
+ * Replaces a file as a whole: a crash at any moment leaves either the old text or the new one. When this resolves, the
+ * new text is on the disk (fsync of the new file before the rename, and of the folder after it). Rejects with Node's
+ * error if the old text is still there, and with NotFlushed if the new one is.
+ */
+export async function writeDurably(
+  file: string,
+  text: string,
+  mode = 0o644,
+  { ignoreUmask = false, copy }: WriteOptions = {},
+): Promise<void> {
+  const suffix = `${randomBytes(6).toString('hex')}.tmp`;
+  const draftOf = (path: string): string => join(dirname(path), `.${basename(path)}.${suffix}`);
+  const files = copy === undefined ? [file] : [file, copy];
+  const written = await Promise.allSettled(
+    files.map((path) => writeDraft(draftOf(path), text, mode, ignoreUmask)),
+  );
+  for (const [index, path] of files.entries()) {
+    try {
+      if (written[index]?.status === 'rejected') throw written[index].reason;
+      renameSync(draftOf(path), path);
+    } catch (error) {
+      await Promise.allSettled(files.map((one) => rm(draftOf(one), { force: true })));
+      if (index === 0) throw error;
+    }
+  }
+  const [flushed] = await Promise.allSettled(files.map((path) => flushFolder(dirname(path))));
+  if (flushed?.status === 'rejected')
+    throw new NotFlushed(`${file} was replaced, but its folder could not be flushed`, {
+      cause: flushed.reason,
+    });
+}
+
+async function writeDraft(path: string, text: string, mode: number, ignoreUmask: boolean): Promise<void> {
+  // Exclusive, so that root follows no link in the service's directory.
+  const draft = await open(path, 'wx', mode);
+  try {
+    if (ignoreUmask) await draft.chmod(mode);
+    await draft.writeFile(text);
+    await draft.sync();
+  } finally {
+    await draft.close();
+  }
+}
+
+/** Removes the drafts that killed writers of this file left behind. Call it only while nobody else writes the file. */
+export async function clearDrafts(file: string): Promise<void> {
+  const start = `.${basename(file)}.`;
+  for (const name of await readdir(dirname(file)))
+    if (name.startsWith(start) && /^\w+\.tmp$/.test(name.slice(start.length)))
+      await rm(join(dirname(file), name), { force: true });
+}
+
+async function flushFolder(path: string): Promise<void> {
+  const folder = await open(path, 'r');
+  try {
+    await folder.sync();
+  } finally {
+    await folder.close();
+  }
+}

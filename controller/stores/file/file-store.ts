@@ -1,0 +1,244 @@
+import { stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Status } from '../../../crd/status.ts';
+import type { Outcome } from '../../../reconcilers/action.ts';
+import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import { FolderWatch } from './folder-watch.ts';
+import { GroupFile } from './group-file.ts';
+import { groupFilesIn } from './group-text.ts';
+import { type ManagedGroup, openGroups } from './managed-group.ts';
+import { optionsForFile } from './options-for-file.ts';
+import type { StateDirs } from './state-dir.ts';
+import { statusFileOf } from './status-file.ts';
+
+/** How often files are checked when the watch reports nothing, or while a file still changes (ms). */
+const pollMs = 1_000;
+const movingMs = 10;
+/** A file that never stops changing delays the start by at most this many checks. */
+const maxStartChecks = 100;
+
+/** A file whose document is not in force, and why. */
+export interface FileProblem {
+  readonly file: string;
+  readonly problem: string;
+}
+
+interface FileStoreOptions {
+  /** Absent: the state is kept only beside the files. */
+  readonly dirs?: StateDirs;
+  /** Called once for each new problem of a file whose group is not managed. */
+  readonly onSkipped?: (skipped: FileProblem) => void;
+}
+
+/** Groups in one YAML file, or in all YAML files of a folder. */
+export class FileStore implements StorePort {
+  readonly #path: string;
+  readonly #files = new Map<string, GroupFile>();
+  /** The file in use for each group, by the group's name. */
+  readonly #owners = new Map<string, ManagedGroup>();
+  readonly #options: FileStoreOptions;
+  #folder = '';
+  #skipped: readonly FileProblem[] = [];
+  /** Groups whose state is moving to another file name. */
+  readonly #leaving = new Set<string>();
+  /** Files left out because their status file would be the same as another file's. */
+  #shadowed: readonly FileProblem[] = [];
+  readonly #watch: FolderWatch;
+  #onChange: (key: string) => void = () => undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #looking: Promise<void> | undefined;
+  #lookOnceMore = false;
+  #stopped = false;
+
+  constructor(path: string, options: FileStoreOptions = {}) {
+    this.#options = options;
+    this.#path = resolve(path);
+    this.#watch = new FolderWatch(() => this.#lookNow());
+  }
+
+  /** Rejects when the path cannot be read at all. */
+  async start(onChange: (key: string) => void): Promise<void> {
+    this.#folder = (await stat(this.#path)).isDirectory() ? this.#path : dirname(this.#path);
+    await this.#look();
+    // The first look may have met a file in the middle of being written.
+    for (let checks = 0; this.#lookOnceMore && checks < maxStartChecks; checks += 1) {
+      await delay(movingMs);
+      await this.#look();
+    }
+    this.#onChange = onChange;
+    this.#schedule(pollMs);
+  }
+
+  keys(): readonly string[] {
+    return [...this.#owners.keys()];
+  }
+
+  get(key: string): StoredGroup | undefined {
+    const owner = this.#owners.get(key);
+    if (owner === undefined) return undefined;
+    const { group, record, source } = owner;
+    const problem = this.#problemOf(source);
+    return {
+      key,
+      group,
+      status: record.value.status,
+      version: record.version,
+      commandOptions: optionsForFile(source.file),
+      ...(problem === undefined ? {} : { problem }),
+      ...(this.#skipped.length === 0 ? {} : { skippedFiles: this.#skipped }),
+    };
+  }
+
+  /** A file without a valid group has no status. The other groups report it as `skippedFiles`. */
+  rejected(): undefined {
+    return undefined;
+  }
+
+  /** Nothing can keep a group whose file is removed, so its leases stay on the nodes. */
+  async claim(): Promise<Outcome> {
+    return { kind: 'done' };
+  }
+
+  async letGo(): Promise<Outcome> {
+    return { kind: 'done' };
+  }
+
+  /** The file in use for a group. */
+  fileOf(key: string): string | undefined {
+    return this.#owners.get(key)?.source.file;
+  }
+
+  /** Files without a usable group, and files whose newest text is not in use. */
+  problems(): readonly FileProblem[] {
+    const told = [...this.#files.values()].flatMap((file) => {
+      const problem = this.#problemOf(file);
+      return problem === undefined ? [] : [{ file: file.file, problem }];
+    });
+    return [...told, ...this.#shadowed].sort((a, b) => (a.file < b.file ? -1 : 1));
+  }
+
+  /** The file's own problem, and the other files that define the same group: each of them reports it. */
+  #problemOf(file: GroupFile): string | undefined {
+    const name = file.group?.metadata.name;
+    const owner = name === undefined ? undefined : this.#owners.get(name);
+    const twins = [...this.#files.values()]
+      .filter((other) => other !== file && !other.isMissing && other.group?.metadata.name === name)
+      .map((other) => other.file);
+    const twin =
+      owner === undefined || file.isMissing || twins.length === 0
+        ? undefined
+        : `${file.file}: the group ${name} is also defined in ${twins.join(', ')}. ${owner.source.file} is used. Rename one of the groups.`;
+    const state = owner?.source === file ? [owner.record.problem, owner.requests.problem] : [];
+    const problems = [file.problem, ...state, twin].filter((problem) => problem !== undefined);
+    return problems.length === 0 ? undefined : problems.join('\n');
+  }
+
+  async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
+    const owner = this.#owners.get(key);
+    if (owner === undefined)
+      return { kind: 'refused', reason: 'NotFound', message: `There is no group ${key}.` };
+    if (this.#leaving.has(key))
+      return { kind: 'refused', reason: 'Conflict', message: `The file of ${key} was renamed or removed.` };
+    return owner.record.write(status, version);
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    clearTimeout(this.#timer);
+    this.#watch.close();
+    await this.#looking;
+    await Promise.all([...this.#files.values()].map((file) => file.kept.settled()));
+    await Promise.all([...this.#owners.values()].map((owner) => owner.settled()));
+  }
+
+  get #dirs(): StateDirs {
+    return this.#options.dirs ?? { current: this.#folder, previous: [] };
+  }
+
+  #lookNow(): void {
+    if (this.#looking === undefined) this.#schedule(0);
+    else this.#lookOnceMore = true;
+  }
+
+  #schedule(milliseconds: number): void {
+    clearTimeout(this.#timer);
+    if (this.#stopped) return;
+    this.#timer = setTimeout(() => {
+      this.#looking = this.#look().finally(() => {
+        this.#looking = undefined;
+        this.#schedule(this.#lookOnceMore ? movingMs : pollMs);
+      });
+    }, milliseconds);
+  }
+
+  async #look(): Promise<void> {
+    this.#lookOnceMore = false;
+    for (const file of await this.#listed())
+      if (!this.#files.has(file)) this.#files.set(file, new GroupFile(file, this.#dirs));
+    const touched = new Set<string>();
+    for (const file of [...this.#files.values()]) {
+      const before = file.group?.metadata.name;
+      const taken = await file.look(performance.now());
+      if (taken === 'lookAgain') this.#lookOnceMore = true;
+      if (taken === 'gone') {
+        this.#files.delete(file.file);
+        await file.kept.forget();
+      }
+      if (taken === 'changed' || taken === 'gone')
+        for (const name of [before, file.group?.metadata.name]) if (name !== undefined) touched.add(name);
+    }
+    for (const key of await this.#assign()) touched.add(key);
+    const hasSkipped = this.#noteSkipped();
+    for (const [key, owner] of this.#owners) if ((await owner.refresh()) || hasSkipped) touched.add(key);
+    await this.#watch.follow(this.#watched());
+    for (const key of touched) this.#onChange(key);
+  }
+
+  /** Chooses one file for every group name. A file in use stays in use. Returns the names whose file changed. */
+  async #assign(): Promise<string[]> {
+    for (const [key, owner] of this.#owners) {
+      if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
+      this.#leaving.add(key);
+      await owner.settled();
+    }
+    const isVacant = (key: string): boolean => !this.#owners.has(key) || this.#leaving.has(key);
+    const files = [...this.#files.values()].filter(({ group }) => group && isVacant(group.metadata.name));
+    const opened = await openGroups(files, this.#dirs);
+    // In one step, so that a group whose file was renamed never seems to be gone.
+    const moved = [...this.#leaving, ...opened.keys()];
+    for (const key of this.#leaving) this.#owners.delete(key);
+    for (const [key, owner] of opened) this.#owners.set(key, owner);
+    this.#leaving.clear();
+    return moved;
+  }
+
+  /** Returns whether the list of skipped files has changed. */
+  #noteSkipped(): boolean {
+    const before = this.#skipped;
+    const invalid = [...this.#files.values()].flatMap(({ file, group, problem }) =>
+      group === undefined && problem !== undefined ? [{ file, problem }] : [],
+    );
+    this.#skipped = [...invalid, ...this.#shadowed];
+    const added = this.#skipped.filter(({ problem }) => !before.some((old) => old.problem === problem));
+    for (const skipped of added) this.#options.onSkipped?.(skipped);
+    return added.length > 0 || before.length !== this.#skipped.length;
+  }
+
+  async #listed(): Promise<string[]> {
+    if (this.#folder !== this.#path) return [this.#path];
+    const files = await groupFilesIn(this.#path).catch((): string[] => []);
+    const first = new Map<string, string>();
+    for (const file of files.sort()) first.set(statusFileOf(file), first.get(statusFileOf(file)) ?? file);
+    const shadowed = files.filter((file) => first.get(statusFileOf(file)) !== file);
+    this.#shadowed = shadowed.map((file) => ({
+      file,
+      problem: `${file}: its status file would be the one of ${first.get(statusFileOf(file))}. Rename the file.`,
+    }));
+    return [...first.values()];
+  }
+
+  #watched(): string[] {
+    return [...this.#files.keys(), this.#path, join(this.#dirs.current, '*')];
+  }
+}

@@ -1,0 +1,131 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { formatProblem, type ParsedGroup, parseFailoverGroup } from '../../../crd/parse.ts';
+import { danglingLink, isLink, readGroupText } from './group-text.ts';
+import { KeptText } from './kept-text.ts';
+import { isMissing, isSame, type Stamp, stampOf } from './stamp.ts';
+import type { StateDirs } from './state-dir.ts';
+
+/** A file edited in place is read once it has not changed for this long (ms); one replaced by a rename, at once. */
+const settleMs = 25;
+/** A file that is gone for less than this (ms) is being replaced. */
+const goneMs = 200;
+/** Keeps log and status short; `validate` lists them all. */
+const maxProblems = 20;
+
+/** Parsing blocks the loop, so a longer text must look like a group. */
+const maxStrayLength = 16_384;
+
+function parseUnlessStray(text: string, file: string): ParsedGroup {
+  if (text.length <= maxStrayLength || text.includes('FailoverGroup')) return parseFailoverGroup(text, file);
+  return {
+    ok: false,
+    problems: [{ file, line: 0, column: 0, path: '', message: 'has no "kind: FailoverGroup"' }],
+  };
+}
+
+export type Taken = 'changed' | 'same' | 'gone' | 'lookAgain';
+
+/** One YAML file: the last valid document, and the problem of a newer one. */
+export class GroupFile {
+  readonly file: string;
+  readonly kept: KeptText;
+  #group: FailoverGroup | undefined;
+  #problem: string | undefined;
+  #readFault: string | undefined;
+  #stamp: Stamp | undefined;
+  #moving: { readonly stamp: Stamp; readonly since: number } | undefined;
+  #missingSince: number | undefined;
+  #text: string | undefined;
+  #parsed: { readonly text: string; readonly result: ParsedGroup } | undefined;
+
+  constructor(file: string, dirs: StateDirs) {
+    this.file = file;
+    this.kept = new KeptText(file, dirs);
+  }
+
+  /** The last valid document. */
+  get group(): FailoverGroup | undefined {
+    return this.#group;
+  }
+
+  get problem(): string | undefined {
+    return this.#readFault ?? this.#problem;
+  }
+
+  /** The file has just disappeared: it is being replaced, renamed or removed. */
+  get isMissing(): boolean {
+    return this.#missingSince !== undefined;
+  }
+
+  /** Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects. */
+  async look(now: number): Promise<Taken> {
+    const found = await stampOf(this.file);
+    if (found === 'missing') return this.#missing(now);
+    this.#missingSince = undefined;
+    if ('fault' in found) return this.#cannotRead(found.fault);
+    if (isSame(found, this.#stamp)) return this.#readable();
+    const replaced = found.inode !== this.#stamp?.inode;
+    if (!replaced && !this.#hasSettled(found, now)) return 'lookAgain';
+    let text: string;
+    try {
+      text = await readGroupText(this.file);
+    } catch (error) {
+      if (isMissing(error)) return 'lookAgain';
+      return this.#cannotRead((error as Error).message);
+    }
+    const after = await stampOf(this.file);
+    if (after === 'missing' || 'fault' in after || !isSame(found, after)) return 'lookAgain';
+    const healed = this.#readable() === 'changed';
+    const taken = await this.#take(text, found, now);
+    return healed && taken === 'same' ? 'changed' : taken;
+  }
+
+  async #missing(now: number): Promise<Taken> {
+    this.#missingSince ??= now;
+    if (now - this.#missingSince < goneMs) return 'lookAgain';
+    return (await isLink(this.file)) ? this.#cannotRead(danglingLink) : 'gone';
+  }
+
+  /** The last valid document stays in use until permissions or disk are fixed. */
+  async #cannotRead(why: string): Promise<Taken> {
+    const fault = `${this.file}: cannot be read (${why})`;
+    if (this.#readFault === fault) return 'same';
+    this.#readFault = fault;
+    this.#group ??= await this.kept.lastValid();
+    return 'changed';
+  }
+
+  #readable(): Taken {
+    if (this.#readFault === undefined) return 'same';
+    this.#readFault = undefined;
+    return 'changed';
+  }
+
+  #hasSettled(stamp: Stamp, now: number): boolean {
+    if (!isSame(stamp, this.#moving?.stamp)) this.#moving = { stamp, since: now };
+    return this.#moving !== undefined && now - this.#moving.since >= settleMs;
+  }
+
+  async #take(text: string, stamp: Stamp, now: number): Promise<Taken> {
+    if (this.#parsed?.text !== text) this.#parsed = { text, result: parseUnlessStray(text, this.file) };
+    const parsed = this.#parsed.result;
+    // A file that is invalid, or does not end with a newline, may be half written. It counts once it has not changed
+    // for a while.
+    if (!(parsed.ok && text.endsWith('\n')) && !this.#hasSettled(stamp, now)) return 'lookAgain';
+    this.#stamp = stamp;
+    this.#moving = undefined;
+    if (text === this.#text) return 'same';
+    this.#text = text;
+    if (!parsed.ok) {
+      this.#problem = parsed.problems.slice(0, maxProblems).map(formatProblem).join('\n');
+      this.#group ??= await this.kept.lastValid();
+      return 'changed';
+    }
+    this.kept.keep(text);
+    const healed = this.#problem !== undefined;
+    this.#problem = undefined;
+    const before = JSON.stringify(this.#group);
+    this.#group = parsed.group;
+    return healed || JSON.stringify(this.#group) !== before ? 'changed' : 'same';
+  }
+}

@@ -1,0 +1,175 @@
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { Outcome } from '../../../reconcilers/action.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import { clearDrafts, NotFlushed, writeDurably } from './durable-write.ts';
+import { newestRecord } from './newest-record.ts';
+import { stampOf } from './stamp.ts';
+import { serversOf } from './state-dir.ts';
+import type { StatusRecord } from './status-file.ts';
+import { readStatusFile, statusFileOf, unreadable, versionOnDisk, writeStatusFile } from './status-file.ts';
+
+const empty: StatusRecord = { generation: 0, specHash: '', status: {} };
+
+/** One group's status file in the state directory, and the copy beside the group's file. */
+export class GroupRecord {
+  readonly #file: string;
+  readonly #path: string;
+  readonly #copy: string | undefined;
+  #record = empty;
+  #version = '';
+  #problem: string | undefined;
+  /** The record was found elsewhere, and is not in the state directory yet. */
+  #isCarriedOver = false;
+  /** The only record is the copy, which cannot be read. */
+  #isBlind = false;
+  #copyStamp: unknown;
+  /** The last write: one at a time. */
+  #writing: Promise<unknown> = Promise.resolve();
+  #hasClearedDrafts = false;
+
+  constructor(file: string, stateDir: string) {
+    this.#file = file;
+    this.#path = statusFileOf(file, stateDir);
+    this.#copy = this.#path === statusFileOf(file) ? undefined : statusFileOf(file);
+  }
+
+  get value(): StatusRecord {
+    return this.#record;
+  }
+
+  get version(): string {
+    return this.#version;
+  }
+
+  get problem(): string | undefined {
+    return this.#problem;
+  }
+
+  /** Loads the group's newest record. `others`: status files under an earlier name or directory. */
+  async open(group: FailoverGroup, others: readonly string[]): Promise<void> {
+    const newest = await newestRecord(this.#file, [this.#path, ...others], group);
+    const own = await readStatusFile(this.#path);
+    const from = newest?.path ?? this.#copy ?? this.#path;
+    const source = from === this.#path ? own : await readStatusFile(from);
+    this.#record = newest?.record ?? empty;
+    this.#version = own.version;
+    this.#problem = own.problem ?? source.problem;
+    this.#isBlind = source !== own && source.version === unreadable;
+    this.#isCarriedOver = newest !== undefined && !isDeepStrictEqual(newest.record, own.record);
+  }
+
+  /** Counts a new generation if the spec has changed. */
+  accept(group: FailoverGroup): void {
+    const specHash = hashOf(group.spec);
+    const generation = this.#record.generation + (this.#record.specHash === specHash ? 0 : 1);
+    this.#record = {
+      ...this.#record,
+      specHash,
+      generation,
+      group: group.metadata.name,
+      servers: serversOf(group),
+    };
+  }
+
+  /**
+   * `done` means that the status is on the disk. Refused with Conflict when the file changed since `version`, and with
+   * StoreUnavailable when it cannot be written; the message says what to do.
+   */
+  write(status: Status, version: string): Promise<Outcome> {
+    return this.#inTurn(() => this.#write(status, version));
+  }
+
+  /** Restores a file that Git deleted or rolled back: after a restart, nothing else says which node is primary. */
+  repair(): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.#version === unreadable || Object.keys(this.#record.status).length === 0) return;
+      const { status, revision } = this.#record;
+      if (this.#isCarriedOver) await this.#write(status, this.#version);
+      // Under the same revision the version stays, so a pass that is under way gets no conflict.
+      else if ((await stampOf(this.#path)) === 'missing') await this.#write(status, this.#version, revision);
+      else if (this.#copy !== undefined) await this.#repairCopy(this.#copy).catch(() => undefined);
+    });
+  }
+
+  async settled(): Promise<void> {
+    await this.#writing;
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#writing.then(work);
+    this.#writing = result;
+    return result;
+  }
+
+  async #repairCopy(copy: string): Promise<void> {
+    const stamp = await stampOf(copy);
+    if (stamp !== 'missing' && isDeepStrictEqual([stamp, this.#version], this.#copyStamp)) return;
+    const text = await readFile(this.#path, 'utf8');
+    if (text === (await readFile(copy, 'utf8').catch(() => ''))) this.#copyStamp = [stamp, this.#version];
+    else if ((await versionOnDisk(this.#path, '')) === this.#version) await writeDurably(copy, text);
+  }
+
+  async #write(status: Status, version: string, sameRevision?: number): Promise<Outcome> {
+    try {
+      if (this.#isBlind) return await this.#retryCopy();
+      if ((await versionOnDisk(this.#path, this.#version)) !== version || version !== this.#version) {
+        await this.#reload();
+        return {
+          kind: 'refused',
+          reason: 'Conflict',
+          message: `${this.#path} was changed by somebody else.`,
+        };
+      }
+      if (!this.#hasClearedDrafts)
+        await Promise.allSettled([this.#path, this.#copy ?? []].flat().map(clearDrafts));
+      this.#hasClearedDrafts = true;
+      const revision = sameRevision ?? Math.max(Date.now(), (this.#record.revision ?? 0) + 1);
+      this.#version = await writeStatusFile(this.#path, { ...this.#record, revision, status }, this.#copy);
+      // The spec may have been edited meanwhile: only the status is new.
+      this.#record = { ...this.#record, revision, status };
+      this.#problem = undefined;
+      this.#isCarriedOver = false;
+      return { kind: 'done' };
+    } catch (error) {
+      if (error instanceof NotFlushed) {
+        await this.#reload();
+        return { kind: 'unknown', reason: Reason.OutcomeUnknown, message: error.message };
+      }
+      const message = `${this.#path} cannot be written (${codeOf(error)}), so nothing is changed on the nodes. Free disk space, fix the permissions, or choose another directory with --state-dir.`;
+      return { kind: 'refused', reason: Reason.StoreUnavailable, message };
+    }
+  }
+
+  async #retryCopy(): Promise<Outcome> {
+    const { record, version, problem } = await readStatusFile(statusFileOf(this.#file));
+    this.#problem = problem;
+    this.#isBlind = version === unreadable;
+    if (this.#isBlind) return { kind: 'refused', reason: Reason.StoreUnavailable, message: problem ?? '' };
+    this.#record = { ...this.#record, status: record.status };
+    return { kind: 'refused', reason: 'Conflict', message: `${this.#copy} is readable again.` };
+  }
+
+  async #reload(): Promise<void> {
+    const { record, version, problem } = await readStatusFile(this.#path);
+    // When the status file is gone or cannot be parsed, this process keeps the status that it knows.
+    if (version !== '' && version !== this.#version)
+      this.#record = { ...this.#record, status: record.status };
+    this.#version = version;
+    this.#problem = problem;
+  }
+}
+
+/** A hash of the value, whatever the order of its keys. */
+export function hashOf(value: unknown): string {
+  const ordered = JSON.stringify(value, (_key, item: unknown) =>
+    item !== null && typeof item === 'object' && !Array.isArray(item)
+      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : item,
+  );
+  return createHash('sha256').update(ordered).digest('hex').slice(0, 16);
+}

@@ -1,0 +1,157 @@
+import type PQueue from 'p-queue';
+import type { GroupEvent } from '../../../../reconcilers/report/events.ts';
+import type { Leadership } from '../../../leadership/leadership.ts';
+import type { Endpoints } from '../../../serve/clients/group-endpoints.ts';
+import { type KeptEvent, KeptObject } from '../kept-object.ts';
+import type { KubeAccess } from '../kube-access.ts';
+import { hostNews, nameNews, objectNews } from './endpoint-news.ts';
+import {
+  type Address,
+  isPublishable,
+  type OwnedObject,
+  ownedObjects,
+  type Published,
+} from './endpoint-objects.ts';
+import type { HostAddresses } from './host-addresses.ts';
+import { idOf, type OwnedMirror } from './owned-mirror.ts';
+import { serviceNames } from './service-name.ts';
+
+/** A write, and its delay: the time (ms) from when it was due until it was done. */
+export interface Write {
+  readonly id: string;
+  readonly method: string;
+  readonly milliseconds: number;
+}
+
+/** The parts that the publishers of all groups share. */
+export interface PublisherContext {
+  readonly access: KubeAccess;
+  readonly mirror: OwnedMirror;
+  readonly hosts: HostAddresses;
+  readonly queue: PQueue;
+  readonly tell: (key: string, news: GroupEvent) => void;
+  readonly onWrite: (write: Write) => void;
+}
+
+export interface GroupIdentity {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** The Services and slices of one group, as its endpoints require them. */
+export class PublishedGroup {
+  readonly uid: string;
+  endpoints: Endpoints;
+  /** False: the group has no Services. */
+  on: boolean;
+  readonly #identity: GroupIdentity;
+  readonly #context: PublisherContext;
+  readonly #leadership: Leadership;
+  /** The objects that must be there, and those that must not, by id. */
+  readonly #kept = new Map<string, KeptObject>();
+  /** The news that was already reported, by subject. */
+  readonly #reported = new Map<string, string>();
+
+  constructor(
+    identity: GroupIdentity,
+    { endpoints, on }: { endpoints: Endpoints; on: boolean },
+    leadership: Leadership,
+    context: PublisherContext,
+  ) {
+    this.uid = identity.uid;
+    this.endpoints = endpoints;
+    this.on = on;
+    this.#identity = identity;
+    this.#leadership = leadership;
+    this.#context = context;
+  }
+
+  /** Writes the objects that differ; urgent writes go first. The addresses of the group's hosts must be known. */
+  publish(urgent: boolean): void {
+    const { mirror } = this.#context;
+    const { namespace, uid } = this.#identity;
+    const objects = this.on ? ownedObjects(this.#published(), mirror.sliceVersion) : [];
+    const wanted = new Map<string, OwnedObject>();
+    for (const object of objects) wanted.set(idOf(object.kind, namespace, object.name), object);
+    for (const [id, object] of wanted) this.#keeper(id).want({ uid, object }, urgent);
+    for (const id of new Set([...this.#kept.keys(), ...mirror.ownedBy(uid)]))
+      if (!wanted.has(id)) this.#keeper(id).want({ uid, object: undefined }, urgent);
+  }
+
+  /** One of the group's objects changed, or was deleted (undefined). */
+  saw(id: string, live: Parameters<KeptObject['saw']>[0]): void {
+    this.#kept.get(id)?.saw(live);
+  }
+
+  /** Tries again: a name that was taken may be free. */
+  recheck(): void {
+    for (const keeper of this.#kept.values()) keeper.recheck();
+  }
+
+  stop(): void {
+    for (const keeper of this.#kept.values()) keeper.stop();
+  }
+
+  #published(): Published {
+    const { name } = this.#identity;
+    const { primary, replicas, epoch, spec } = this.endpoints;
+    return {
+      owner: this.#identity,
+      names: serviceNames(name),
+      epoch,
+      primary: primary === undefined ? [] : this.#addresses(primary),
+      replicas: replicas.flatMap((node) => this.#addresses(node)),
+      nodes: spec.nodes.flatMap(({ name: hostname }) =>
+        this.#addresses(hostname).map((address) => ({ ...address, hostname })),
+      ),
+    };
+  }
+
+  #addresses(name: string): Address[] {
+    const { hosts } = this.#context;
+    const node = this.endpoints.spec.nodes.find((one) => one.name === name);
+    if (node === undefined) return [];
+    const { host, port } = node.redis;
+    const ips = hosts.of(host) ?? [];
+    const usable = ips.filter(isPublishable);
+    this.#tell(`host ${host}`, hostNews(host, { failed: hosts.hasFailed(host), ips, usable }));
+    return usable.map((ip) => ({ ip, port }));
+  }
+
+  #keeper(id: string): KeptObject {
+    const known = this.#kept.get(id);
+    if (known !== undefined) return known;
+    const { access, queue, mirror } = this.#context;
+    const tell = (event: KeptEvent): void => this.#note(id, event);
+    const terms = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), tell };
+    const keeper = new KeptObject(terms, mirror.get(id));
+    this.#kept.set(id, keeper);
+    return keeper;
+  }
+
+  #note(id: string, event: KeptEvent): void {
+    if (event.kind !== 'written') {
+      this.#tell(id, objectNews(id, event));
+      return;
+    }
+    const { method, milliseconds } = event;
+    this.#context.onWrite({ id, method, milliseconds });
+    const names = serviceNames(this.#identity.name);
+    const isFirst = method === 'POST' && id === idOf('Service', this.#identity.namespace, names.primary);
+    if (isFirst && names.shortened) this.#context.tell(this.#key, nameNews(names));
+  }
+
+  /** Reports news once, for as long as it stays the same. */
+  #tell(subject: string, news: GroupEvent | undefined): void {
+    if (news === undefined) this.#reported.delete(subject);
+    else if (this.#reported.get(subject) !== news.message) {
+      this.#reported.set(subject, news.message);
+      this.#context.tell(this.#key, news);
+    }
+  }
+
+  get #key(): string {
+    return `${this.#identity.namespace}/${this.#identity.name}`;
+  }
+}

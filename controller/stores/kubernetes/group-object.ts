@@ -1,0 +1,75 @@
+import { apiGroup, type FailoverGroup } from '../../../crd/failover-group.ts';
+import { validateFailoverGroup } from '../../../crd/parse.ts';
+import { partlyRead, readStatus } from '../../../crd/read-status.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { KubeObject } from './kube-access.ts';
+import { fromStored } from './stored-status.ts';
+
+/** Keeps a deleted object until the leases are removed from its nodes. */
+export const finalizer = `${apiGroup}/leases`;
+
+/** A FailoverGroup as read from the API. */
+export interface GroupObject {
+  readonly uid: string;
+  readonly generation: number;
+  readonly version: string;
+  readonly status: Status;
+  /** JSON, from status. */
+  readonly lastValidSpec: string | undefined;
+  readonly finalizers: readonly string[];
+  readonly deleting: boolean;
+  readonly document:
+    | { readonly ok: true; readonly group: FailoverGroup }
+    | { readonly ok: false; readonly problem: string };
+  /** Set when the status is not as this version writes it: another version wrote it, or somebody edited it. */
+  readonly statusProblem?: string;
+}
+
+/** The metadata that belongs to the group. The rest is the server's, and changes with its version. */
+const metadataKept = ['name', 'namespace', 'labels', 'annotations', 'generation', 'uid'] as const;
+
+/** Reads an object as the API server delivers it. Never throws. */
+export function readGroupObject(object: KubeObject): GroupObject {
+  const { metadata, apiVersion, kind, spec } = object;
+  const { status, lastValidSpec } = fromStored(object.status);
+  const kept = Object.fromEntries(
+    metadataKept.flatMap((name) => (metadata[name] === undefined ? [] : [[name, metadata[name]]])),
+  );
+  const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: kept });
+  const finalizers = Array.isArray(metadata.finalizers) ? metadata.finalizers.map(String) : [];
+  const read = readStatus(status);
+  return {
+    uid: String(metadata.uid ?? ''),
+    generation: typeof metadata.generation === 'number' ? metadata.generation : 0,
+    version: metadata.resourceVersion ?? '',
+    status: read?.status ?? {},
+    lastValidSpec,
+    finalizers,
+    deleting: typeof metadata.deletionTimestamp === 'string',
+    document: parsed.ok
+      ? parsed
+      : {
+          ok: false,
+          problem: parsed.problems.map(({ path, message }) => `${path} ${message}`).join('\n'),
+        },
+    ...statusProblem(read),
+  };
+}
+
+/** The object with an earlier spec (JSON), if that is valid. Its annotations are current, so requests still work. */
+export function withSpec(object: KubeObject, spec: string | undefined): FailoverGroup | undefined {
+  try {
+    const { document } = readGroupObject({ ...object, spec: JSON.parse(spec ?? ''), status: undefined });
+    return document.ok ? document.group : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function statusProblem(read: ReturnType<typeof readStatus>): Pick<GroupObject, 'statusProblem'> {
+  const problem =
+    read === undefined
+      ? 'status cannot be understood. The controller reads the epoch and the primary from the nodes again.'
+      : partlyRead(read);
+  return problem === undefined ? {} : { statusProblem: problem };
+}

@@ -1,0 +1,239 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Leadership } from '../../leadership/leadership.ts';
+import { ApiFault } from './api-fault.ts';
+import type { KubeAccess } from './kube-access.ts';
+import type { LeaseRecord, SeenLease } from './leader-lease.ts';
+import { LeaderLease, microTime, seen } from './leader-lease.ts';
+import { Reflector } from './reflector.ts';
+import { Stopwatch } from './stopwatch.ts';
+
+/** Timeout of one request (ms): short enough that a renewal on a dead connection can be tried again in time. */
+const attemptMs = 4_000;
+
+/** client-go's own figures (k8s.io/client-go/tools/leaderelection, core components' defaults). */
+const electionTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000 } as const;
+
+export interface ElectionTerms {
+  readonly namespace: string;
+  readonly name: string;
+  /** Unique to this process: after a restart the process is another contender. */
+  readonly identity: string;
+  readonly tell: (event: ElectionEvent) => void;
+}
+
+export type ElectionEvent =
+  | { readonly kind: 'leading' }
+  | { readonly kind: 'lost'; readonly why: string }
+  | { readonly kind: 'following'; readonly leader: string }
+  | { readonly kind: 'fault'; readonly fault: ApiFault };
+
+/** One term of leading. At its end `signal` is aborted, and `leftMs` is 0 from then on. */
+export interface Term extends Leadership {
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Contends for a Lease as client-go does. Another holder's lease has expired when this process has seen no change to it
+ * for its duration, by its own clock: the times written in the lease do not count. Our own lease counts from just before
+ * the renewing request was sent. A clean end releases it.
+ */
+export class LeaderElection {
+  readonly #lease: LeaderLease;
+  readonly #terms: ElectionTerms;
+  readonly #reflector: Reflector;
+  /** The lease as last seen, and when it was seen to change. */
+  #seen: SeenLease | undefined;
+  #changedAt = 0;
+  #following = '';
+  /** Wakes the contender: the lease changed. */
+  #changed = Promise.withResolvers<void>();
+
+  constructor(access: KubeAccess, terms: ElectionTerms) {
+    this.#lease = new LeaderLease(access, terms);
+    this.#terms = terms;
+    this.#reflector = new Reflector(access, {
+      path: this.#lease.collection,
+      query: { fieldSelector: `metadata.name=${terms.name}` },
+      onChange: (_key, object) => {
+        if (object !== undefined) this.#observe(seen(object));
+        this.#changed.resolve();
+        this.#changed = Promise.withResolvers();
+      },
+    });
+  }
+
+  /**
+   * Contends until `signal` is aborted. `lead` is called for each term and must end soon after the term's signal. The
+   * lease is renewed until `lead` ends. If `lead` rejects, the election ends with that error.
+   */
+  async run(signal: AbortSignal, lead: (term: Term) => Promise<void>): Promise<void> {
+    // The watch only wakes the contender. Every decision reads the lease itself.
+    const watching = this.#reflector.start();
+    try {
+      while (!signal.aborted) {
+        const acquired = await this.#acquire(signal);
+        if (acquired !== undefined) await this.#lead(acquired, signal, lead);
+      }
+    } finally {
+      await this.#reflector.stop();
+      await watching;
+    }
+  }
+
+  async #acquire(signal: AbortSignal): Promise<Held | undefined> {
+    while (!signal.aborted) {
+      const changed = this.#changed.promise;
+      const attempt = await this.#try(attemptMs);
+      if (typeof attempt === 'object') return attempt;
+      await this.#pause(attempt, changed, signal);
+    }
+    return undefined;
+  }
+
+  /** Waits until the other holder's lease changes or expires. After a fault it waits for a fixed time instead. */
+  async #pause(attempt: 'taken' | 'failed', changed: Promise<void>, signal: AbortSignal): Promise<void> {
+    const over = new AbortController();
+    const failed = attempt === 'failed';
+    // With jitter, so that the contenders do not all return at the same time.
+    const ms = failed ? electionTimes.retryMs * (0.5 + Math.random() / 2) : Math.max(this.#expiresInMs(), 20);
+    const pause = delay(ms, undefined, { signal: AbortSignal.any([signal, over.signal]) }).catch(
+      () => undefined,
+    );
+    await (failed ? pause : Promise.race([pause, changed]));
+    over.abort();
+  }
+
+  /** Time until the lease expires, by our own clock, counted from the last change that was seen. */
+  #expiresInMs(): number {
+    const holder = this.#seen?.record.holderIdentity ?? '';
+    return holder === '' ? 0 : Math.max(0, electionTimes.leaseMs - (performance.now() - this.#changedAt));
+  }
+
+  /** One attempt to get the lease, or to renew it over what was seen last. */
+  async #try(timeoutMs: number, last?: SeenLease): Promise<Held | 'taken' | 'failed'> {
+    const { identity, tell } = this.#terms;
+    try {
+      const before = last ?? (await this.#lease.read(timeoutMs));
+      if (before !== undefined) this.#observe(before);
+      // A deleted lease still counts until it expires: its holder may not know that it is gone.
+      const holder = (before ?? this.#seen)?.record.holderIdentity ?? '';
+      const own = holder === identity;
+      if (!own && this.#expiresInMs() > 0) {
+        this.#tellFollowing(holder);
+        return 'taken';
+      }
+      // Counted from before the write is sent, so that our lease ends before the other contenders think so.
+      const since = new Stopwatch();
+      const written = await this.#lease.write(this.#record(before?.record, own), before, timeoutMs);
+      this.#observe(written);
+      return { seen: written, since };
+    } catch (cause) {
+      if (!(cause instanceof ApiFault)) throw cause;
+      if (cause.code === 'Conflict') return 'taken';
+      tell({ kind: 'fault', fault: cause });
+      return 'failed';
+    }
+  }
+
+  #record(before: LeaseRecord | undefined, own: boolean): LeaseRecord {
+    const now = microTime(new Date());
+    return {
+      holderIdentity: this.#terms.identity,
+      leaseDurationSeconds: electionTimes.leaseMs / 1000,
+      renewTime: now,
+      acquireTime: own && before !== undefined ? before.acquireTime : now,
+      leaseTransitions: before === undefined ? 0 : before.leaseTransitions + (own ? 0 : 1),
+    };
+  }
+
+  async #lead(acquired: Held, signal: AbortSignal, lead: (term: Term) => Promise<void>): Promise<void> {
+    const { tell } = this.#terms;
+    const end = new AbortController();
+    let held = acquired;
+    const term: Term = {
+      signal: end.signal,
+      leftMs: () => (end.signal.aborted ? 0 : Math.max(0, electionTimes.leaseMs - held.since.elapsedMs)),
+    };
+    this.#following = '';
+    tell({ kind: 'leading' });
+    const stop = AbortSignal.any([signal, end.signal]);
+    const leading = lead({ ...term, signal: stop }).finally(() => end.abort());
+    // `leading` is awaited below. Without this line, an earlier failure would be an unhandled rejection.
+    leading.catch(() => undefined);
+    const why = await this.#keep(end.signal, {
+      held: () => held,
+      renewed: (next) => {
+        held = next;
+      },
+    });
+    end.abort();
+    await leading;
+    if (why === undefined) await this.#release(held);
+    else tell({ kind: 'lost', why });
+  }
+
+  /** Renews the lease until `signal` is aborted or the lease is lost. Resolves with why it was lost, if so. */
+  async #keep(
+    signal: AbortSignal,
+    { held, renewed }: { held: () => Held; renewed: (held: Held) => void },
+  ): Promise<string | undefined> {
+    let doubtful = false;
+    for (;;) {
+      await delay(electionTimes.retryMs, undefined, { signal }).catch(() => undefined);
+      if (signal.aborted) return undefined;
+      const leftMs = electionTimes.renewDeadlineMs - held().since.elapsedMs;
+      if (leftMs <= 0) return `it could not be renewed for ${electionTimes.renewDeadlineMs / 1000} s`;
+      const timeoutMs = Math.min(leftMs, attemptMs);
+      const next: Held | 'taken' | 'failed' | 'lost' = doubtful
+        ? await this.#renewAnew(timeoutMs)
+        : await this.#try(timeoutMs, held().seen);
+      if (next === 'lost') return `${this.#seen?.record.holderIdentity || 'nobody'} holds it`;
+      // A failed write may have taken effect, so the lease is read before the next one.
+      doubtful = typeof next === 'string';
+      if (typeof next === 'object') renewed(next);
+    }
+  }
+
+  /** Reads the lease and renews it, if it is still ours or somebody deleted it. */
+  async #renewAnew(timeoutMs: number): Promise<Held | 'taken' | 'failed' | 'lost'> {
+    try {
+      const last = await this.#lease.read(timeoutMs);
+      if (last !== undefined) this.#observe(last);
+      if (last !== undefined && last.record.holderIdentity !== this.#terms.identity) return 'lost';
+      return await this.#try(timeoutMs, last);
+    } catch (cause) {
+      if (!(cause instanceof ApiFault)) throw cause;
+      this.#terms.tell({ kind: 'fault', fault: cause });
+      return 'failed';
+    }
+  }
+
+  /** Releases the lease so that the next leader need not wait. If that fails, the lease expires by itself. */
+  async #release({ seen: last }: Held): Promise<void> {
+    const record = {
+      ...last.record,
+      holderIdentity: '',
+      leaseDurationSeconds: 1,
+      renewTime: microTime(new Date()),
+    };
+    await this.#lease.write(record, last, electionTimes.retryMs).catch(() => undefined);
+  }
+
+  #observe(lease: SeenLease): void {
+    if (JSON.stringify(lease.record) !== JSON.stringify(this.#seen?.record))
+      this.#changedAt = performance.now();
+    this.#seen = lease;
+  }
+
+  #tellFollowing(leader: string): void {
+    if (this.#following === leader) return;
+    this.#following = leader;
+    this.#terms.tell({ kind: 'following', leader });
+  }
+}
+
+/** The lease that we hold, as last written. `since` runs from just before that write was sent. */
+interface Held {
+  readonly seen: SeenLease;
+  readonly since: Stopwatch;
+}

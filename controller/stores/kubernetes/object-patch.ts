@@ -1,0 +1,82 @@
+import { epochOn, type OwnedObject } from './endpoints/endpoint-objects.ts';
+import type { KubeObject } from './kube-access.ts';
+
+/**
+ * The merge patch that makes the live object match the wanted one; undefined when it does already. Labels, annotations
+ * and a type of Service that others have set are left alone. A newer epoch alone is no reason to write.
+ */
+export function patchFor(live: KubeObject, wanted: OwnedObject): object | undefined {
+  return wanted.kind === 'Service' ? servicePatch(live, wanted) : slicePatch(live, wanted);
+}
+
+type Labelled = { readonly labels: Readonly<Record<string, string>> };
+
+function labelPatch(live: KubeObject, { body }: OwnedObject): object | undefined {
+  const { labels: wanted } = body.metadata as Labelled;
+  const labels = (live.metadata.labels ?? {}) as Readonly<Record<string, string>>;
+  const lacking = Object.entries(wanted).filter(([name, value]) => labels[name] !== value);
+  return lacking.length === 0 ? undefined : Object.fromEntries(lacking);
+}
+
+function servicePatch(live: KubeObject, wanted: OwnedObject): object | undefined {
+  const labels = labelPatch(live, wanted);
+  const spec = (live.spec ?? {}) as ServiceSpec;
+  const { ports, ...fixed } = wanted.body.spec as ServiceSpec & { ports: readonly ServicePort[] };
+  const samePorts = JSON.stringify(spec.ports?.map(portOf)) === JSON.stringify(ports.map(portOf));
+  const selects = Object.keys(spec.selector ?? {}).length > 0;
+  // Nobody can change clusterIP. If our headless Service has an address, the server refuses this, and that is reported.
+  const others = Object.entries(fixed).filter(([name, value]) => spec[name] !== value);
+  const change = {
+    ...Object.fromEntries(others),
+    ...(samePorts ? {} : { ports }),
+    ...(selects ? { selector: null } : {}),
+  };
+  const isRight = Object.keys(change).length === 0;
+  if (labels === undefined && isRight) return undefined;
+  return { ...(labels === undefined ? {} : { metadata: { labels } }), ...(isRight ? {} : { spec: change }) };
+}
+
+interface ServiceSpec {
+  readonly selector?: object | null;
+  readonly ports?: readonly ServicePort[];
+  readonly [field: string]: unknown;
+}
+
+interface ServicePort {
+  readonly name?: string;
+  readonly port?: number;
+  readonly protocol?: string;
+  readonly targetPort?: number | string;
+}
+
+const portOf = ({ name, port, protocol, targetPort }: ServicePort): unknown => [
+  name,
+  port,
+  protocol,
+  targetPort,
+];
+
+interface Endpoint {
+  readonly addresses?: readonly string[];
+  readonly hostname?: string;
+  readonly conditions?: { readonly ready?: boolean };
+}
+
+function slicePatch(live: KubeObject, wanted: OwnedObject): object | undefined {
+  const labels = labelPatch(live, wanted);
+  const { metadata: meta, endpoints, ports } = wanted.body;
+  const same = contents(live.endpoints, live.ports) === contents(endpoints, ports);
+  // An object without a readable epoch is written even if its content is right: only an epoch keeps older writers out.
+  if (labels === undefined && same && epochOn(live) !== undefined) return undefined;
+  const { annotations } = meta as { annotations: object };
+  return { metadata: { annotations, ...(labels === undefined ? {} : { labels }) }, endpoints, ports };
+}
+
+function contents(endpoints: unknown, ports: unknown): string {
+  const found = ((endpoints ?? []) as readonly Endpoint[]).map(({ addresses, hostname, conditions }) => [
+    addresses,
+    hostname,
+    conditions?.ready ?? true,
+  ]);
+  return JSON.stringify([found.sort(), ((ports ?? []) as readonly ServicePort[]).map(portOf)]);
+}

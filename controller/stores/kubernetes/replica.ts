@@ -1,0 +1,177 @@
+import { randomBytes } from 'node:crypto';
+import { connectGroups, controllerPrefix } from '../../connect-group.ts';
+import { heartbeatsFrom } from '../../heartbeats/read-heartbeat.ts';
+import { guarded } from '../../leadership/guarded-nodes.ts';
+import { GuardedStore } from '../../leadership/guarded-store.ts';
+import type { ConnectGroup } from '../../loop/connected-groups.ts';
+import { Controller, type ControllerEvent } from '../../loop/controller.ts';
+import { Notifier } from '../../notify/notifier.ts';
+import type { FindingSource } from '../../ports/finding-source.ts';
+import type { PerformTask } from '../../ports/task.ts';
+import { passwordFindings } from '../../secrets/password-findings.ts';
+import { EventLog } from '../../telemetry/event-log.ts';
+import type { Log } from '../../telemetry/log.ts';
+import type { Metrics } from '../../telemetry/metrics.ts';
+import { monotonicClock } from '../../time/monotonic-clock.ts';
+import { EndpointPublisher } from './endpoints/endpoint-publisher.ts';
+import { EventRecorder } from './events/event-recorder.ts';
+import { GroupEvents } from './events/group-events.ts';
+import { FaultLog } from './fault-log.ts';
+import type { KubeAccess } from './kube-access.ts';
+import { KubernetesSecrets } from './kubernetes-secrets.ts';
+import { KubernetesStore } from './kubernetes-store.ts';
+import type { Term } from './leader-election.ts';
+import { withoutLocalHosts } from './no-local-hosts.ts';
+import { PasswordStore } from './password-store.ts';
+
+export interface ReplicaTerms {
+  /** Absent: the whole cluster. */
+  readonly namespace?: string | undefined;
+  /** Where passwords are kept for the next leader. Absent: they are not. */
+  readonly ownNamespace?: string;
+  readonly identity: string;
+  readonly probeMs: number;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  readonly findingSources?: readonly FindingSource[];
+  readonly performTask?: PerformTask;
+  /** Also hears of everything that the loop does. */
+  readonly note?: (event: ControllerEvent) => void;
+  /** Wraps the connections of the loop, for tests. Absent: a wrapper that refuses hosts on the controller's machine. */
+  readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;
+}
+
+const commandTimeoutMs = 500;
+/** Work still running when a term ends must finish within this (ms), or the process exits. */
+const longestEndMs = 30_000;
+/** How long (ms) to wait at the end for unsent Events. */
+const flushMs = 1_000;
+
+/**
+ * One replica of the controller in a cluster. Its mirrors last as long as the process, so that a standby is warm.
+ * Everything that acts is created for one term of leading and ends with it.
+ */
+export class Replica {
+  readonly store: KubernetesStore;
+  readonly faults: FaultLog;
+  readonly #terms: ReplicaTerms;
+  readonly secrets: KubernetesSecrets;
+  readonly #access: KubeAccess;
+  readonly #recorder: EventRecorder;
+  readonly #publisher: EndpointPublisher;
+  #events: GroupEvents;
+
+  constructor(access: KubeAccess, terms: ReplicaTerms) {
+    const { namespace, metrics } = terms;
+    this.#terms = terms;
+    this.#access = access;
+    this.faults = new FaultLog(terms.log);
+    const note = (resource: string) => (fault: Parameters<FaultLog['note']>[1]) =>
+      this.faults.note(resource, fault);
+    this.store = new KubernetesStore(access, namespace, note('failovergroups'));
+    metrics.mirror('failovergroups', this.store);
+    this.secrets = new KubernetesSecrets(access, note('secrets'));
+    this.#recorder = new EventRecorder(access, {
+      component: 'understudy',
+      instance: terms.identity,
+    });
+    this.#events = new GroupEvents(this.#recorder, this.store);
+    this.#publisher = new EndpointPublisher(access, {
+      store: this.store,
+      namespace,
+      tell: (key, news) => this.#events.tell(key, news),
+      onFault: note('endpoints'),
+    });
+  }
+
+  /** Resolves when the groups were listed. */
+  async mirror(): Promise<void> {
+    // Not awaited: the controller also works in a cluster that refuses it Services and EndpointSlices. The log says so.
+    void this.#publisher.start();
+    await this.store.mirror();
+  }
+
+  /** One term of leading, from the first look to the last. */
+  async lead(term: Term): Promise<void> {
+    const { log, metrics, probeMs, over = withoutLocalHosts } = this.#terms;
+    const lines = new EventLog(log, randomBytes(4).toString('hex'));
+    this.#events = new GroupEvents(this.#recorder, this.store);
+    const tell = (event: ControllerEvent): void => {
+      // The publisher comes first, since clients wait for it.
+      this.#publisher.note(event);
+      lines.note(event);
+      metrics.note(event);
+      this.#terms.note?.(event);
+      this.#events.note(event);
+    };
+    const secrets = this.secrets;
+    const connect = over(connectGroups({ secrets, commandTimeoutMs, connectionPrefix: controllerPrefix }));
+    const heartbeats = heartbeatsFrom(secrets);
+    const clock = monotonicClock();
+    const controller = new Controller({
+      performTask: this.#terms.performTask,
+      findingSources: [
+        ({ group }) => passwordFindings(group, secrets),
+        ...(this.#terms.findingSources ?? []),
+      ],
+      readHeartbeat: heartbeats.read,
+      store: new GuardedStore(this.store, term),
+      connect: guarded(connect, term),
+      clock,
+      notifier: new Notifier(clock, secrets),
+      commandTimeoutMs,
+      probeMs,
+      secrets,
+      tell,
+    });
+    const ended = aborted(term.signal);
+    this.#publisher.lead(term);
+    const passwords = this.#passwordStore();
+    secrets.refresh(passwords);
+    await Promise.race([controller.start(), ended]);
+    await ended;
+    passwords?.stop();
+    await endInTime(controller.stop(), log);
+    await heartbeats.close();
+    this.#publisher.resign();
+  }
+
+  #passwordStore(): PasswordStore | undefined {
+    const { ownNamespace: namespace, log } = this.#terms;
+    if (namespace === undefined) return undefined;
+    return new PasswordStore(this.#access, {
+      namespace,
+      store: this.store,
+      onFault: ({ message }) =>
+        log.write('warn', 'passwords not saved', {
+          detail: `${message}. A password that is edited while no leader runs would lock the controller out. Apply this version's manifests.`,
+        }),
+    });
+  }
+
+  /** Sends the remaining Events and ends every mirror. */
+  async stop(): Promise<void> {
+    await this.#recorder.flush(flushMs);
+    await this.#publisher.stop();
+    this.secrets.close();
+    await this.store.close();
+  }
+}
+
+function aborted(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) resolve();
+    else signal.addEventListener('abort', () => resolve(), { once: true });
+  });
+}
+
+/** Exits the process if the pass does not end in time: a replica with a hanging pass could never lead again. */
+async function endInTime(ended: Promise<void>, log: Log): Promise<void> {
+  const timer = setTimeout(() => {
+    log.write('fatal', 'could not stop in time', { reason: 'Unexpected' });
+    log.flush();
+    process.exit(1);
+  }, longestEndMs);
+  await ended;
+  clearTimeout(timer);
+}

@@ -1,0 +1,111 @@
+import { z } from 'zod';
+import { utcTime } from '../field-formats.ts';
+import type { Parsed } from '../parsed.ts';
+
+const failureSchema = z
+  .strictObject({
+    kind: z
+      .enum(['Refused', 'Unsupported', 'Cancelled', 'Failed'])
+      .describe('Refused and Unsupported: nothing was stopped'),
+    message: z.string().describe('What happened'),
+    inStore: z.boolean().optional().describe('The backup store could not be used, and nothing was stopped'),
+  })
+  .describe('Why the group keeps the data that it had before the restore');
+
+/** The result of a step's background work. */
+const jobSchema = z.strictObject({
+  /** `jobKey` of that step. */
+  key: z.string(),
+  failure: failureSchema.optional(),
+  /** Prepare: the checked backup. SaveCurrent: the new one. */
+  backup: z.strictObject({ id: z.string(), memoryBytes: z.int().min(0) }).optional(),
+  /** Load: where the RDB is served, and the replication ID of a server that has loaded all of it. */
+  feed: z.strictObject({ host: z.string(), port: z.int(), replicationId: z.string() }).optional(),
+});
+
+export type RestoreJob = z.infer<typeof jobSchema>;
+
+const requestSchema = z
+  .strictObject({
+    /** Identifies the request, which is carried out soon after this time or never. */
+    time: z.iso.datetime(),
+    backup: z.string().min(1).optional(),
+    undo: z.literal(true).optional(),
+    node: z.string().optional(),
+    directory: z.string().optional(),
+    /** The command does the background work, because only it can use the store. `time` is its heartbeat. */
+    supplier: z.strictObject({ time: z.iso.datetime(), job: jobSchema.optional() }).optional(),
+    /** Explicit, because a sync that removes the annotation must not affect a running restore. */
+    cancel: z.literal(true).optional(),
+  })
+  .refine(({ backup, undo }) => (backup === undefined) !== (undo === undefined));
+
+export type RestoreRequest = z.infer<typeof requestSchema>;
+
+/** Reads the value of `understudy.dev/restore`. */
+export function parseRestoreRequest(value: string): Parsed<RestoreRequest> {
+  try {
+    return { ok: true, value: requestSchema.parse(JSON.parse(value)) };
+  } catch {
+    const problem = `must be JSON such as {"time":"2026-12-24T18:00:00Z","backup":"latest"}, but is "${value}". To request a restore, run: understudy restore`;
+    return { ok: false, problem };
+  }
+}
+
+export const restoreSteps = ['Prepare', 'StopPrograms', 'SaveCurrent', 'Load', 'Replicate'] as const;
+
+const holderSchema = z.strictObject({
+  node: z.string().describe('Name of a node'),
+  runId: z.string().describe('run_id of the Redis process'),
+  replicationId: z.string().describe('Replication ID of the data'),
+});
+
+const common = {
+  request: z.string().describe('The time in the request'),
+  backup: z.string().optional().describe('The backup to restore. Absent until an undo has found its own'),
+  before: z.string().optional().describe('The backup of the replaced data'),
+  failure: failureSchema.optional(),
+};
+
+const openSchema = z
+  .strictObject({
+    ...common,
+    directory: z.string().optional().describe('Used instead of spec.backup.to'),
+    supplied: z.boolean().optional().describe('The command reads and writes the backups, not the controller'),
+    startTime: utcTime,
+    step: z.enum(restoreSteps).describe('The current step'),
+    stepTime: utcTime,
+    fromEpoch: z.int().min(0).describe('The epoch before the restore'),
+    bytes: z.int().min(0).describe('Size of the data in memory, which extends the time limits'),
+    to: z.string().describe('The node that loads the backup'),
+    members: z
+      .array(z.string().describe('Name of a node'))
+      .describe('The primary and its replicas in sync. Only their data is overwritten'),
+    original: holderSchema.describe('The primary before the restore'),
+    loaded: holderSchema.optional().describe('The server that has loaded the data'),
+  })
+  .describe('The running restore');
+
+const lastSchema = z
+  .strictObject({
+    ...common,
+    completionTime: utcTime,
+    primary: z.string().optional().describe('The primary at its end'),
+  })
+  .describe('The result of the last request');
+
+const undoSchema = z
+  .strictObject({
+    backup: z.string().describe('The backup of the replaced data'),
+    directory: z.string().optional().describe('Where it is, if not in spec.backup.to'),
+  })
+  .describe('What undoes the last successful restore');
+
+export const restoresStatus = z
+  .strictObject({ open: openSchema.optional(), last: lastSchema.optional(), undo: undoSchema.optional() })
+  .describe('Full restores');
+
+export type Restore = z.infer<typeof openSchema>;
+export type RestoreResult = z.infer<typeof lastSchema>;
+export type RestoreFailure = z.infer<typeof failureSchema>;
+export type DataHolder = z.infer<typeof holderSchema>;

@@ -1,0 +1,56 @@
+import { z } from 'zod';
+
+/** Followed by an ID. Each request is an annotation of its own, so concurrent commands do not interfere. */
+export const taskAnnotationPrefix = 'task.understudy.dev/';
+
+/** A request is started within this time (ms) or never, so one that a killed command left behind does not run later. */
+export const taskRequestMs = 300_000;
+
+const requestSchema = z.object({
+  kind: z.enum(['backup', 'doctor', 'notifyTest']),
+  /** The node to back up. */
+  from: z.string().optional(),
+  /** The only sink to test. */
+  sink: z.string().optional(),
+  time: z.iso.datetime(),
+  /** The X25519 public key to encrypt the result with. */
+  replyKey: z.base64url().length(43),
+});
+
+export type TaskRequest = z.infer<typeof requestSchema>;
+/** Work that a command asks the controller to do with its own permissions and network. */
+export type Task = Omit<TaskRequest, 'time' | 'replyKey'>;
+
+/** By ID. Requests that this version does not understand are left out; their commands then do the work themselves. */
+export function taskRequestsIn(
+  annotations: Readonly<Record<string, string>> = {},
+): ReadonlyMap<string, TaskRequest> {
+  const entries = Object.entries(annotations).flatMap(([name, value]) => {
+    if (!name.startsWith(taskAnnotationPrefix)) return [];
+    try {
+      return [[name.slice(taskAnnotationPrefix.length), requestSchema.parse(JSON.parse(value))] as const];
+    } catch {
+      return [];
+    }
+  });
+  return new Map(entries);
+}
+
+export const isExpired = ({ time }: TaskRequest, now: number): boolean =>
+  Math.abs(now - Date.parse(time)) >= taskRequestMs;
+
+const taskStatus = z
+  .strictObject({
+    id: z.string().describe('ID of the request in the annotation task.understudy.dev/ID'),
+    kind: z.string().describe('backup, doctor or notifyTest'),
+    progress: z.string().optional().describe('The current step'),
+    endTime: z.string().optional().describe('When it ended; absent while it runs'),
+    result: z.string().optional().describe('The result, encrypted for the command that asked'),
+  })
+  .describe('A task that the controller has accepted');
+
+export type TaskStatus = z.infer<typeof taskStatus>;
+
+export const tasksStatus = z
+  .array(taskStatus)
+  .describe('Work that the controller does for a waiting backup, doctor or notify test command');

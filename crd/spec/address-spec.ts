@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import { checkAcross } from '../partial-check.ts';
+
+const isNetworkAddress = (text: string): boolean =>
+  [z.cidrv4(), z.cidrv6()].some((format) => format.safeParse(text).success);
+
+/** An address that leads to no single machine in a network. */
+function strayReason(text: string): string | undefined {
+  const [ip = '', length] = text.split('/');
+  if (/^(0\.|127\.|::1?$)/.test(ip)) return 'leads to the machine itself';
+  if (/^(22[4-9]|2[3-5]\d)\.|^ff/i.test(ip)) return 'leads to many machines';
+  const bits = ip.split('.').map((part) => Number(part).toString(2).padStart(8, '0'));
+  const isWhole =
+    bits.length === 4 && Number(length) < 31 && !bits.join('').slice(Number(length)).includes('1');
+  return isWhole ? 'is that of a whole network' : undefined;
+}
+
+const networkAddress = checkAcross(
+  z
+    .string()
+    .max(43)
+    .regex(
+      /^[0-9A-Fa-f.:]+\/[0-9]{1,3}$/,
+      'must be an IP address with the length of its network: 10.92.3.30/32',
+    ),
+  (value) => {
+    if (typeof value !== 'string' || !/^[0-9A-Fa-f.:]+\/\d{1,3}$/.test(value)) return [];
+    const stray = isNetworkAddress(value)
+      ? strayReason(value)
+      : 'is not an IP address with the length of its network';
+    return stray === undefined ? [] : [{ path: [], message: stray }];
+  },
+);
+
+/** An address that only the primary's host has. */
+export const addressSpec = z.strictObject({
+  ip: networkAddress
+    .describe('The virtual IP in CIDR notation. With /32 (IPv6: /128), no route is added.')
+    .meta({ example: '10.92.3.30/32' }),
+  also: z
+    .array(networkAddress.meta({ example: 'fd00::30/128' }))
+    .max(8)
+    .optional()
+    .describe('Additional virtual IPs that move with it, such as an IPv6 address.'),
+  interface: z
+    .string()
+    .max(15)
+    .regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]*$/, 'must be the name of a network interface')
+    .describe('Network interface for the virtual IP, the same on every node.')
+    .meta({ example: 'eth0' }),
+});
+
+export type AddressSpec = z.infer<typeof addressSpec>;
+
+const prefix = 'understudy-address-';
+
+/** The unit that holds the address on a host. It belongs to the group like a program. */
+export const addressUnit = ({ ip }: Pick<AddressSpec, 'ip'>): string =>
+  `${prefix}${ip.slice(0, ip.indexOf('/')).toLowerCase()}.service`;
+
+export const isAddressUnit = (unit: string): boolean => unit.startsWith(prefix);

@@ -1,0 +1,246 @@
+import { z } from 'zod';
+import { dnsLabel, wholeSeconds } from '../field-formats.ts';
+import { checkAcross, type Fault, valueAt } from '../partial-check.ts';
+import { secretSource } from './secret-source.ts';
+
+/** What a message is about. */
+export const noticeKinds = ['PrimaryChanged', 'ProtectionLost', 'ProgramTrouble', 'ActionNeeded'] as const;
+
+const urlFrom = (what: string) => secretSource.describe(`Source of the URL: ${what}`);
+
+/** Where another server speaks the same protocol: a region of its own, or one in your network. */
+const service = (url: string) =>
+  z
+    .string()
+    .max(512)
+    .regex(
+      /^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?$/,
+      'must be a URL without a path, such as https://example.org',
+    )
+    .default(url);
+
+const webhooks = {
+  webhook: z
+    .strictObject({
+      urlFrom: urlFrom('your own program, which gets each message as JSON (docs/monitoring.md).'),
+      secretFrom: secretSource
+        .optional()
+        .describe('Source of the secret that signs each notification (Standard Webhooks).'),
+    })
+    .optional()
+    .describe('A generic webhook that receives CloudEvents.'),
+  slack: z
+    .strictObject({ urlFrom: urlFrom('a Slack or Mattermost incoming webhook.') })
+    .optional()
+    .describe('A channel in Slack.'),
+  discord: z
+    .strictObject({ urlFrom: urlFrom('a Discord webhook.') })
+    .optional()
+    .describe('A channel in Discord.'),
+  telegram: z
+    .strictObject({
+      tokenFrom: secretSource.describe('Source of the bot token.'),
+      chatId: z
+        .string()
+        .max(64)
+        .regex(
+          /^(-?[0-9]+|@[A-Za-z0-9_]+)$/,
+          'must be a number in quotes, such as "-1001234567890", or @channel',
+        )
+        .describe('The chat that the bot writes to.')
+        .meta({ example: '-1001234567890' }),
+      server: service('https://api.telegram.org').describe('The Bot API server.'),
+    })
+    .optional()
+    .describe('A chat in Telegram.'),
+  ntfy: z
+    .strictObject({
+      urlFrom: urlFrom('an ntfy topic, such as https://ntfy.sh/a-name-that-nobody-guesses.'),
+      tokenFrom: secretSource.optional().describe('Source of the access token, if the topic needs one.'),
+    })
+    .optional()
+    .describe('An ntfy topic, for push notifications to a phone.'),
+  pagerduty: z
+    .strictObject({
+      routingKeyFrom: secretSource.describe('Source of the integration key (Events API v2).'),
+      server: service('https://events.pagerduty.com').describe('The Events API server of your region.'),
+    })
+    .optional()
+    .describe('A service in PagerDuty. An alert is resolved there when its cause is gone.'),
+  alertmanager: z
+    .strictObject({ urlFrom: urlFrom('an Alertmanager, such as http://10.92.3.2:9093.') })
+    .optional()
+    .describe('An Alertmanager. An alert is repeated every minute until its cause is gone.'),
+};
+
+/** The names that a statement may use; what each stands for is in docs/monitoring.md. */
+const statementNames = ['unit', 'node', 'role', 'epoch', 'group'] as const;
+
+/** What PostgreSQL takes for text or a comment, or else a `$name`. */
+const sqlPart =
+  /--[^\n]*|\/\*[\s\S]*?\*\/|\$(\w*)\$[\s\S]*?\$\1\$|\b[eE]'(?:\\[\s\S]|''|[^'\\])*'|"[^"]*"|'(?:''|[^'])*'|\$([A-Za-z_]\w*)/g;
+
+/** Gives each `$name` of an SQL text another text; what is within quotes or a comment stays. */
+export const replaceNames = (statement: string, by: (name: string) => string): string =>
+  statement.replace(sqlPart, (found, _tag: unknown, name?: string) =>
+    name === undefined ? found : by(name),
+  );
+
+/** Every `$name` in an SQL text. */
+export function namesIn(statement: string): readonly string[] {
+  const names: string[] = [];
+  replaceNames(statement, (name) => {
+    names.push(name);
+    return '';
+  });
+  return names;
+}
+
+const statement = checkAcross(z.string().min(1).max(4096), (value) => {
+  if (typeof value !== 'string') return [];
+  const names = namesIn(value);
+  const known: readonly string[] = statementNames;
+  const unknown = names.find((name) => !known.includes(name));
+  const all = known.map((name) => `$${name}`).join(' ');
+  if (unknown !== undefined) return [{ path: [], message: `uses $${unknown}, but there are only ${all}` }];
+  return names.length > 0
+    ? []
+    : [{ path: [], message: `must use at least one of ${all}, not within quotes` }];
+});
+
+const others = {
+  email: z
+    .strictObject({
+      smtpFrom: secretSource.describe(
+        'Source of the SMTP URL, such as smtps://user:password@mail.example.org.',
+      ),
+      to: z
+        .array(
+          z
+            .string()
+            .max(254)
+            .regex(/^[^\s<>,;:"]+@[^\s<>,;:"]+$/, 'must be an e-mail address')
+            .meta({ example: 'ops@example.org' }),
+        )
+        .min(1)
+        .max(16)
+        .describe('Recipients.')
+        .meta({ example: ['ops@example.org'] }),
+      from: z
+        .string()
+        .max(254)
+        .regex(/^[^\s<>,;:"]+@[^\s<>,;:"]+$/, 'must be an e-mail address')
+        .optional()
+        .describe('Sender address. Default: the SMTP user.')
+        .meta({ example: 'understudy@example.org' }),
+    })
+    .optional()
+    .describe('E-mail.'),
+  postgres: z
+    .strictObject({
+      connectionFrom: secretSource.describe(
+        'Source of the connection string, such as postgres://writer:password@10.92.3.2/quantshift.',
+      ),
+      statement: statement
+        .describe(
+          'Run whenever a program has moved: once for each program, or for each program and node if it uses $node. $role is PRIMARY where the program runs, and STANDBY elsewhere.',
+        )
+        .meta({ example: 'UPDATE bot_status SET status = $role WHERE bot_name = $unit' }),
+    })
+    .optional()
+    .describe('A table that shows where the programs run.'),
+  ping: z
+    .strictObject({
+      urlFrom: urlFrom(
+        "a dead man's switch that alerts when the pings stop, such as healthchecks.io or Uptime Kuma.",
+      ),
+      everySeconds: wholeSeconds.min(10).default(60).describe('How often it is called.'),
+      onlyWhenReady: z
+        .boolean()
+        .default(false)
+        .describe('Also stop calling it while the group is not healthy, or a failover would not succeed.'),
+    })
+    .optional()
+    .describe('A URL that is called as long as the controller works.'),
+};
+
+const presets = { ...webhooks, ...others };
+export type SinkKind = keyof typeof presets;
+export const sinkKinds = Object.keys(presets) as readonly SinkKind[];
+/** These get no messages, so nothing can be chosen for them. */
+const wordless: readonly SinkKind[] = ['postgres', 'ping'];
+
+const kinds = z.array(z.enum(noticeKinds)).min(1).max(noticeKinds.length).optional();
+
+const fields = z.strictObject({
+  name: dnsLabel
+    .optional()
+    .describe('Name of the sink in status. Default: its kind, such as slack.')
+    .meta({ example: 'phone' }),
+  on: kinds.describe('Kinds of notification to send. Default: all.').meta({ example: ['PrimaryChanged'] }),
+  // YAML 1.1, which kubectl reads, takes the key `on` for the word true.
+  true: kinds
+    .describe('Alias of on, because kubectl reads an unquoted on as true.')
+    .meta({ example: ['PrimaryChanged'] }),
+  afterSeconds: wholeSeconds
+    .optional()
+    .describe('How long a failover must have been impossible before ProtectionLost is sent. Default: 60.'),
+  ...presets,
+});
+
+function faults(value: unknown): readonly Fault[] {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return [];
+  const given = sinkKinds.filter((kind) => valueAt(value, kind) !== undefined);
+  const [kind] = given;
+  if (kind === undefined || given.length > 1) {
+    const found = given.length === 0 ? 'none of them is given' : `${given.join(' and ')} are given`;
+    return [{ path: [], message: `must have exactly one of ${sinkKinds.join(', ')}, but ${found}` }];
+  }
+  const chosen = (['on', 'afterSeconds'] as const).filter((field) => valueAt(value, field) !== undefined);
+  return wordless.includes(kind)
+    ? chosen.map((field) => ({
+        path: [field],
+        message: `has no effect on ${kind}, which gets no messages; take it out`,
+      }))
+    : [];
+}
+
+const count = sinkKinds.map((kind) => `(has(self.${kind}) ? 1 : 0)`).join(' + ');
+
+/** Where one part of the news about a group goes. */
+export const sinkSpec = checkAcross(fields, faults).meta({
+  'x-kubernetes-validations': [
+    { rule: `${count} == 1`, message: `exactly one of ${sinkKinds.join(', ')} must be given` },
+  ],
+});
+
+export type SinkSpec = z.infer<typeof sinkSpec>;
+export type NoticeKind = (typeof noticeKinds)[number];
+
+/** The names of the sinks, in their order. One without a name has that of its kind. */
+export const sinkNames = (sinks: readonly SinkSpec[]): readonly string[] =>
+  sinks.map((sink) => sink.name ?? kindOf(sink));
+
+/** Messages wait for a sink by its name. So two must not share one, nor may a name depend on the place in the list. */
+export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
+  const names = sinks.map(
+    (sink) => valueAt(sink, 'name') ?? sinkKinds.find((kind) => valueAt(sink, kind) !== undefined),
+  );
+  return names.flatMap((name, index) => {
+    const first = names.indexOf(name);
+    if (name === undefined || first === index) return [];
+    const isNamed = valueAt(sinks[index], 'name') !== undefined;
+    const message = isNamed
+      ? `is "${name}", as spec.notify[${first}] is called: names must differ`
+      : `is missing, and spec.notify[${first}] is called ${name}, too: give each a name`;
+    return [{ path: ['notify', index, 'name'], message }];
+  });
+}
+
+/** The schema makes sure that there is exactly one. */
+export const kindOf = (sink: SinkSpec): SinkKind =>
+  sinkKinds.find((kind) => sink[kind] !== undefined) ?? 'webhook';
+
+/** Which messages a sink wants. */
+export const wantedKinds = ({ on, true: unquoted }: SinkSpec): readonly NoticeKind[] =>
+  on ?? unquoted ?? noticeKinds;

@@ -1,0 +1,199 @@
+import {
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseAllDocuments,
+  YAMLError,
+} from 'yaml';
+import { valueAt } from '../partial-check.ts';
+import type { Path } from '../problem.ts';
+import { invalidMerge, unresolvedAlias } from './aliases.ts';
+import { exceededExpansion, exceededLimit, type Violation } from './limits.ts';
+
+interface Position {
+  readonly line: number;
+  readonly column: number;
+}
+
+/** A text that could not be read as one YAML document, and where. */
+interface YamlFault extends Position {
+  readonly message: string;
+}
+
+/** One YAML document. `locate` finds the place of a path in the text. */
+interface YamlSource {
+  readonly value: unknown;
+  /** The place of a field's name or list entry. If it is missing: the place of its nearest existing parent. */
+  locate(path: Path): Position;
+}
+
+export type YamlReading =
+  | { readonly ok: true; readonly source: YamlSource }
+  | { readonly ok: false; readonly faults: readonly YamlFault[] };
+
+/** Our own messages for syntax errors. Those of the YAML package may quote the file, which may contain secrets. */
+const messages: Readonly<Record<string, string>> = {
+  DUPLICATE_KEY: 'this name stands twice in the same map: put what belongs together under one of them',
+  TAB_AS_INDENT: 'a tab: YAML is indented with spaces only',
+  BAD_ALIAS:
+    'an alias (*name) without its anchor (&name); put the text in quotes if it is meant to begin with *',
+  BAD_INDENT: 'the indentation does not fit the lines before it, or a bracket or quote there is not closed',
+  MISSING_CHAR: 'a quote, bracket, comma or colon is missing here or before',
+  MULTILINE_IMPLICIT_KEY: 'a name ends within its line with a colon: is one missing here?',
+  BLOCK_AS_IMPLICIT_KEY:
+    'two values on one line, or the indentation does not fit: put the text in quotes if it has a colon',
+  TAG_RESOLVE_FAILED:
+    'a tag (!name) that means nothing here; put the text in quotes if it is meant to begin with !',
+  BAD_SCALAR_START: 'no text may begin with this character: put it in quotes',
+  BAD_DQ_ESCAPE: 'an escape (\\…) that is not known; use single quotes for a text with backslashes',
+  UNEXPECTED_TOKEN: 'something stands here that cannot: look for a stray bracket, quote or indentation',
+  KEY_OVER_1024_CHARS: 'a name of more than 1024 characters',
+};
+
+// After any other error the parser misreads the rest of the text, and further errors would only confuse.
+const standAlone: readonly string[] = ['DUPLICATE_KEY', 'BAD_ALIAS', 'TAG_RESOLVE_FAILED', 'BAD_DQ_ESCAPE'];
+
+function worthTelling(errors: readonly YAMLError[]): readonly YAMLError[] {
+  const sorted = [...errors].sort((a, b) => a.pos[0] - b.pos[0]);
+  const fatal = sorted.findIndex(({ code }) => !standAlone.includes(code));
+  return fatal < 0 ? sorted : sorted.slice(0, fatal + 1);
+}
+
+function describe(error: unknown, counter: LineCounter): YamlFault {
+  if (error instanceof YAMLError) {
+    const { line, col } = counter.linePos(error.pos[0]);
+    const message = messages[error.code] ?? `not valid YAML (${error.code})`;
+    return { line: Math.max(line, 1), column: Math.max(col, 1), message };
+  }
+  return { line: 1, column: 1, message: 'nested too deeply or too large to be read' };
+}
+
+/** The offset of a path in the text, or of its nearest existing parent. */
+function offsetOf(document: Document.Parsed, path: Path): number {
+  let node: unknown = document.contents;
+  let offset = document.contents?.range?.[0] ?? 0;
+  for (const key of path) {
+    if (isAlias(node)) node = node.resolve(document);
+    if (isMap(node)) {
+      const pair = node.items.find(
+        (item) => String(isScalar(item.key) ? item.key.value : item.key) === String(key),
+      );
+      if (pair === undefined) return offset;
+      if (isScalar(pair.key) || isCollection(pair.key)) offset = pair.key.range?.[0] ?? offset;
+      node = pair.value;
+    } else if (isSeq(node) && typeof key === 'number' && key < node.items.length) {
+      node = node.items[key];
+      const range = (node as { range?: [number, number, number] | null } | null)?.range;
+      offset = range?.[0] ?? offset;
+    } else return offset;
+  }
+  return offset;
+}
+
+function fault(message: string, position: Position = { line: 1, column: 1 }): YamlReading {
+  return { ok: false, faults: [{ ...position, message }] };
+}
+
+function positionOf(text: string, offset: number): Position {
+  const lines = text.slice(0, offset).split('\n');
+  return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
+}
+
+const faultAt = (text: string, { offset, message }: Violation): YamlReading =>
+  fault(message, positionOf(text, offset));
+
+/** Where the group is in a document: `kubectl get -o yaml` wraps it in a List. */
+export function groupPath(document: Document.Parsed): Path {
+  return ['List', 'FailoverGroupList'].some((kind) => kind === document.get('kind')) ? ['items', 0] : [];
+}
+
+function readDocument(text: string, document: Document.Parsed, counter: LineCounter): YamlReading {
+  const bomb = exceededExpansion(document);
+  if (bomb !== undefined) return faultAt(text, bomb);
+  let value: unknown;
+  try {
+    value = document.toJS({ maxAliasCount: -1 });
+  } catch {
+    return faultAt(text, invalidMerge(document));
+  }
+  const root = groupPath(document);
+  const locate = (path: Path): Position => {
+    const { line, col } = counter.linePos(offsetOf(document, [...root, ...path]));
+    return { line: Math.max(line, 1), column: Math.max(col, 1) };
+  };
+  const items = valueAt(value, 'items');
+  const count = Array.isArray(items) ? items.length : 0;
+  if (root.length > 0 && count !== 1)
+    return fault(`a List with ${count} items: put each group into a file of its own`, locate([]));
+  if (!isMap(document.getIn(root, true))) {
+    return fault('must be a map with apiVersion, kind, metadata and spec', locate([]));
+  }
+  return { ok: true, source: { value: valueAt(value, ...root), locate } };
+}
+
+/** For a text that is invalid: a cause that would otherwise be reported as some unrelated mistake. */
+export function hiddenCause(text: string): YamlFault | undefined {
+  const causes: readonly (readonly [RegExp, string])[] = [
+    [/\0/, 'binary data: save the file as UTF-8 or UTF-16 text'],
+    [/^[^\r\n]*\r[^\n]+$/, 'lines end with CR alone: save the file with LF or CRLF line ends'],
+    [/^```/m, 'a Markdown code fence: remove this line'],
+    [/^[ -]*\w+:\u00a0/m, 'a non-breaking space after the colon: use an ordinary space'],
+    [/^<{7} /m, 'a Git conflict marker: resolve the conflict'],
+    [
+      /^ *\u00a0[\u00a0 -]*\w+:/m,
+      'a non-breaking space, as pasted from a web page: indent with ordinary spaces',
+    ],
+  ];
+  const [found] = causes.filter(([pattern]) => pattern.test(text));
+  return found && { ...positionOf(text, text.search(found[0])), message: found[1] };
+}
+
+/** Parses a text into its documents, leaving out those with nothing in them. Throws RangeError on absurd nesting. */
+export function yamlDocuments(
+  text: string,
+  counter: LineCounter,
+  options: { readonly keepSourceTokens?: boolean } = {},
+): readonly Document.Parsed[] {
+  const documents = parseAllDocuments(text, {
+    lineCounter: counter,
+    merge: true,
+    prettyErrors: false,
+    logLevel: 'silent',
+    ...options,
+  });
+  // For an empty text the package returns a list that is not an array.
+  return [...documents].filter(({ contents, errors }) => {
+    const nothing =
+      contents === null || (isScalar(contents) && contents.value === null && contents.source === '');
+    return !nothing || errors.length > 0;
+  });
+}
+
+/** Reads a text that must hold exactly one YAML map. Never throws; every syntax error is reported with its place. */
+export function readYaml(text: string): YamlReading {
+  const limit = exceededLimit(text);
+  if (limit !== undefined) return faultAt(text, limit);
+  const counter = new LineCounter();
+  let documents: readonly Document.Parsed[];
+  try {
+    documents = yamlDocuments(text, counter);
+  } catch (error) {
+    return { ok: false, faults: [describe(error, counter)] };
+  }
+  const [first, second] = documents;
+  if (first === undefined) return fault('the file is empty: it must hold one FailoverGroup');
+  const errors = documents.flatMap((document) => [...document.errors, ...document.warnings]);
+  const alias = unresolvedAlias(first);
+  if (alias !== undefined && errors.every(({ pos }) => pos[0] >= alias.offset)) return faultAt(text, alias);
+  if (errors.length > 0)
+    return { ok: false, faults: worthTelling(errors).map((error) => describe(error, counter)) };
+  if (second !== undefined) {
+    const { line, col } = counter.linePos(second.contents?.range?.[0] ?? second.range[0]);
+    return fault('a second document: put each group into a file of its own', { line, column: col });
+  }
+  return readDocument(text, first, counter);
+}

@@ -1,0 +1,16 @@
+{{- if and .Values.backups.enabled (not .Values.backups.existingClaim) }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: understudy-backups
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "understudy.labels" . }}
+  annotations: { helm.sh/resource-policy: keep }
+spec:
+  accessModes: [{{ .Values.backups.accessMode }}]
+  {{- with .Values.backups.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  resources:
+    requests: { storage: {{ quote .Values.backups.size }} }
+{{- end }}

@@ -1,0 +1,7 @@
+{{ include "understudy.manifest" (list . (printf "overlays/%s/controller-role.yaml" .Values.scope)) }}
+{{- /* Every resource of the base that has no template of its own. */}}
+{{- $base := include "understudy.manifest" (list . "base/kustomization.yaml") | fromYaml }}
+{{- range without $base.resources "failovergroups.understudy.dev.yaml" "user-roles.yaml" "deployment.yaml" }}
+---
+{{ include "understudy.manifest" (list $ (print "base/" .)) }}
+{{- end }}

@@ -1,0 +1,62 @@
+image:
+  # Where you have pushed the image.
+  repository: registry.invalid/understudy
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# cluster: manage groups in all namespaces. namespace: only in the release's namespace.
+scope: cluster
+
+crds:
+  # The CRD and the user roles are cluster-wide: turn this off in all releases but one. Uninstalling keeps the CRD.
+  enabled: true
+
+replicaCount: 2
+
+# Enough for about 100 groups. Backups also get a test load if the limit leaves room for the data.
+# A CPU limit would delay failure detection.
+resources:
+  requests: { cpu: 100m, memory: 192Mi }
+  limits: { memory: 768Mi }
+
+sentinel:
+  # Serves the Sentinel protocol through the Service understudy-sentinel.
+  enabled: false
+  # A Secret in the release's namespace whose key `password` clients must send.
+  passwordSecret: ""
+  service:
+    type: ClusterIP
+    port: 26379
+    annotations: {}
+
+backups:
+  # Mounts a volume at /var/lib/understudy-controller/backups, for spec.backup.to.directory. S3 and SFTP need none.
+  enabled: false
+  # Without one, the chart creates a claim, which uninstalling keeps.
+  existingClaim: ""
+  storageClass: ""
+  size: 10Gi
+  # With ReadWriteOnce, all replicas run on one node.
+  accessMode: ReadWriteMany
+
+restore:
+  # In a full restore, the standby connects to the leader. If the Redis hosts cannot reach pod IPs, this port of the
+  # pod's node is used instead. Each replica then needs its own node, and Pod Security must allow host ports.
+  hostPort: 0
+
+serviceMonitor:
+  # Needs the Prometheus Operator.
+  enabled: false
+  interval: 15s
+  labels: {}
+
+# More options of `understudy run`.
+extraArgs: []
+extraVolumes: []
+extraVolumeMounts: []
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""

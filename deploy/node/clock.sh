@@ -1,0 +1,19 @@
+# Time since boot.
+
+# Seconds since the machine started: a wall clock may be set.
+uptime_now() { read -r up _ <"$root/proc/uptime"; }
+hundredths() { # SECONDS[.FRACTION]: $hundredths
+  local fraction
+  case $1 in *.*) fraction=${1#*.}00 ;; *) fraction=00 ;; esac
+  hundredths=$((${1%%.*} * 100 + 1${fraction%"${fraction#??}"} - 100))
+}
+# Whether the first comes before the second; both in seconds.
+is_before() {
+  local before
+  hundredths "$1"
+  before=$hundredths
+  hundredths "$2"
+  [ "$before" -lt "$hundredths" ]
+}
+
+boot_here() { read -r boot <"$root/proc/sys/kernel/random/boot_id"; }

@@ -1,0 +1,52 @@
+# Serializes commands, and rejects those of a replaced controller.
+
+# An epoch counts from when it is in $run. A disk may take long, and programs and clients wait: so it is written while the
+# order is carried out, and only the answer waits for it. If the power fails before that, the order has never been here:
+# nothing of it is left.
+read_epoch() {
+  local epoch_now
+  epoch_here=0 epoch_now=0
+  [ ! -r "$lib/epoch" ] || read -r epoch_here <"$lib/epoch" || :
+  is_number "$epoch_here" || unknown "the file $lib/epoch is damaged"
+  epoch_saved=$epoch_here
+  [ ! -r "$run/epoch" ] || read -r epoch_now <"$run/epoch" || :
+  ! is_number "$epoch_now" || [ "$epoch_now" -le "$epoch_here" ] || epoch_here=$epoch_now
+}
+save_epoch() { # EPOCH
+  echo "$1" >"$lib/epoch.new" && durable "$lib/epoch.new" && mv "$lib/epoch.new" "$lib/epoch" && durable "$lib"
+}
+durable() { sync "$1" 2>/dev/null || sync; }
+# Orders run one at a time. An order under an old epoch is refused, and so is one that arrives too late: a controller
+# that was frozen and continues may have been replaced by then.
+under() { # EPOCH[/UNTIL/BOOT]
+  local by epoch_saved
+  case $1 in
+    */*/*)
+      by=${1#*/}
+      set -- "${1%%/*}" "${by%%/*}" "${by#*/}"
+      need seconds "$2" 'the end of the order'
+      need boot "$3" 'the boot id'
+      ;;
+  esac
+  need number "$1" 'the epoch'
+  { [ -d "$lib" ] && [ -d "$run" ]; } || mkdir -p "$lib" "$run" || unknown "cannot make $lib"
+  exec 9>"$run/lock" || unknown "cannot lock $run"
+  flock -w 5 9 || unknown 'busy with another command'
+  # The installer takes this lock, too.
+  local checked="$conf"
+  read_conf
+  [ "$conf" = "$checked" ] || unknown 'the installation changed while the command waited'
+  if [ $# = 3 ]; then
+    boot_here
+    uptime_now
+    { [ "$3" = "$boot" ] && is_before "$up" "$2"; } || refuse TooLate 'the order arrived too late'
+  fi
+  read_epoch
+  [ "$1" -ge "$epoch_here" ] || refuse EpochTooOld "epoch $1 is too old: this node has already accepted epoch $epoch_here"
+  # Also where an earlier order under it was killed before its end.
+  [ "$1" -gt "$epoch_saved" ] || return 0
+  echo "$1" >"$run/epoch" || unknown "cannot write to $run"
+  epoch_here=$1
+  save_epoch "$1" </dev/null >/dev/null 2>&1 &
+  saving=$!
+}

@@ -1,0 +1,46 @@
+# The unit that delays a stop of Redis.
+
+# A unit that ends before Redis does, whatever stops that: a shutdown, an upgrade of its package, a person. Until then the
+# network and the login of the controller stay, too.
+put_handover() {
+  local hold
+  hold=$(printf '%s' "$extras" | sed -n 's/^hold //p')
+  [ "${hold:-0}" != 0 ] || { take_handover; return 0; }
+  put "$handover" 644 <<END
+# Made by understudy-node-install: before Redis stops here, another node becomes primary.
+[Unit]
+Description=Understudy: another node takes over before Redis stops here ($group)
+PartOf=$redis
+After=$redis understudy.service
+After=network.target network-online.target wg-quick.target tailscaled.service
+After=ssh.service ssh.socket sshd.service dbus.service systemd-logind.service systemd-user-sessions.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/rm -f /run/understudy/$group/stopping
+ExecStop=/bin/sh $script await-successor $group
+TimeoutStopSec=$((hold + 10))
+
+[Install]
+WantedBy=$redis
+END
+  [ $changed = no ] || { label "$handover" && take_wants; }
+  reload_units
+  systemd enable --quiet --now -- "${handover##*/}"
+}
+take_wants() {
+  local link
+  set +f
+  set -- "$root"/etc/systemd/system/*.wants/"${handover##*/}"
+  set -f
+  for link; do [ ! -L "$link" ] || rm -f "$link"; done
+}
+# Its file goes first: without it, a stop does not wait for anything.
+take_handover() {
+  [ -e "$root$handover" ] || systemd is-active --quiet -- "${handover##*/}" || return 0
+  take_wants
+  take "$handover"
+  reload_units
+  systemd stop -- "${handover##*/}" 2>/dev/null || :
+}

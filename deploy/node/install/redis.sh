@@ -1,0 +1,24 @@
+# What an uninstallation changes in Redis.
+
+# stdin: "redis PORT", then the credentials as read_login takes them.
+release_redis() {
+  local kind redis_port redis_host=127.0.0.1
+  read -r kind redis_port || return 0
+  [ "$kind" = redis ] || return 0
+  (umask 077 && read_login)
+  # Redis may be down, which must not stop the uninstallation.
+  { find_redis && restore_replication; } || :
+  [ -z "$resets" ] || reset_redis ||
+    say "warning: Redis is down or refused a command. Set these yourself:$resets. Then delete its users ${guard_prefix}NAME"
+}
+reset_redis() {
+  local setting name
+  for setting in $resets; do
+    [ "$(ask_redis config set "${setting%%:*}" "${setting#*:}")" = OK ] || return 1
+  done
+  for name in $(ask_redis acl list | sed -n "s/^user \\(${guard_prefix}[^ ]*\\) .*/\\1/p"); do
+    [ "$(ask_redis acl deluser "$name")" = 1 ] || say "kept: the Redis user $name"
+  done
+  ask_redis acl save >/dev/null
+  rewrite_config && say 'restored the settings of Redis'
+}

@@ -1,0 +1,63 @@
+# Sends commands to the Redis at $redis_host and $redis_port.
+
+redis_client=ask_by_cli
+
+read_login() { # from stdin: user, password and, with TLS, a certificate; one empty line for the system's
+  local user password line
+  IFS= read -r user || :
+  IFS= read -r password || :
+  printf '%s\n' "$user" "$password" >"$run/login.$$" && mv "$run/login.$$" "$run/login"
+  if IFS= read -r line; then
+    { [ -z "$line" ] || printf '%s\n' "$line"; cat; } >"$run/ca.$$" && mv "$run/ca.$$" "$run/ca"
+  else
+    rm -f "$run/ca"
+  fi
+}
+
+ask_redis() { # COMMAND...: prints the reply, within a second
+  local user='' password=''
+  [ ! -r "$run/login" ] || { IFS= read -r user || :; IFS= read -r password || :; } <"$run/login"
+  if [ -n "$password" ]; then
+    local REDISCLI_AUTH="$password"
+    export REDISCLI_AUTH
+  fi
+  $redis_client "$user" "$@" 2>/dev/null
+}
+ask_by_cli() { # USER COMMAND...
+  local user="$1" cli=redis-cli
+  shift
+  set -- -h "$redis_host" -p "$redis_port" ${user:+--user "$user"} "$@"
+  [ ! -s "$run/ca" ] || set -- --cacert "$run/ca" "$@"
+  [ ! -e "$run/ca" ] || set -- --tls "$@"
+  command -v redis-cli >/dev/null || cli=valkey-cli
+  $limiter 1 $cli ${REDISCLI_AUTH:+--no-auth-warning} "$@"
+}
+# The watchdog's fallback. It has no TLS, and prints only the strings of a reply.
+ask_by_bash() { # USER COMMAND...
+  [ ! -e "$run/ca" ] || return 1
+  # shellcheck disable=SC2016
+  $limiter 1 "$root/bin/bash" -c '
+    send() { printf "*%s\r\n" $#; for word; do printf "\$%s\r\n%s\r\n" ${#word} "$word"; done; } >&3
+    exec 3<>"/dev/tcp/$1/$2" || exit 1
+    [ -z "$REDISCLI_AUTH" ] || { send auth ${3:+"$3"} "$REDISCLI_AUTH"; read -r _ <&3; }
+    send "${@:4}"
+    for ((left = 1; left > 0; left--)); do
+      read -r line <&3 || exit 1
+      line=${line%?}
+      [[ $line =~ ^([*$])([0-9]+)$ ]] || { echo "${line:1}"; continue; }
+      if [ "${BASH_REMATCH[1]}" = "*" ]; then ((left += BASH_REMATCH[2])); continue; fi
+      read -r -N $((BASH_REMATCH[2] + 2)) line <&3 && echo "${line::-2}"
+    done' bash "$redis_host" "$redis_port" "$@"
+}
+
+own_addresses() { $limiter 1 hostname -I 2>/dev/null; }
+# Keeps the address that is known unless Redis is found at another one.
+find_redis() { # $redis_host
+  local known="${redis_host:-127.0.0.1}"
+  for redis_host in 127.0.0.1 $(own_addresses); do
+    ask_redis ping >/dev/null
+    # 1: nothing listens there.
+    [ $? = 1 ] || return 0
+  done
+  redis_host=$known
+}

@@ -1,0 +1,30 @@
+# Returns this node's Redis to replication that works without a controller (reconcilers/facts/replication/resync-guard.ts).
+
+guard_prefix=understudy-replica-
+
+restore_replication() {
+  release_resync_guard ||
+    echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, run in redis-cli on each node: CONFIG SET masteruser \"\" (or your own user), and save that in redis.conf"
+}
+release_resync_guard() {
+  local own users name login=''
+  own=$(ask_redis config get masteruser)
+  case $own in
+    "masteruser$newline$guard_prefix"*) own=${own#*"$newline"} ;;
+    masteruser*) return 0 ;;
+    *) return 1 ;;
+  esac
+  # A peer that is away still has its guard user, and must be able to attach.
+  users=$(ask_redis acl list) || return 1
+  for name in $(printf '%s\n' "$users" | sed -n "s/^user \\(${guard_prefix}[^ ]*\\) .*/\\1/p"); do
+    [ "$name" = "$own" ] || [ "$(ask_redis acl setuser "$name" on)" = OK ] || return 1
+  done
+  [ ! -r "$run/login" ] || IFS= read -r login <"$run/login"
+  [ "$(ask_redis config set masteruser "$login")" = OK ] || return 1
+  if [ "$(ask_redis config get masterauth)" = "masterauth${newline}understudy-no-password" ]; then
+    [ "$(ask_redis config set masterauth '')" = OK ] || return 1
+  fi
+  # Fails where Redis has no ACL file.
+  ask_redis acl save >/dev/null
+  rewrite_config && echo 'Redis replicates with its ordinary credentials again'
+}

@@ -1,0 +1,72 @@
+# Serves many commands over one SSH channel.
+
+# One line, checked as a forced command is. Split at spaces and never evaluated.
+run_line() { # LINE
+  case $1 in
+    *[!A-Za-z0-9_.:@/\\,=+%\ -]*)
+      printf '%s\n' "$protocol"
+      bad 'the command has characters that are not allowed'
+      ;;
+  esac
+  set -- $1
+  [ "${1-}" != understudy-node ] || shift
+  [ "${1-}" != serve ] || serve
+  main "$@"
+}
+
+# The file that this shell runs: node install puts another one in its place. /proc is the real one, also in tests.
+find_own_file() {
+  set +f
+  for own_file in "/proc/$$/fd"/*; do
+    [ ! "$own_file" -ef "$0" ] || break
+  done
+  set -f
+}
+is_current() { [ "$own_file" -ef "$0" ]; }
+
+# After a cut of the network, sshd may keep the connection for hours. So the channel ends when no look comes for 20 s.
+# URG has no effect before its trap is set, so none can come too early.
+end_when_silent() {
+  local heard parent
+  # By exec: otherwise the shell keeps a copy of stdout, and with it the channel open.
+  exec </dev/null >/dev/null 2>&1
+  heard=yes
+  trap 'heard=yes' URG
+  trap 'kill $!; exit 0' TERM
+  while [ $heard = yes ]; do
+    heard=no
+    sleep 20 &
+    # A signal ends wait, but not the sleep.
+    while kill -0 $! 2>/dev/null; do wait $!; done
+  done
+  # If the channel has ended, its number may be that of another process now.
+  read -r _ _ _ parent _ </proc/self/stat
+  [ "$parent" != $$ ] || kill $$
+}
+
+# Answers the controller's looks, one a second, without a call of sudo for each: sudo-rs would log them all. Orders for
+# which clients and programs wait come here, too. A line on stdin is "NUMBER observe …"; the answer is the usual reply and
+# then "end NUMBER". Each runs in a subshell, so it leaves no lock and no variable behind. When anything is wrong, this ends
+# without an answer, and the controller runs a command instead. Only an installed script does this: of one that is piped,
+# the whole text would stay in the list of processes, where pgrep -f finds every word of it.
+serve() {
+  local silence number line reply own_file
+  cd / || exit 1
+  find_own_file
+  end_when_silent &
+  silence=$!
+  while IFS= read -r line && is_current && kill -URG "$silence"; do
+    number=${line%% *}
+    line=${line#* }
+    is_number "$number" || break
+    case $line in
+      'observe '* | 'role-at-start '*) ;;
+      'start '* | 'stop '* | 'begin-stop '* | 'start-redis '* | 'stop-redis '* | 'expect-address '* | 'allow-stop '*) ;;
+      *) break ;;
+    esac
+    reply=$(run_line "$line" </dev/null) || break
+    printf '%s\nend %s\n' "$reply" "$number" || break
+  done
+  kill "$silence"
+  exit 0
+}

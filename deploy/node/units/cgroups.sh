@@ -1,0 +1,61 @@
+# Finds and kills a unit's processes without systemd.
+
+# Processes that a stopped unit left behind (KillMode=process): they keep running, though systemd says stopped.
+leftovers() { # CONTROLGROUP: $pids, those of its subgroups too
+  local base
+  pids=''
+  # Only a service's own group may be emptied.
+  case $1 in /?*.service) ;; *) return 0 ;; esac
+  set +f
+  for base in "$root/sys/fs/cgroup" "$root/sys/fs/cgroup/unified" "$root/sys/fs/cgroup/systemd"; do members "$base$1"; done
+  set -f
+}
+# Clients wait for this, and any command would take longer.
+members() { # FOLDER: more $pids
+  local inner pid
+  [ -d "$1" ] || return 0
+  [ ! -r "$1/cgroup.procs" ] || while read -r pid; do
+    # With cgroup v1 and v2 side by side, a process is listed twice.
+    case "$pids " in *" $pid "*) ;; *) pids="$pids $pid" ;; esac
+  done 2>/dev/null <"$1/cgroup.procs"
+  for inner in "$1"/*/; do members "${inner%/}"; done
+}
+# Fails if they have none. Only slices are searched: a container or a user's session may have a unit of the same name.
+unit_processes() { # UNIT...: $pids
+  local base
+  pids=''
+  set +f
+  for base in '' /unified /systemd; do members_in_slice "$root/sys/fs/cgroup$base" "$@"; done
+  set -f
+  [ -n "$pids" ]
+}
+members_in_slice() { # FOLDER UNIT...: more $pids
+  local slice="$1" unit inner
+  shift
+  for unit; do
+    members "$slice/$unit"
+    # systemd escapes a name that could be one of the kernel's files, such as memory.service.
+    members "$slice/_$unit"
+  done
+  for inner in "$slice"/*.slice; do [ ! -d "$inner" ] || members_in_slice "$inner" "$@"; done
+}
+signal_processes() { # SIGNAL
+  local pid
+  for pid in $pids; do
+    # 0 is a process of an outer container, and to kill(1) our own group.
+    [ "$pid" = 0 ] || kill -s "$1" "$pid" 2>/dev/null
+  done
+}
+end_leftovers() { # UNIT...; $groups: where they ran
+  local tries unit place pids
+  for unit; do groups="$groups /system.slice/$unit"; done
+  for place in $groups; do
+    tries=0
+    while leftovers "$place" && [ -n "$pids" ]; do
+      signal_processes KILL
+      tries=$((tries + 1))
+      [ $tries -le 20 ] || unknown "processes of ${place##*/} do not end"
+      sleep 0.05
+    done
+  done
+}

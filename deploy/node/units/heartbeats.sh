@@ -1,0 +1,28 @@
+# Reads the heartbeat of a program.
+
+# How long ago the program touched its file: "age SECONDS". Nothing: there is no file.
+sign_in_file() { # PATH
+  local touched now
+  touched=$(stat -L -c %Y -- "$root$1" 2>/dev/null) || return 0
+  now=$(date +%s)
+  [ "$now" -ge "$touched" ] || touched=$now
+  printf 'age %s\n' $((now - touched))
+}
+# Whether the program's page answers with status 200 now: "age 0". Debian has bash; curl and wget may be missing.
+sign_in_page() { # URL
+  local code rest place port page
+  if command -v curl >/dev/null; then
+    code=$(curl -s -m 3 -o /dev/null -w '%{http_code}' -- "$1")
+  else
+    rest=${1#http://}
+    place=${rest%%/*}
+    port=80
+    case $place in *:*) port=${place##*:} ;; esac
+    page=/
+    case $rest in */*) page=/${rest#*/} ;; esac
+    # shellcheck disable=SC2016
+    code=$(timeout 3 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$1" && printf "GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n" "$2" >&3 &&
+      read -r _ code _ <&3 && echo "$code"' bash "$port" "$page" 2>/dev/null)
+  fi
+  [ "$code" != 200 ] || echo 'age 0'
+}

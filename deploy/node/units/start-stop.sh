@@ -1,0 +1,126 @@
+# Starts and stops units.
+
+permit() { [ -d "$run/permits" ] || mkdir -p "$run/permits" && : >"$run/permits/$1"; }
+withdraw() { # UNIT...
+  local unit
+  for unit; do [ ! -e "$run/permits/$unit" ] || rm -f "$run/permits/$unit"; done
+}
+
+try_start() { # UNIT...
+  said=$(systemd start -- "$@" 2>&1)
+  code=$?
+  look_at "$@"
+}
+
+start_units() { # UNIT...
+  local missing n unit word loads actives results groups said code
+  are_known "$@" || { look_at "$@" && need_loaded "$@"; }
+  for unit; do permit "$unit" || unknown "cannot write to $run"; done
+  allow_restarts "$@"
+  # A gate that was left shut would hold a program for good.
+  open_gates "$@"
+  # What holds the clients' address need not wait for Redis any more.
+  rm -f "$run/expects-address"
+  case "$# $1" in '1 understudy-address-'*) ! start_address "$1" || return 0 ;; esac
+  try_start "$@"
+  missing=''
+  note_loaded "$@"
+  # One that has gone since: what was started beside it ends again.
+  if [ -n "$missing" ]; then
+    withdraw "$@"
+    rm -f "$run/loaded/$missing"
+    systemd stop -- "$@" >/dev/null 2>&1
+    refuse UnknownUnit "$missing is not known to systemd here"
+  fi
+  # systemd counts starts, 5 in 10 s by default, and those that went well too.
+  case "$results " in
+    *' start-limit-hit '*)
+      systemd reset-failed -- "$@"
+      try_start "$@"
+      ;;
+  esac
+  n=0
+  for unit; do
+    n=$((n + 1))
+    nth $n $actives
+    case $word in
+      active | reloading | refreshing) ;;
+      inactive | failed)
+        [ $code != 124 ] || unknown "$unit is still starting"
+        withdraw "$unit"
+        nth $n $results
+        refuse UnitNotStarted "$unit: ${said:-it ended at once ($word), or one of its conditions is not met}"
+        ;;
+      *)
+        # Between two starts by systemd itself (Restart=) the result of the last one stands.
+        nth $n $results
+        [ "$word" = success ] || refuse UnitNotStarted "$unit: it ended at once ($word), and systemd starts it again"
+        unknown "$unit is still starting"
+        ;;
+    esac
+  done
+}
+
+# To load, and to wait: done when systemd has begun.
+warm_units() { # UNIT...
+  local unit
+  local ungated=''
+  for unit; do
+    is_warm "$unit" || refuse NotAllowed "$unit has no gate here. Run: understudy node install --node NAME"
+    [ ! -e "$lib/ignored-gates/$unit" ] || refuse GateIgnored "$unit does not wait at its gate"
+  done
+  allow_restarts "$@"
+  for unit; do
+    if ! has_loaded_gate "$unit"; then
+      ungated=$unit
+      continue
+    fi
+    if ! is_behind_gate "$unit"; then
+      stop_units "$unit"
+      shut_gate "$unit"
+    fi
+    permit "$unit" || unknown "cannot write to $run"
+    systemd reset-failed -- "$unit" 2>/dev/null
+    systemd start --no-block -- "$unit" 2>/dev/null || unknown 'systemd does not answer'
+  done
+  [ -z "$ungated" ] ||
+    refuse NotAllowed "$ungated was not started: systemd does not show UNDERSTUDY_GATE for it. Run: understudy node install --node NAME"
+}
+shut_out() { # UNIT...
+  local unit
+  mkdir -p "$lib/ignored-gates"
+  for unit; do : >"$lib/ignored-gates/$unit"; done
+  begin_stop "$@"
+}
+
+# Not those that wait behind their gates: they have done nothing yet, and go on waiting.
+stop_units() { # UNIT...
+  local kept n groups unit word loads actives results
+  for unit; do
+    shift
+    is_behind_gate "$unit" || set -- "$@" "$unit"
+  done
+  [ $# -gt 0 ] || return 0
+  case "$# $1" in '1 understudy-address-'*) ! release_address "$1" || return 0 ;; esac
+  withdraw "$@"
+  look_at "$@"
+  note_loaded "$@"
+  kept=$groups
+  # Also what is down already: a start of it may be queued.
+  systemd stop -- "$@" >/dev/null 2>&1
+  look_at "$@"
+  n=0
+  for unit; do
+    n=$((n + 1))
+    nth $n $actives
+    is_ended "$word" || unknown "$unit is still stopping"
+  done
+  groups=$kept
+  end_leftovers "$@"
+}
+
+# For whom nothing waits: a look shows how it ends. Its permit goes first, so that systemd does not start it again.
+begin_stop() { # UNIT...
+  withdraw "$@"
+  systemd stop --no-block -- "$@" 2>/dev/null || unknown 'systemd does not answer'
+}

@@ -1,0 +1,45 @@
+# Makes an isolated primary refuse writes, and accept them again.
+
+# For min-replicas-to-write. With 1, a replica outside the group could keep Redis writable on its side of a partition.
+never=1000
+
+# Whether a controller asked this Redis within the last 3 s: it is not isolated, though the way to this machine's ssh may
+# be broken, and the controller decides whether it takes writes alone.
+controller_asks() {
+  local clients line
+  # Not in the here-document: a command that hangs would inherit its pipe, and hold it open.
+  clients=$(ask_redis client list type normal)
+  while IFS= read -r line; do
+    case $line in *" name=understudy:$group:"* | *" name=understudy:$group "*) ;; *) continue ;; esac
+    case $line in *' idle='[0-2]' '*) return 0 ;; esac
+  done <<END
+$clients
+END
+  return 1
+}
+
+# Fails if Redis may still accept writes that it should not.
+refuse_writes() {
+  case $(ask_redis role) in master*) ;; slave*) return 0 ;; *) return 1 ;; esac
+  ! controller_asks || return 0
+  # A controller has closed it as a second primary (1001): no replica may open that again.
+  case $(ask_redis config get min-replicas-to-write) in *1001*) return 0 ;; esac
+  note refusing ''
+  [ "$(ask_redis config set min-replicas-to-write $never)" = OK ]
+}
+# redis-cli may be broken, or Redis may be slow or listen on another address than the watchdog knows.
+retry_refuse_writes() {
+  local redis_client=ask_by_bash
+  ! refuse_writes || return 0
+  redis_client=ask_by_cli
+  find_redis
+  refuse_writes
+}
+
+# One of the group's replicas is attached again, so nobody was promoted: the controller may be out of reach still.
+allow_writes() {
+  local found
+  found=$(ask_redis config get min-replicas-to-write) || return 0
+  case $found in *"$never"*) ask_redis config set min-replicas-to-write 1 >/dev/null || return 0 ;; esac
+  within 1 rm -f "$run/refusing"
+}

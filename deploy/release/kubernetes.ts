@@ -1,0 +1,41 @@
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { type Build, manifest, releaseDate, run, source, write } from './project.ts';
+
+/** Reserved by RFC 2606, so that an unconfigured installation never runs somebody else's image. */
+export const placeholderImage = 'registry.invalid/understudy';
+
+function resourcesOf(folder: string): string[] {
+  const { resources }: { resources: string[] } = parse(source(`${folder}/kustomization.yaml`));
+  return resources.map((name) => source(`${folder}/${name}`));
+}
+
+/** The cluster overlay as one file, with its Namespace first. */
+export function installManifest({ out, image }: Build): string {
+  const file = join(out, 'install.yaml');
+  const text = ['deploy/kubernetes/overlays/cluster', 'deploy/kubernetes/base']
+    .flatMap(resourcesOf)
+    .join('---\n');
+  write(file, text.replace(placeholderImage, `${image}:${manifest.version}`));
+  return file;
+}
+
+/** A chart is a plain tarball, so building it needs no Helm. */
+export function helmChart({ out, scratch, image }: Build): string {
+  const chart = 'deploy/helm/understudy';
+  const file = join(out, `understudy-${manifest.version}.tgz`);
+  run('cp', ['-RL', chart, scratch]);
+  write(
+    join(scratch, 'understudy/values.yaml'),
+    source(`${chart}/values.yaml`).replace(placeholderImage, image),
+  );
+  const reproducible = [
+    '--sort=name',
+    '--owner=0',
+    '--group=0',
+    '--mode=u=rwX,go=rX',
+    `--mtime=${releaseDate().toISOString()}`,
+  ];
+  run('tar', [...reproducible, '-czf', file, '-C', scratch, 'understudy']);
+  return file;
+}

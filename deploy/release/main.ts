@@ -1,0 +1,65 @@
+/** `npm run release`: builds the artifacts and prints their paths. */
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { describeProgram } from '../../controller/cli/program.ts';
+import { processTerminal } from '../../controller/cli/terminal.ts';
+import { debianPackage } from './debian-package.ts';
+import { helmChart, installManifest, placeholderImage } from './kubernetes.ts';
+import { type Build, manifest, run, write } from './project.ts';
+import { sbom } from './sbom.ts';
+
+function npmTarball({ out }: Build): string {
+  run('npm', ['pack', '--pack-destination', out]);
+  return join(out, `${manifest.name}-${manifest.version}.tgz`);
+}
+
+function imageRepository(text: string): string {
+  if (/^([a-z0-9.-]+:\d+\/)?[a-z0-9][a-z0-9._/-]*$/.test(text)) return text;
+  throw new InvalidArgumentError('must be a lowercase repository without a tag.');
+}
+
+const builders: Readonly<Record<string, (build: Build) => string>> = {
+  'deb-amd64': (build) => debianPackage('amd64', build),
+  'deb-arm64': (build) => debianPackage('arm64', build),
+  npm: npmTarball,
+  manifest: installManifest,
+  chart: helmChart,
+  sbom,
+};
+
+const options = new Command('npm run release --')
+  .addOption(new Option('--only <artifact...>', 'build only these').choices(Object.keys(builders)))
+  .option('--fast', 'compress less, for tests', false)
+  .option('--out <folder>', 'where to put the artifacts', 'dist')
+  .option(
+    '--image <repository>',
+    'the image that install.yaml and the chart use',
+    imageRepository,
+    placeholderImage,
+  )
+  .parse()
+  .opts<{ only?: string[]; fast: boolean; out: string; image: string }>();
+
+const out = resolve(options.out);
+const program = describeProgram(await processTerminal(), () => undefined);
+const scratch = mkdtempSync(join(tmpdir(), 'understudy-release-'));
+try {
+  mkdirSync(out, { recursive: true });
+  const checksums: string[] = [];
+  for (const [name, build] of Object.entries(builders)) {
+    if (options.only?.includes(name) === false) continue;
+    console.error(`building ${name} …`);
+    const file = build({ ...options, out, scratch, program });
+    checksums.push(`${createHash('sha256').update(readFileSync(file)).digest('hex')}  ${basename(file)}\n`);
+    console.log(file);
+  }
+  write(join(out, 'SHA256SUMS'), checksums.join(''));
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 1;
+} finally {
+  rmSync(scratch, { recursive: true });
+}

@@ -1,0 +1,10 @@
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+
+/** The checks whose last run on the node failed. Status stands in until the host has reported a result. */
+export const failedChecks = ({ spec }: Pick<GroupFacts, 'spec'>, { memory, recorded }: NodeFacts): string[] =>
+  spec.units.flatMap(({ check }) => {
+    if (check === undefined) return [];
+    const last = memory.rehearsal?.checks[check];
+    const hasFailed = last === undefined ? recorded?.failedChecks?.includes(check) : last.state === 'failed';
+    return hasFailed === true ? [check] : [];
+  });

@@ -1,0 +1,113 @@
+import type { HeartbeatSpec } from '../../../crd/failover-group.ts';
+import type { HeartbeatView } from '../observation.ts';
+
+/** What is known of one program's signs of life. All times are of our own clock (ms). */
+export interface HeartbeatMemory {
+  /** Where they were read. When the spec names another source, all of this is dropped. */
+  readonly source: string;
+  /** When that was last asked, and when it last answered. */
+  readonly readAt: number;
+  readonly goodAt: number;
+  /** The last sign of life as the source dates it, and how uncertain that is. */
+  readonly beatAt?: number | undefined;
+  readonly tookMs?: number | undefined;
+  /**
+   * When that last moved on, or when it began to be watched. Only this counts: with a wrong time zone or clock the source may
+   * call a healthy program an hour old, but never a hung one alive.
+   */
+  readonly movedAt: number;
+  /** When it was last seen to move on, and the longest pause before that (ms). */
+  readonly beatenAt?: number | undefined;
+  readonly paceMs?: number | undefined;
+  /** The reading before the last change: the heartbeat was written after that time. */
+  readonly writtenAfter?: number | undefined;
+  /** The source has been read successfully, with or without a heartbeat in it. */
+  readonly wasRead?: boolean | undefined;
+  /** The program does write this heartbeat: it appeared, changed, or was fresh when first read. */
+  readonly isProven?: boolean | undefined;
+  /** Why the source does not answer: the first reason, as long as it lasts. */
+  readonly problem?: string | undefined;
+  /** Another node that a sign of life came from, and when. */
+  readonly elsewhere?: { readonly node: string; readonly at: number } | undefined;
+}
+
+/** A source that did not answer for this part of the time that a program may be silent says nothing any more. */
+const unreadablePart = 0.5;
+/** Some sources count in whole seconds (ms). */
+const jitterMs = 1_000;
+
+export const isUnreadable = (
+  { goodAt }: Pick<HeartbeatMemory, 'goodAt'>,
+  { staleAfterSeconds }: HeartbeatSpec,
+  now: number,
+): boolean => now - goodAt > staleAfterSeconds * 1000 * unreadablePart;
+
+/** What the signs of life are read from, in a few letters: FNV-1a of that part of the spec. */
+export function sourceOf({ postgres, redis, file, http }: HeartbeatSpec): string {
+  const text = JSON.stringify([postgres, redis, file, http]);
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return (hash >>> 0).toString(16);
+}
+
+/** Programs that share a source fall silent together when that is at fault. Each file and page is a source of its own. */
+export const sharedSource = (unit: string, { postgres, redis }: HeartbeatSpec): string =>
+  postgres === undefined ? (redis === undefined ? unit : 'redis') : JSON.stringify(postgres.connectionFrom);
+
+interface Watching {
+  readonly spec: HeartbeatSpec;
+  /** Where the program should run. */
+  readonly primary: string | undefined;
+  readonly nodes: readonly string[];
+}
+
+/**
+ * What is known after one more answer of the source. If the source was away, the program's silence is counted from the end of
+ * that: the program may not have been able to write either.
+ */
+export function heartbeatAfter(
+  known: HeartbeatMemory | undefined,
+  view: HeartbeatView,
+  { spec, primary, nodes }: Watching,
+): HeartbeatMemory {
+  const source = sourceOf(spec);
+  const before = known?.source === source ? known : undefined;
+  const { readAt, beatAt, tookMs = 0, problem, node } = view;
+  if (before?.readAt === readAt) return before;
+  if (problem !== undefined)
+    return {
+      source,
+      goodAt: readAt,
+      movedAt: readAt,
+      ...before,
+      problem: before?.problem ?? problem,
+      readAt,
+    };
+  const isAnew = before === undefined || isUnreadable(before, spec, readAt);
+  const certainMs = jitterMs + tookMs + (before?.tookMs ?? 0);
+  // Backwards, too: the clock of the source may have been set back.
+  const hasMoved =
+    beatAt !== undefined && (before?.beatAt === undefined || Math.abs(beatAt - before.beatAt) > certainMs);
+  const isSeen = hasMoved && before?.beatAt !== undefined;
+  // A stale first reading may be a leftover that nothing writes, and restarts would then hit a healthy program.
+  const isProof =
+    hasMoved && (before?.wasRead === true || Math.abs(readAt - beatAt) <= spec.staleAfterSeconds * 1000);
+  const isElsewhere = isSeen && !isAnew && node !== undefined && node !== primary && nodes.includes(node);
+  const pauseMs = isSeen && !isAnew ? readAt - before.movedAt : 0;
+  return {
+    source,
+    readAt,
+    goodAt: readAt,
+    wasRead: true,
+    isProven: isProof || before?.isProven,
+    beatAt: hasMoved ? beatAt : before?.beatAt,
+    tookMs: hasMoved ? tookMs : before?.tookMs,
+    movedAt: isAnew || hasMoved ? readAt : before.movedAt,
+    beatenAt: isSeen ? readAt : before?.beatenAt,
+    writtenAfter:
+      hasMoved && before?.wasRead === true ? before.goodAt - (before.tookMs ?? 0) : before?.writtenAfter,
+    // One that hung and came back has not found its pace.
+    paceMs: Math.max(before?.paceMs ?? 0, pauseMs < 2_000 * spec.staleAfterSeconds ? pauseMs : 0),
+    elsewhere: isElsewhere ? { node, at: readAt } : before?.elsewhere,
+  };
+}

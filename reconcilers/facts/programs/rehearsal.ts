@@ -1,0 +1,66 @@
+import type { CheckView, RehearsalView } from '../observation.ts';
+
+/** How the last finished run of a check went. */
+interface CheckMemory {
+  readonly state: Exclude<CheckView['state'], 'running'>;
+  /** When it ended (ms). */
+  readonly endedAt?: number;
+  readonly log?: string;
+}
+
+interface FileMemory {
+  readonly digest: string | null;
+  /** Since when it has been so, as far as we know (ms). */
+  readonly since: number;
+}
+
+/** What is known of a node's rehearsals. */
+export interface RehearsalMemory {
+  readonly checks: Readonly<Record<string, CheckMemory>>;
+  readonly files: Readonly<Record<string, FileMemory>>;
+  /** When one of the files was seen to change (ms). */
+  readonly changedAt?: number | undefined;
+  /** Why the host could not be asked. */
+  readonly problem?: string | undefined;
+}
+
+const nothing: RehearsalMemory = { checks: {}, files: {} };
+
+/** Takes one answer of a host into account. While a check runs, the result before it stands. */
+export function rehearsalAfter(
+  before: RehearsalMemory | undefined,
+  view: RehearsalView | undefined,
+  now: number,
+): RehearsalMemory | undefined {
+  if (view === undefined) return before;
+  const { checks, files } = before ?? nothing;
+  if ('problem' in view) return { ...(before ?? nothing), problem: view.problem };
+  const seen = Object.entries(view.files).map(([path, digest]): [string, FileMemory] => {
+    const known = files[path];
+    return [path, known?.digest === digest ? known : { digest, since: now }];
+  });
+  const hasChanged = seen.some(([path, { since }]) => since === now && files[path] !== undefined);
+  return {
+    checks: Object.fromEntries(
+      view.checks.flatMap((check) => {
+        const after = checkAfter(checks[check.unit], check, now);
+        return after === undefined ? [] : [[check.unit, after]];
+      }),
+    ),
+    files: Object.fromEntries(seen),
+    changedAt: hasChanged ? now : before?.changedAt,
+  };
+}
+
+function checkAfter(
+  before: CheckMemory | undefined,
+  { state, endedSeconds, log }: CheckView,
+  now: number,
+): CheckMemory | undefined {
+  if (state === 'running') return before;
+  return {
+    state,
+    ...(endedSeconds === undefined ? {} : { endedAt: now - endedSeconds * 1000 }),
+    ...(log === undefined ? {} : { log }),
+  };
+}

@@ -1,0 +1,89 @@
+import { backoffMs } from '../../backoff.ts';
+import { isClosedToWrites } from '../closed-to-writes.ts';
+import type { HostView, RedisView } from '../observation.ts';
+import { isMovedByPings } from './replication-history.ts';
+
+/** The progress of copying data that only one node has. If the controller ends, the copy begins again. */
+export interface Preserving {
+  /**
+   * held: the node refuses writes, and another save has to end first. saving: Redis writes its snapshot. copying: the host
+   * copies that file. failed: nothing is running; the copy is tried again later.
+   */
+  readonly step: 'held' | 'saving' | 'copying' | 'failed';
+  /** The Redis process, and its position when it began to refuse writes. */
+  readonly runId: string;
+  readonly replicationId: string;
+  readonly offset: number;
+  /** When the step began (ms). */
+  readonly at: number;
+  /** Its writes are paused until then (ms). */
+  readonly heldUntil: number;
+  readonly failures: number;
+  /** The message of the last failure. */
+  readonly message?: string;
+}
+
+/** How long (ms) each pause of a node's writes lasts while its data is copied. */
+export const holdMs = 60_000;
+
+/** Longest pause between two tries (ms). */
+const longestPauseMs = 300_000;
+
+/** When (ms) a failed copy is tried again. */
+export function retryAt({ at, failures }: Preserving): number {
+  return at + backoffMs(failures, 1000, longestPauseMs);
+}
+
+export function failed(before: Preserving, message: string, now: number): Preserving {
+  const sentence = message.endsWith('.') ? message : `${message}.`;
+  return { ...before, step: 'failed', at: now, failures: before.failures + 1, message: sentence };
+}
+
+/** The data of a primary that refuses writes, and the replication ids that it has had since it does. */
+export interface ClosedData {
+  readonly runId: string;
+  readonly ids: readonly string[];
+  /** Where it was first seen closed, and when (ms). */
+  readonly offset: number;
+  readonly at: number;
+}
+
+/**
+ * A primary gets a new replication id, without a former one, when its first replica connects. While it refuses writes, both
+ * ids stand for the same data.
+ */
+export function closedNow(
+  before: ClosedData | undefined,
+  { redis }: { readonly redis: RedisView },
+  now: number,
+): ClosedData | undefined {
+  if (redis.state !== 'answers') return before;
+  if (redis.role !== 'primary' || !isClosedToWrites(redis)) return undefined;
+  const { runId, replicationId, offset } = redis;
+  if (before?.runId === runId && before.ids.includes(replicationId)) return before;
+  const isSame =
+    before?.runId === runId &&
+    redis.previousReplicationId === undefined &&
+    isMovedByPings(before.offset, offset, now - before.at);
+  return isSame
+    ? { ...before, ids: [...before.ids, replicationId] }
+    : { runId, ids: [replicationId], offset, at: now };
+}
+
+/** The progress after a look. The host copies in the background, so only a look shows that a copy failed. */
+export function preservingAfterLook(
+  before: Preserving | undefined,
+  { host }: { readonly host: HostView },
+  now: number,
+): Preserving | undefined {
+  if (before?.step !== 'copying' || host.state !== 'answers') return before;
+  if (host.copying?.state === 'running' || hasCopy(host, before)) return before;
+  return failed(before, host.copying?.message ?? 'The copy ended before it was whole.', now);
+}
+
+function hasCopy(
+  { copies = [] }: Extract<HostView, { state: 'answers' }>,
+  { replicationId, offset }: Preserving,
+): boolean {
+  return copies.some((copy) => copy.replicationId === replicationId && copy.offset >= offset);
+}

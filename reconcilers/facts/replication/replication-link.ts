@@ -1,0 +1,22 @@
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { PrimaryView, ReplicaView } from '../observation.ts';
+
+type Policy = FailoverGroupSpec['failover'];
+
+/**
+ * The evidence of a replica is how long ago it heard from the primary: master_link_status stays up for repl-timeout
+ * (60 s) after a silent power loss.
+ */
+export function hears(replica: ReplicaView, { unreachableAfterSeconds }: Policy): boolean {
+  return replica.link !== 'down' && (replica.lastIoSeconds ?? 0) < Math.max(unreachableAfterSeconds, 2);
+}
+
+/** Whether a replica that hears this primary holds its data, up to the lag that is tolerated. */
+export function isInSync(replica: ReplicaView, primary: PrimaryView, { maxLagBytes }: Policy): boolean {
+  if (replica.link !== 'up' || replica.replicationId !== primary.replicationId) return false;
+  return lagBytes(replica, primary) <= maxLagBytes;
+}
+
+export function lagBytes(replica: ReplicaView, primary: PrimaryView): number {
+  return Math.max(0, primary.offset - replica.offset);
+}

@@ -1,0 +1,71 @@
+import { say } from '../facts/advice.ts';
+import { howToUndrain } from '../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { InForce } from '../facts/in-force.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { preservedCopies } from '../facts/replication/kept-copies.ts';
+import { extraPrimaries } from '../primary/decide-primary.ts';
+import { type Finding, Reason } from '../reasons.ts';
+
+export const pausedFinding = (group: GroupFacts): Finding => ({
+  reason: Reason.Paused,
+  ...say`The group is paused: the controller watches it and changes nothing. To resume it, run: ${understudy(group, 'resume')}`,
+});
+
+const endOf = ({ until }: InForce): string => (until === undefined ? '' : ` until ${wholeSecond(until)}`);
+
+/** Holds and drains, which are easily forgotten. */
+export const operatorRequests = (group: GroupFacts): Finding[] => [
+  ...group.held.map((hold) => {
+    const release = hold.bySpec
+      ? 'remove "hold: true" from it in spec.units.'
+      : say`run: ${understudy(group, 'release', hold.name)}`;
+    const advice = say`${hold.name} is held${endOf(hold)} and runs nowhere. To let it run again, ${release}`;
+    return { reason: Reason.UnitHeld, subject: hold.name, ...advice };
+  }),
+  ...group.drained.map((drain) => ({
+    reason: Reason.NodeDrained,
+    subject: drain.name,
+    ...say`${drain.name} is drained${endOf(drain)}, so it does not take over. ${howToUndrain(group, drain.name)}`,
+  })),
+];
+
+/** The newest preserved snapshot of each node. */
+export function preservedSnapshots(group: GroupFacts): Finding[] {
+  const { transition, history = [] } = group.status;
+  return preservedCopies(group)
+    .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
+    .map(({ node, path }) => {
+      // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
+      const isReported =
+        transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
+      return {
+        reason: Reason.DataPreserved,
+        severity: isReported ? 'info' : 'warning',
+        subject: node,
+        ...say`${node} had data that the primary may lack. It is in the preserved snapshot ${path} there; delete that file once you no longer need it. To find its ID for diff and restore, run: ${understudy(group, 'backups')}`,
+      };
+    });
+}
+
+export const failingSinks = (group: GroupFacts): Finding[] =>
+  (group.status.notices?.failing ?? []).map(({ name, since, problem, dropped }) => {
+    const lost = dropped === undefined ? '' : ` Messages that it will not get: ${dropped}.`;
+    return {
+      reason: Reason.SinkFailing,
+      subject: name,
+      ...say`The sink ${name} (spec.notify) has taken nothing since ${wholeSecond(Date.parse(since))}: ${problem}${lost} To try it, run: ${understudy(group, 'notify', 'test')}`,
+    };
+  });
+
+/** Second primaries, except during a change of primary, which demotes them. */
+export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
+  if (primary?.primary === undefined || status.transition !== undefined) return [];
+  return extraPrimaries(nodes, primary.name).map(({ name }) => ({
+    reason: Reason.SplitBrain,
+    severity: 'critical',
+    subject: name,
+    message: `${name} is a second primary. Anything written there is missing on ${primary.name}, the recorded one.`,
+  }));
+}

@@ -1,0 +1,107 @@
+import { isAddressUnit } from '../../crd/spec/address-spec.ts';
+import type { Effect } from '../action.ts';
+import { say } from '../facts/advice.ts';
+import { isTrue } from '../facts/condition-of.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
+import type { ManualChange } from '../facts/memory.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { isHeld } from '../facts/programs/held-units.ts';
+import { activeRestore } from '../facts/replication/restoring.ts';
+import { type Advice, Reason } from '../reasons.ts';
+import type { Found } from './reported.ts';
+
+/** How long (ms) an undone change stays in the list. */
+const listedMs = 600_000;
+
+/** Changes on a node since the previous probe that no restart, edit or action of the controller explains. */
+export function manualChanges(group: GroupFacts, node: NodeFacts): readonly ManualChange[] | undefined {
+  const { spec, status, generation } = group;
+  const { data, memory } = node;
+  const before = memory.previousView;
+  if (data === undefined || before?.runId !== data.runId || spec.paused || node.isLeaving) return undefined;
+  if (status.transition !== undefined || status.observedGeneration !== generation) return undefined;
+  if (activeRestore(status) !== undefined) return undefined;
+  const changes = unitChanges(group, node);
+  if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
+  // A brief probe reuses the object.
+  if (before.config !== data.config)
+    for (const name in data.config)
+      if (name !== 'min-replicas-to-write' && data.config[name] !== before.config[name])
+        changes.push({ kind: 'set', name });
+  return changes.length === 0 ? undefined : changes;
+}
+
+function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
+  const { host, memory, recorded, activeUnits = [] } = node;
+  if (host.state !== 'answers' || memory.hostAnswers !== true || host.lease?.state === 'expired') return [];
+  const wasPlaced = isTrue(group.status, 'UnitsPlaced');
+  if (node.name !== group.status.currentPrimary)
+    return wasPlaced ? activeUnits.map((name) => ({ kind: 'start', name })) : [];
+  return host.units
+    .filter(({ name, state, result }) => {
+      if ((state !== 'stopping' && state !== 'stopped') || result !== 'success') return false;
+      if (isAddressUnit(name) || isHeld(group, name) || memory.unitRuns?.[name]?.isAsked === true)
+        return false;
+      const wasRunning =
+        wasPlaced && recorded?.units?.some((one) => one.name === name && one.state === 'running');
+      // A stop can span several probes.
+      return (
+        wasRunning === true || memory.manualChanges?.some((one) => one.kind === 'stop' && one.name === name)
+      );
+    })
+    .map(({ name }) => ({ kind: 'stop', name }));
+}
+
+/** What to do instead, if this pass undoes the change. */
+function advice(
+  group: GroupFacts,
+  node: string,
+  { kind, name }: ManualChange,
+  actions: readonly Effect[],
+): Advice | undefined {
+  const here = actions.filter((action) => 'node' in action && action.node === node);
+  const at = wholeSecond(group.now);
+  const switchover = understudy(group, 'switchover', node);
+  if (kind === 'stop' && here.some((one) => one.kind === 'startUnits' && one.units.includes(name)))
+    return say`${name} was stopped manually on ${node}, or exited cleanly, and the controller started it again at ${at}. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
+  if (kind === 'start' && here.some((one) => one.kind === 'stopUnits' && one.units.includes(name)))
+    return say`${name} was started on the standby ${node}, and the controller stopped it at ${at}. To move the programs there, run: ${switchover}`;
+  if (kind === 'set' && here.some((one) => one.kind === 'applyConfig' && name in one.settings)) {
+    const fact = `${name} was changed manually on ${node}, and the controller reset it at ${at}.`;
+    return Object.hasOwn(group.spec.redis.config, name)
+      ? say`${fact} To change it, edit spec.redis.config.${name}.`
+      : say`${fact} Failover depends on this setting. To change it temporarily, first run: ${understudy(group, 'pause')}`;
+  }
+  const primary = group.nodes.find((one) => one.name === group.status.currentPrimary);
+  if (kind === 'promote' && primary?.primary !== undefined)
+    return say`${node} was promoted manually at ${at} while ${primary.name} was primary. The controller reverts that to prevent split brain. To move the primary, run: ${switchover}`;
+  return undefined;
+}
+
+/** Manual changes that the controller undoes now, or has recently undone. */
+export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Found[] {
+  const { nodes, status, now } = group;
+  const reason = Reason.ManualChangeUndone;
+  const found: Found[] = [];
+  for (const { name, memory } of nodes)
+    for (const change of memory.manualChanges ?? []) {
+      const instead = advice(group, name, change, actions);
+      if (instead !== undefined)
+        found.push({
+          reason,
+          subject: `${name}/${change.name}`,
+          until: wholeSecond(now + listedMs),
+          ...instead,
+        });
+    }
+  for (const earlier of status.findings ?? [])
+    if (earlier.reason === reason && Date.parse(earlier.until ?? '') > now)
+      found.push({ ...earlier, reason });
+  // The operator has got what they wanted after all.
+  return found.filter(({ subject }) =>
+    ['role', ...group.held.map(({ name }) => name)].every(
+      (name) => subject !== `${status.currentPrimary}/${name}`,
+    ),
+  );
+}

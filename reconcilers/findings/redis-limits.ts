@@ -1,0 +1,89 @@
+import { say } from '../facts/advice.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { ServerView } from '../facts/observation.ts';
+import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { certificateFinding } from './certificate.ts';
+
+/** Memory use hovers around the limit while writes are refused, so the finding outlasts a refusal by this long (ms). */
+const oomLingerMs = 60_000;
+
+const memoryShare = ({ usedMemoryBytes, uncountedMemoryBytes = 0, maxMemoryBytes }: ServerView): number =>
+  maxMemoryBytes === undefined ? 0 : (usedMemoryBytes - uncountedMemoryBytes) / maxMemoryBytes;
+
+function cannotEvict({ config, keys, persistentKeys }: ServerView): boolean {
+  const policy = config['maxmemory-policy'] ?? '';
+  return policy === 'noeviction' || (policy.startsWith('volatile-') && keys === persistentKeys);
+}
+
+/** When (ms) a primary near its limit was last seen to refuse writes. */
+export function lastOutOfMemory({ primary, memory }: NodeFacts, now: number): number | undefined {
+  if (primary === undefined || memoryShare(primary) < 0.9) return undefined;
+  const before = memory.previousView;
+  const hasRefused = before !== undefined && (primary.oomErrors ?? 0) > (before.oomErrors ?? 0);
+  return hasRefused || (memoryShare(primary) >= 1 && cannotEvict(primary)) ? now : memory.outOfMemoryAt;
+}
+
+export function outOfMemory({ spec, now }: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
+  const at = node?.memory.outOfMemoryAt;
+  if (node === undefined || at === undefined || now - at > oomLingerMs) return undefined;
+  return {
+    reason: Reason.OutOfMemory,
+    severity: 'critical',
+    subject: node.name,
+    ...say`${node.name} refuses writes (OOM): it has reached maxmemory and cannot evict keys. Raise spec.redis.config.maxmemory, or delete data. To find the largest keys, run on ${node.name}: ${redisCommand(spec, node, ['--memkeys'])}`,
+  };
+}
+
+/** Raised at 90% and cleared below 80%, so that it does not flap. */
+function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
+  const { name, data, primary } = node;
+  const limit = Number(data?.config.maxclients ?? Number.POSITIVE_INFINITY);
+  const share = ((data?.clients ?? 0) + (primary?.replicas.length ?? 0)) / limit;
+  const wasNear = status.findings?.some(
+    ({ reason, subject }) => reason === Reason.MaxClientsNear && subject === name,
+  );
+  if (!(share >= (wasNear === true ? 0.8 : 0.9))) return undefined;
+  return {
+    reason: Reason.MaxClientsNear,
+    subject: name,
+    ...say`Redis on ${name} has nearly reached maxclients (${limit}). At the limit it rejects new connections, including those of replicas and the controller. Raise spec.redis.config.maxclients, or close leaked connections. To list them, run on ${name}: ${redisCommand(spec, node, ['CLIENT', 'LIST'])}`,
+  };
+}
+
+export function noPersistence(
+  { spec, status }: GroupFacts,
+  node: NodeFacts,
+  isRewriteUnsafe?: boolean,
+): Finding | undefined {
+  const { name, data } = node;
+  const reason = Reason.NoPersistence;
+  // An outage does not resolve it.
+  const isOff =
+    data === undefined
+      ? status.findings?.some((one) => one.reason === reason && one.subject === name)
+      : data.config.save === '' && data.config.appendonly === 'no';
+  if (isOff !== true) return undefined;
+  const remedy = Object.hasOwn(spec.redis.config, 'save')
+    ? 'set spec.redis.config.save to "900 1".'
+    : say`run on ${name}: ${lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'save', '900 1'], isRewriteUnsafe)}`;
+  return {
+    reason,
+    subject: name,
+    ...say`Redis on ${name} has no persistence (save "" and appendonly no), so it restarts without its data. To enable snapshots, ${remedy}`,
+  };
+}
+
+/** Limits that a Redis has reached or will reach. */
+export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
+  const found = [outOfMemory(group, primary)];
+  for (const node of group.nodes) {
+    const validity = node.data?.certificate;
+    found.push(
+      nearMaxClients(group, node),
+      validity && certificateFinding(node.name, `Redis on ${node.name}`, validity, group.now),
+      noPersistence(group, node),
+    );
+  }
+  return found.filter((finding) => finding !== undefined);
+}

@@ -1,0 +1,96 @@
+import type { Effect, EffectOf } from '../action.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { othersThan } from '../facts/group-facts.ts';
+import { holdsMoreThan } from '../facts/replication/replication-history.ts';
+import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { appendOnlySurplus } from '../primary/append-only-proof.ts';
+import type { Keeping } from './preserve.ts';
+import { isStill, whatKeeps } from './preserve.ts';
+
+/** What must be preserved before `node` may resync from `source`. undefined: a resync would lose nothing. */
+function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping | undefined {
+  const { data } = node;
+  if (data === undefined || source.data === undefined) return undefined;
+  // A server loses data only by a restart or as a replica, and neither a restart nor a failover keeps an admission.
+  const isAdmitted = data.role === 'replica' && admittedBy(source).includes(node.name);
+  if (isAdmitted || !holdsMoreThan(data, source.data)) return undefined;
+  // A larger AOF proves nothing: writes after the restart may hide a lost tail.
+  if (data.role === 'replica' && appendOnlySurplus(group, source, data) === 0) return undefined;
+  return whatKeeps(group, node, source.name);
+}
+
+/** Why the guard keeps a replica of `source` from connecting, with the next step towards a snapshot of its data. */
+export function heldBack(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping | undefined {
+  if (node.replica === undefined || node.follows !== source.name || !isGuarded(node)) return undefined;
+  const keep = atRisk(group, node, source);
+  // After a power loss the link to the previous process still shows as up for a moment.
+  return keep === undefined || isStill(node.replica) ? keep : { finding: keep.finding };
+}
+
+/** Makes `replicas` the only nodes that `source` admits. Empty if they are already. */
+export function admitOnly(source: NodeFacts, replicas: readonly NodeFacts[]): EffectOf<'admitReplicas'>[] {
+  const { name: node, data } = source;
+  if (data?.guard?.admitted === undefined) return [];
+  const { admitted, isOutdated } = data.guard;
+  const names = othersThan(replicas, source).map(({ name }) => name);
+  const isSame = names.length === admitted.length && names.every((name) => admitted.includes(name));
+  return isSame && isOutdated !== true
+    ? []
+    : [{ kind: 'admitReplicas', node, runId: data.runId, replicas: names }];
+}
+
+/** The primary, and the nodes that may replicate from it. */
+export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
+  return group.nodes.filter((node) => {
+    if (node.name === primary.name) return true;
+    // With its guard off, the primary may have loaded the admission from disk.
+    if (node.data === undefined) return isGuarded(primary) && admittedBy(primary).includes(node.name);
+    return (node.follows === primary.name ? heldBack : atRisk)(group, node, primary) === undefined;
+  });
+}
+
+/**
+ * Admissions and logins around a healthy primary. A standby in sync admits the same nodes as its primary, so that roles can be
+ * swapped without a further step, also by hand.
+ */
+export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
+  const { nodes } = group;
+  if (nodes.some(cannotAdmit))
+    return nodes
+      .filter((node) => isGuarded(node) && heldBack(group, node, primary) === undefined)
+      .map(({ name }) => ({ kind: 'setGuard', node: name, on: false }));
+  const replicas = admissible(group, primary);
+  const sources = nodes.filter(({ name, inSyncWith }) => [name, inSyncWith].includes(primary.name));
+  // setGuard rewrites the config file, which must not record the role of a second primary.
+  const members = nodes.filter(({ name, follows }) => [name, follows].includes(primary.name));
+  return [
+    ...sources.flatMap((source) => admitOnly(source, replicas)),
+    ...members
+      .filter((node) => !isGuarded(node) || node.data?.guard?.needsSave === true)
+      .map(({ name }): Effect => ({ kind: 'setGuard', node: name, on: true })),
+  ];
+}
+
+/** Before a switchover, for a standby that has only just come into sync. */
+export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): Effect[] {
+  return group.nodes.some(isGuarded) ? admitOnly(to, admissible(group, from)) : [];
+}
+
+/** In a failover. The old primary and unreachable nodes may have writes that `to` lacks, so they lose their admission. */
+export function admitForFailover({ nodes }: GroupFacts, to: NodeFacts): Effect[] {
+  const { data } = to;
+  if (data === undefined || !nodes.some(isGuarded)) return [];
+  return admitOnly(
+    to,
+    nodes.filter(({ replica }) => replica !== undefined && !holdsMoreThan(replica, data)),
+  );
+}
+
+/** Whether a node may already point at `to`, in memory or in its config file. Only then must writers wait for the revocation. */
+export function mayConnectUnasked({ nodes, status }: GroupFacts, to: NodeFacts): boolean {
+  const { transition, configNotSaved = [], demoting = [], currentPrimary } = status;
+  if (transition !== undefined || configNotSaved.length + demoting.length > 0) return true;
+  return nodes.some(
+    ({ name, data, follows }) => follows === to.name || (data === undefined && name !== currentPrimary),
+  );
+}

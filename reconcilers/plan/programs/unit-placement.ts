@@ -1,0 +1,181 @@
+import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
+import type { Effect, EffectOf } from '../../action.ts';
+import { backoffMs } from '../../backoff.ts';
+import { firstAmong } from '../../checklist.ts';
+import { joined, say } from '../../facts/advice.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { othersThan } from '../../facts/group-facts.ts';
+import { wholeSecond } from '../../facts/iso-time.ts';
+import { confirmOff } from '../../facts/operator-command.ts';
+import { isCrashLooping } from '../../facts/programs/crash-loop.ts';
+import { isBehindGate } from '../../facts/programs/gate.ts';
+import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
+import { unitLog } from '../../facts/programs/unit-log.ts';
+import { hostTrouble } from '../../facts/why-silent.ts';
+import { unitsEndedInMs } from '../../fencing/lease.ts';
+import { proofsElsewhere } from '../../fencing/proofs.ts';
+import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
+import { whyNotRunUnits } from '../../primary/candidate.ts';
+import type { Finding } from '../../reasons.ts';
+import { Reason } from '../../reasons.ts';
+import { isOrAre, stillStopping } from './unit-stop.ts';
+
+/** Stops the group's units on every node except `keep`. A node whose units are already stopping gets no further order. */
+export function stopElsewhere(
+  { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
+  keep: NodeFacts,
+): EffectOf<'stopUnits'>[] {
+  return othersThan(nodes, keep).flatMap((node) => {
+    const units = node.activeUnits ?? [];
+    const isDone = units.length === 0 || stillStopping(node, now) !== undefined;
+    return isDone ? [] : [{ kind: 'stopUnits' as const, node: node.name, units }];
+  });
+}
+
+/** Stops units that run on several nodes at once, so that each runs on one only. Done even while the primary is undecided. */
+export function stopDuplicates(nodes: readonly NodeFacts[], keep: string): Effect[] {
+  const taken = new Set(nodes.find(({ name }) => name === keep)?.activeUnits ?? []);
+  return othersThan(nodes, { name: keep }).flatMap(({ name, activeUnits = [] }) => {
+    const units = activeUnits.filter((unit) => taken.has(unit));
+    for (const unit of activeUnits) taken.add(unit);
+    return units.length === 0 ? [] : [{ kind: 'stopUnits' as const, node: name, units }];
+  });
+}
+
+/** The group's units that do not run on `node`, though they could. */
+function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
+  const { host } = node;
+  if (host.state !== 'answers') return [];
+  const outOfReach = unitsOutOfReach(group, node);
+  return unitsToRun(group)
+    .filter((name) => !outOfReach.includes(name))
+    .filter((name) => {
+      const seen = host.units.find((unit) => unit.name === name);
+      if (seen === undefined || seen.runsOnce === true) return false;
+      return seen.state === 'stopped' || seen.state === 'failed' || isBehindGate(seen);
+    });
+}
+
+export interface UnitStart {
+  readonly actions: readonly Effect[];
+  /** Why some unit does not start, even if others do. */
+  readonly blocked?: Finding;
+}
+
+/** Longest wait between two starts of units that do not stay up (ms). */
+const maxStartBackoffMs = 60_000;
+
+/**
+ * Starts the units that do not run on the primary's node, once they are proved stopped on every other node: in a failover,
+ * after the old primary is fenced. A unit waits while its host is silent, or it is not set up there; while nothing proves that
+ * it is stopped elsewhere (fencing/proofs.ts); and for a while after a start that did not last.
+ */
+export function startBeside(
+  group: GroupFacts,
+  node: NodeFacts,
+  stops: readonly EffectOf<'stopUnits'>[],
+): UnitStart {
+  const units = idleUnits(group, node);
+  const refusal = whyNotRunUnits(group, node);
+  const blocked = refusal === undefined ? {} : { blocked: refusal };
+  // systemd starts nothing on a host that is shutting down.
+  if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
+  const stopping = stops.map((stop) => stop.node);
+  const { proofs, unproved } = proofsElsewhere(group, node, stopping);
+  const late = firstAmong(unproved, (other) => stillStopping(other, group.now));
+  if (late !== undefined) return { actions: [], blocked: late };
+  if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
+  const starts = node.memory.unitStarts;
+  const backoff = starts === undefined ? 0 : backoffMs(starts.count, 1000, maxStartBackoffMs);
+  const retryInMs = starts === undefined ? 0 : starts.at + backoff - group.now;
+  if (retryInMs > 0) {
+    const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
+    const finding = loop ?? doNotStay(node, units, starts?.refusal);
+    return { actions: [], blocked: { ...finding, retryInMs } };
+  }
+  return { actions: [{ kind: 'startUnits', node: node.name, units, proofs }], ...blocked };
+}
+
+function notProved(group: GroupFacts, unproved: readonly NodeFacts[]): Finding {
+  const waits = unproved.map((node) => unitsEndedInMs(node, group.now) ?? Number.POSITIVE_INFINITY);
+  const retryInMs = Math.max(...waits);
+  const names = unproved.map(({ name }) => name);
+  const hasAddress = group.spec.units.some(({ name }) => isAddressUnit(name));
+  const who = hasAddress ? "The clients' address and the programs" : 'Units';
+  const where = `${who} are waiting because they may still be running on ${names.join(', ')}.`;
+  const [first = '', ...others] = names.map(
+    (name) => say`power ${name} off and run: ${confirmOff(group, name)}`,
+  );
+  const rest = joined(others.map((line) => say`\nAlso ${line}`));
+  if (Number.isFinite(retryInMs)) {
+    const end = wholeSecond(group.now + retryInMs);
+    const advice = say`${where} The lease there stops them by ${end} at the latest. To start them sooner, ${first}${rest}`;
+    return { reason: Reason.WaitingForLease, ...advice, retryInMs };
+  }
+  const advice = say`${where} Bring ${names.length === 1 ? 'that host' : 'those hosts'} back. Or ${first}${rest}`;
+  return { reason: Reason.UnitsNotProvedStopped, ...advice };
+}
+
+function doNotStay(node: NodeFacts, units: readonly string[], refusal: string | undefined): Finding {
+  if (refusal !== undefined)
+    return {
+      reason: Reason.UnitsNotRunning,
+      message: `${units.join(', ')} could not be started on ${node.name}: ${refusal} The controller tries again, less and less often.`,
+    };
+  const advice = say`${units.join(', ')} ended soon after its start on ${node.name}. The controller tries again, less and less often. ${unitLog(node, units[0] ?? '')}`;
+  return { reason: Reason.UnitsNotRunning, ...advice };
+}
+
+function cannotBeKeptRunning(node: string, unit: string): Finding {
+  const message = `${unit} has Type=oneshot on ${node}: it runs once and ends, so Understudy does not start it. Remove it from spec.units and start it with a timer, or, if its program keeps running, set Type=simple in the unit.`;
+  return { reason: Reason.UnitRunsOnce, message };
+}
+
+function crashLoop(group: Pick<GroupFacts, 'spec' | 'held'>, node: NodeFacts): Finding | undefined {
+  const names = unitsToRun(group).filter((name) => isCrashLooping(node, name));
+  if (names.length === 0) return undefined;
+  const advice = say`${names.join(', ')} on ${node.name} ${names.length === 1 ? 'keeps' : 'keep'} ending soon after each start. ${unitLog(node, names[0] ?? '')}`;
+  return { reason: Reason.UnitsNotRunning, ...advice };
+}
+
+/** Why the units do not all run beside the primary, or nothing. */
+export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | undefined {
+  const { name, host } = node;
+  const { whyIdle } = group;
+  const next = whyIdle === undefined ? 'They are being stopped.' : `Nobody stops them: ${whyIdle}.`;
+  const misplaced = othersThan(group.nodes, node).filter(({ activeUnits = [] }) => activeUnits.length > 0);
+  if (misplaced.length > 0)
+    return {
+      reason: Reason.UnitsMisplaced,
+      message: `Units run on ${misplaced.map((other) => other.name).join(', ')}, though ${name} is the primary. ${next}`,
+    };
+  if (host.state !== 'answers')
+    return {
+      reason: Reason.UnitsNotRunning,
+      message: `${hostTrouble(name, host)}, so it is not known whether its units run.`,
+    };
+  const units = host.units.filter((unit) => !isHeld(group, unit.name));
+  const once = units.find(({ runsOnce }) => runsOnce === true);
+  if (once !== undefined) return cannotBeKeptRunning(name, once.name);
+  const unsteady = crashLoop(group, node) ?? stillStopping(node, group.now);
+  if (unsteady !== undefined) return unsteady;
+  const stuck = units.find(({ result }) => result === 'watchdog');
+  if (stuck !== undefined)
+    return {
+      reason: Reason.ProgramHung,
+      ...say`${stuck.name} hung on ${name}: it did not answer systemd's watchdog, which ended it. It is started again. ${unitLog(node, stuck.name)}`,
+    };
+  const waiting = units.filter((unit) => unit.state === 'starting' || unit.state === 'stopping');
+  if (waiting.length > 0)
+    return {
+      reason: Reason.UnitsStarting,
+      message: `${waiting.map((unit) => unit.name).join(', ')} on ${name} ${isOrAre(waiting)} starting or stopping.`,
+    };
+  const idle = idleUnits(group, node);
+  return idle.length === 0
+    ? undefined
+    : {
+        reason: Reason.UnitsNotRunning,
+        message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.`,
+      };
+}

@@ -1,0 +1,58 @@
+import type { EffectOf } from '../../action.ts';
+import { runOn, say } from '../../facts/advice.ts';
+import type { NodeFacts } from '../../facts/group-facts.ts';
+import { wholeSecond } from '../../facts/iso-time.ts';
+import type { UnitView } from '../../facts/observation.ts';
+import type { Finding } from '../../reasons.ts';
+import { Reason } from '../../reasons.ts';
+
+/** The verb after a list of units. */
+export const isOrAre = (units: readonly unknown[]): string => (units.length === 1 ? 'is' : 'are');
+
+/** How long a host may take to kill a unit after its time to stop is over (ms). */
+const killMs = 5_000;
+
+/**
+ * The wait for a node on which every active unit of the group is stopping, within the time that the unit itself allows
+ * (TimeoutStopSec=). undefined: nothing runs there, or its units have not been asked to stop.
+ */
+export function stillStopping(node: NodeFacts, now: number): Finding | undefined {
+  const { name, host, activeUnits: active = [] } = node;
+  if (host.state !== 'answers' || active.length === 0) return undefined;
+  const killedAt = host.units
+    .filter((unit) => active.includes(unit.name))
+    .map((unit) => killedBy(node, unit));
+  if (killedAt.some((at) => at <= now)) return undefined;
+  const time = wholeSecond(Math.max(...killedAt));
+  const advice = say`${active.join(', ')} ${isOrAre(active)} still stopping on ${name}. systemd kills what still runs by ${time} at the latest (TimeoutStopSec). To do so now, run on ${name}: ${runOn(name, 'systemctl', 'kill', '-s', 'KILL', ...active)}`;
+  return { reason: Reason.UnitsStopping, ...advice, retryInMs: 1_000 };
+}
+
+/**
+ * Ends units that should not run on a node just now, though the node may run them: nothing waits for their end. A unit that
+ * outlives its time to stop has left processes behind, and only `stopUnits` ends those.
+ */
+export function endUnits(
+  node: NodeFacts,
+  units: readonly string[],
+  now: number,
+): EffectOf<'beginStop' | 'stopUnits'>[] {
+  const { name, host, activeUnits: active = [] } = node;
+  if (host.state !== 'answers') return [];
+  const ending = host.units.filter((unit) => units.includes(unit.name) && active.includes(unit.name));
+  const begin = ending.filter(({ state }) => state !== 'stopping').map((unit) => unit.name);
+  const finish = ending.filter((unit) => unit.state === 'stopping' && killedBy(node, unit) <= now);
+  return [
+    ...(begin.length === 0 ? [] : [{ kind: 'beginStop' as const, node: name, units: begin }]),
+    ...(finish.length === 0
+      ? []
+      : [{ kind: 'stopUnits' as const, node: name, units: finish.map((unit) => unit.name) }]),
+  ];
+}
+
+/** When (ms) its host has killed a unit that is stopping; 0 where it has not been asked to stop. */
+function killedBy({ memory }: NodeFacts, { name, state, stopSeconds }: UnitView): number {
+  const since = memory.unitRuns?.[name]?.stoppingSince;
+  if (state !== 'stopping' || stopSeconds === undefined || since === undefined) return 0;
+  return since + stopSeconds * 1000 + killMs;
+}

@@ -1,0 +1,95 @@
+import type { UnitSpec } from '../../../crd/failover-group.ts';
+import type { Effect } from '../../action.ts';
+import { backoffMs } from '../../backoff.ts';
+import { isDrained } from '../../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { othersThan } from '../../facts/group-facts.ts';
+import type { UnitView } from '../../facts/observation.ts';
+import { isBehindGate } from '../../facts/programs/gate.ts';
+import { isHeld } from '../../facts/programs/held-units.ts';
+
+/** The longest wait between two starts of programs that do not stay up (ms). */
+const longestPauseMs = 60_000;
+/** How long a program may load where its heartbeat does not say (s). */
+const usualStartupSeconds = 120;
+/** A debugger may hold a program for a moment: then nothing shows that it waits (ms). */
+const awayMs = 5_000;
+
+type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'held' | 'drained' | 'now'>;
+
+/** Keeps the programs of the standbys loaded and waiting, and stops those that do not wait. */
+export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
+  return othersThan(group.nodes, primary).flatMap((node) => {
+    if (node.host.state !== 'answers') return [];
+    const { units } = node.host;
+    const ignoring = units.filter((unit) => ignoresItsGate(group, node, unit));
+    const isAway = isDrained(group, node);
+    const unwanted = units.filter((unit) => isBehindGate(unit) && (isAway || !isWarm(group, unit.name)));
+    const { count = 0, at = 0 } = node.memory.warmUps ?? {};
+    const isTime = count === 0 || group.now - at >= backoffMs(count, 1000, longestPauseMs);
+    const cold = isTime && !isAway ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
+    return [
+      ...order('shutOut', node, ignoring),
+      ...order(
+        'beginStop',
+        node,
+        unwanted.filter(({ state }) => state !== 'stopping'),
+      ),
+      ...order('warmUp', node, cold),
+    ];
+  });
+}
+
+/**
+ * A waiting program read its password when it started, and may not have logged in yet. So it restarts when the previous
+ * password is revoked: before that, or a controller that dies in between would forget it.
+ */
+export function withWaitingRestarted(
+  group: Group,
+  primary: NodeFacts,
+  rotation: readonly Effect[],
+): readonly Effect[] {
+  if (!rotation.some((action) => action.kind === 'rotatePassword' && action.stage === 'retire'))
+    return rotation;
+  const stops = othersThan(group.nodes, primary).flatMap((node) => {
+    const units = node.host.state === 'answers' ? node.host.units : [];
+    return order(
+      'beginStop',
+      node,
+      units.filter((unit) => isBehindGate(unit) && unit.state !== 'stopping'),
+    );
+  });
+  return [...stops, ...rotation];
+}
+
+const isWarm = (group: Group, name: string): boolean =>
+  specOf(group, name)?.standby === 'Warm' && !isHeld(group, name);
+
+const specOf = ({ spec }: Pick<GroupFacts, 'spec'>, name: string): UnitSpec | undefined =>
+  spec.units.find((unit) => unit.name === name);
+
+/** It is down, and its host has a gate for it. */
+const canWait = ({ state, gate, runsOnce }: UnitView): boolean =>
+  gate !== undefined &&
+  gate !== 'ignored' &&
+  runsOnce !== true &&
+  (state === 'stopped' || state === 'failed');
+
+/** It has had time to load, and has not asked to pass. Who knows what it does. */
+function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate }: UnitView): boolean {
+  if (gate !== 'closed' || state !== 'running') return false;
+  const { startupSeconds = usualStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
+  const run = memory.unitRuns?.[name];
+  // It has waited, and has gone on though nobody opened its gate.
+  if (run?.gate !== undefined) return group.now - (run.gate.leftAt ?? group.now) > awayMs;
+  const since = run?.upSince ?? group.now;
+  return group.now - since > startupSeconds * 1000;
+}
+
+function order(
+  kind: 'shutOut' | 'beginStop' | 'warmUp',
+  { name }: NodeFacts,
+  units: readonly UnitView[],
+): Effect[] {
+  return units.length === 0 ? [] : [{ kind, node: name, units: units.map((unit) => unit.name) }];
+}

@@ -1,0 +1,156 @@
+import type { Action, Effect, Outcome } from '../../action.ts';
+import { backoffMs } from '../../backoff.ts';
+import { runOn, say } from '../../facts/advice.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import type { Memory, NodeMemory } from '../../facts/memory.ts';
+import { nodeMemory } from '../../facts/memory.ts';
+import type { Finding } from '../../reasons.ts';
+import { type Advice, Reason } from '../../reasons.ts';
+
+/** Actions that set something on a node and then have its config file written. A controller may die between the two. */
+const sets = (action: Action) =>
+  action.kind === 'applyConfig' ||
+  action.kind === 'rotatePassword' ||
+  action.kind === 'setPasswordHash' ||
+  action.kind === 'setGuard' ||
+  // For a former primary, the record shows the demotion as unfinished until its file is written.
+  (action.kind === 'repoint' && !action.wasPrimary);
+
+/** A setting that may soon change again is written later. */
+const isPassing = (action: Action) =>
+  (action.kind === 'applyConfig' && action.mayPass === true) ||
+  (action.kind === 'setGuard' && action.isSavedLater === true);
+
+/** Actions that end with the node's config file written. */
+const writes = (action: Action) =>
+  !isPassing(action) && (sets(action) || action.kind === 'persistRole' || action.kind === 'repoint');
+
+/** A rewrite blocks the server for an fsync, so a change of the guard shares it with the node's other changes. */
+export function withSharedRewrites(actions: readonly Effect[]): Effect[] {
+  return actions.map((action, at) =>
+    action.kind === 'setGuard' &&
+    actions.slice(at + 1).some((later) => writes(later) && 'node' in later && later.node === action.node)
+      ? { ...action, isSavedLater: true }
+      : action,
+  );
+}
+
+/**
+ * Nodes whose config file may lack their newest settings. They are recorded before anything is set, until the file is known
+ * to be written. A look cannot tell, since CONFIG GET shows the settings in memory.
+ */
+export function unsavedNodes(
+  { status, nodes }: Pick<GroupFacts, 'status' | 'nodes'>,
+  planned: readonly Effect[],
+): string[] {
+  const before = (status.configNotSaved ?? []).filter((unsaved) =>
+    nodes.some(({ name, memory }) => name === unsaved && memory.saved !== true),
+  );
+  const begun = planned.flatMap((action) => (sets(action) && 'node' in action ? [action.node] : []));
+  const unwritten = nodes.flatMap(({ name, memory }) => (memory.saved === false ? [name] : []));
+  return [...new Set([...before, ...begun, ...unwritten])].sort();
+}
+
+/** How long (ms) a setting that may soon change must last before CONFIG REWRITE, which blocks the server for an fsync. */
+const lastingMs = 30_000;
+
+/** Whether a setting that may soon change again was changed a moment ago. */
+export function isUnsettled({ memory }: NodeFacts, now: number): boolean {
+  const { passingSetAt } = memory;
+  return passingSetAt !== undefined && now - passingSetAt < lastingMs;
+}
+
+/** Writes config files that were not written: another process died before, or the server could not. Skips those in the plan. */
+export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Effect[] {
+  const { nodes, now, status } = group;
+  const written = planned.flatMap((action) => (writes(action) && 'node' in action ? [action.node] : []));
+  const unsaved = unsavedNodes(group, []);
+  const isDue = (node: NodeFacts) =>
+    node.data !== undefined &&
+    !written.includes(node.name) &&
+    // A second primary is written once it is a replica.
+    (node.primary === undefined || node.name === status.currentPrimary) &&
+    !isPutOff(node, now) &&
+    // A role is written at once: the node may die at any moment.
+    (node.memory.isRoleWritten === false || !isUnsettled(node, now));
+  return unsaved
+    .filter((name) => nodes.some((node) => node.name === name && isDue(node)))
+    .map((node) => ({ kind: 'persistRole', node }));
+}
+
+/** Longest wait (ms) before the next try, when a server could not write its file. */
+const longestPutOffMs = 300_000;
+
+function isPutOff({ memory }: NodeFacts, now: number): boolean {
+  const { unwritable } = memory;
+  if (unwritable === undefined) return false;
+  return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, longestPutOffMs);
+}
+
+/** Key in the detail of an outcome: the action took effect, but is not in the config file. The value says why. */
+export const unsavedDetail = 'unsaved';
+
+/** A second key, if an included config file gives the node another role. The value is the path of that file. */
+export const includedDetail = 'includedFile';
+
+/** A second key, if the controller did not send CONFIG REWRITE because it is unsafe. */
+export const skippedDetail = 'rewriteSkipped';
+
+/** Notes in memory whether the node's config file is up to date after this action. */
+export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: number): Memory {
+  if (!(writes(action) || isPassing(action)) || !('node' in action)) return memory;
+  const before = nodeMemory(memory, action.node);
+  const becomes = (now: NodeMemory): Memory => ({
+    ...memory,
+    nodes: { ...memory.nodes, [action.node]: now },
+  });
+  if (outcome.kind !== 'done' || isPassing(action))
+    return sets(action) ? becomes({ ...before, saved: false }) : memory;
+  const { unwritable, roleSeen: _seen, isRoleWritten: _written, ...known } = before;
+  const message = outcome.detail?.[unsavedDetail];
+  if (message === undefined) return becomes({ ...known, saved: true });
+  const count = (unwritable?.count ?? 0) + 1;
+  const includedFile = outcome.detail?.[includedDetail];
+  const included = includedFile === undefined ? {} : { includedFile: String(includedFile) };
+  const skipped = outcome.detail?.[skippedDetail] === undefined ? {} : { isSkipped: true };
+  return becomes({
+    ...known,
+    saved: false,
+    unwritable: { message: String(message), ...included, ...skipped, count, at },
+  });
+}
+
+/** Why the node would come back in an old role after a restart, or nothing. */
+export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
+  const { unwritable, saved } = node.memory;
+  if (unwritable !== undefined)
+    return { reason: Reason.ConfigFileNotWritten, ...say`${notWritten(node, unwritable)}` };
+  // A controller that has just started has not tried yet, so the previous controller's finding still counts.
+  const listed = status.findings?.find(
+    ({ reason, subject }) => reason === Reason.ConfigFileNotWritten && subject === node.name,
+  );
+  const recorded = listed ?? status.conditions?.find(({ type }) => type === 'FailoverReady');
+  const isKnown =
+    recorded?.reason === Reason.ConfigFileNotWritten && status.configNotSaved?.[0] === node.name;
+  if (!isKnown || saved === true) return undefined;
+  return { reason: Reason.ConfigFileNotWritten, ...say`${recorded}` };
+}
+
+const triesAgain = 'The controller tries again by itself, at least every 5 minutes.';
+
+function notWritten(
+  { name: node, data }: NodeFacts,
+  { message, includedFile, isSkipped }: NonNullable<NodeMemory['unwritable']>,
+): Advice | string {
+  if (isSkipped === true)
+    return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${triesAgain}`;
+  const file = data?.configFile;
+  if (includedFile !== undefined)
+    return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${triesAgain}`;
+  const folder = file?.slice(0, Math.max(1, file.lastIndexOf('/')));
+  const remedy =
+    file === undefined
+      ? 'Let Redis write that file and its folder.'
+      : say`To let Redis write it, run on ${node}: ${runOn(node, 'chown', 'redis:', folder ?? '/', file)}`;
+  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${triesAgain} ${remedy}`;
+}

@@ -1,0 +1,74 @@
+/**
+ * Whether CONFIG REWRITE is safe. Since Redis 7 it copies every ACL user and module into redis.conf, and Redis does not
+ * start if an included file or its command line declares one again.
+ */
+
+export const declarationKinds = ['user', 'loadmodule', 'aclfile', 'include', 'unread'] as const;
+
+/** The `place` of a command-line option. */
+export const commandLine = '-';
+
+/** A directive that Redis reads at start-up. `unread` marks a place that the host could not check. */
+export interface Declaration {
+  readonly kind: (typeof declarationKinds)[number];
+  readonly name: string;
+  /** A file, or `commandLine`. */
+  readonly place: string;
+}
+
+/** What a running server would write to its config file. */
+export interface LoadedConfig {
+  readonly file: string | undefined;
+  /** False for Redis 6.2, which accepts a repeated user and does not write modules. */
+  readonly rejectsDuplicates: boolean;
+  /** Users that the operator defined, unless an ACL file holds them. */
+  readonly users: readonly string[];
+  /** Without built-in modules. */
+  readonly modules: readonly string[];
+  /** This process has already rewritten its file. */
+  readonly wasRewritten: boolean;
+  /** spec.redis.configRewrite is Always. */
+  readonly isVouchedFor: boolean;
+}
+
+export interface StartupConfig {
+  readonly loaded: LoadedConfig;
+  /** undefined: there is no host, it is unreachable, or its script is too old. */
+  readonly declared: readonly Declaration[] | undefined;
+}
+
+export const placeName = ({ place }: Declaration): string =>
+  place === commandLine ? "Redis's command line" : place;
+
+export const mustBeUnique = ({ kind }: Declaration): boolean => kind === 'user' || kind === 'loadmodule';
+
+/** Why the file must not be rewritten, with the remedy. undefined: it is safe. */
+export function rewriteHazard(config: StartupConfig): string | undefined {
+  const { file, rejectsDuplicates, isVouchedFor } = config.loaded;
+  if (file === undefined || !rejectsDuplicates) return undefined;
+  const outside = config.declared?.find((one) => mustBeUnique(one) && one.place !== file);
+  if (outside === undefined) return isVouchedFor ? undefined : unverified(config);
+  return `'${outside.kind} ${outside.name}' is declared in ${placeName(outside)}. CONFIG REWRITE repeats it in ${file}, and Redis does not start with both. Keep every user and loadmodule line in ${file} only, not in an included file or on the command line.`;
+}
+
+/** Users and modules that may come from a place that cannot be checked. */
+function unverified({ loaded, declared }: StartupConfig): string | undefined {
+  const unread = declared?.find(({ kind }) => kind === 'unread');
+  if (declared !== undefined && unread === undefined) return undefined;
+  // Another rewrite adds no line that the first one did not add.
+  if (declared === undefined && loaded.wasRewritten) return undefined;
+  const inFile = (kind: Declaration['kind']): string[] =>
+    (declared ?? []).filter((one) => one.kind === kind).map(({ name }) => name);
+  const users = loaded.wasRewritten ? [] : loaded.users.filter((name) => !inFile('user').includes(name));
+  const modules = loaded.modules.length > inFile('loadmodule').length ? loaded.modules : [];
+  const suspects = [...users.map((name) => `user ${name}`), ...modules.map((name) => `module ${name}`)];
+  if (suspects.length === 0) return undefined;
+  const [why, remedy] =
+    unread === undefined
+      ? [
+          'cannot read its config files without access to the host',
+          'Give the node ssh access and a current script (understudy node install --node NODE)',
+        ]
+      : [`cannot read ${placeName(unread)}`, `Declare them in ${loaded.file} only`];
+  return `Redis has ${suspects.join(', ')}, and the controller ${why}. If an included file or the command line declares a user or module, Redis does not start after CONFIG REWRITE. ${remedy}, or check that neither declares one and set spec.redis.configRewrite: Always.`;
+}

@@ -1,0 +1,81 @@
+import type { Status } from '../../../crd/status.ts';
+import type { Effect } from '../../action.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { isoTime } from '../../facts/iso-time.ts';
+
+type Nodes = readonly NodeFacts[];
+
+/** Nodes that answer but do not accept the present password yet. */
+const behind = (nodes: Nodes): NodeFacts[] => nodes.filter(({ data }) => data?.password === 'former');
+
+/** Nodes that accept another password than the present one, too. */
+const acceptsOthers = ({ data }: NodeFacts): boolean =>
+  data?.password === 'both' || data?.password === 'accepted';
+
+/** Every node accepts the new password, and would log in to a primary with it. */
+const isTakenUp = (nodes: Nodes): boolean =>
+  nodes.every(({ data }) => data?.password !== undefined && data.replicationLogin === 'right');
+
+/**
+ * The recorded rotation. It begins when a node is seen that accepts the previous password, and ends when every node
+ * accepts only the present one. Passwords that we never had are nobody's business but the operator's. So even a controller that does not know the previous password knows that there is one.
+ */
+export function passwordRotation(group: GroupFacts): Pick<Status, 'passwordRotation'> {
+  const { status, nodes, now } = group;
+  const open = status.passwordRotation;
+  if (behind(nodes).length > 0) {
+    const goesOn = open !== undefined && open.formerUntil === undefined;
+    return { passwordRotation: goesOn ? open : { startTime: isoTime(now) } };
+  }
+  if (open === undefined)
+    return nodes.some(({ data }) => data?.password === 'both')
+      ? { passwordRotation: { startTime: isoTime(now) } }
+      : {};
+  if (isRetired(nodes) && disconnects(group).length === 0) return {};
+  if (open.formerUntil !== undefined || !isTakenUp(nodes)) return { passwordRotation: open };
+  const formerUntil = isoTime(now + keepFormerMs(group));
+  return { passwordRotation: { ...open, formerUntil } };
+}
+
+const isRetired = (nodes: Nodes): boolean =>
+  nodes.every((node) => node.data !== undefined && !acceptsOthers(node));
+
+/** After `--finish`, a client with the previous password fails while the operator is watching, not at the next failover. */
+function disconnects({ nodes, status, overrides }: GroupFacts): Effect[] {
+  const rotation = status.passwordRotation?.startTime;
+  if (rotation === undefined || overrides.endFormerOf !== rotation) return [];
+  return nodes
+    .filter(({ memory }) => memory.disconnectedFor !== rotation)
+    .map(({ name }) => ({ kind: 'disconnectClients', node: name, rotation }));
+}
+
+const keepFormerMs = ({ spec }: Pick<GroupFacts, 'spec'>): number =>
+  (spec.redis.auth?.keepFormerSeconds ?? 0) * 1000;
+
+/** Whether clients had enough time to switch to the new password. */
+function isFormerDue(group: GroupFacts): boolean {
+  const { startTime, formerUntil } = group.status.passwordRotation ?? {};
+  if (startTime !== undefined && group.overrides.endFormerOf === startTime) return true;
+  return keepFormerMs(group) === 0 || (formerUntil !== undefined && Date.parse(formerUntil) <= group.now);
+}
+
+/**
+ * First every node that answers accepts the new password beside the old one. Then replicas log in with the new one
+ * (applyConfig). The old password is removed only when every node of the group has got that far and the clients had time to
+ * switch. So replication links and changes of primary never use a password that the other side refuses.
+ */
+export function rotationActions(group: GroupFacts): Effect[] {
+  const { nodes, status } = group;
+  const rotate = (stage: 'accept' | 'retire') => (node: NodeFacts) =>
+    ({ kind: 'rotatePassword', node: node.name, stage }) as const;
+  const late = behind(nodes);
+  if (late.length > 0) return late.map(rotate('accept'));
+  if (isRetired(nodes)) return disconnects(group);
+  if (status.passwordRotation === undefined || !isTakenUp(nodes) || !isFormerDue(group)) return [];
+  return nodes.filter(acceptsOthers).map(rotate('retire'));
+}
+
+/** Whether replicas may log in with the present password, because their primary accepts it. */
+export function mayLogInAnew(nodes: Nodes, { primary }: NodeFacts): boolean {
+  return primary !== undefined && behind(nodes).length === 0;
+}

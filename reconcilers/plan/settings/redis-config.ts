@@ -1,0 +1,250 @@
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Action, Effect, EffectOf } from '../../action.ts';
+import { backoffMs } from '../../backoff.ts';
+import { firstAmong } from '../../checklist.ts';
+import { closedToWrites, isClosedToWrites, refusesAlone } from '../../facts/closed-to-writes.ts';
+import { hasNoHeir } from '../../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import type { AcceptedSetting, Memory } from '../../facts/memory.ts';
+import { nodeMemory, withNodeMemory } from '../../facts/memory.ts';
+import { canUseRefusal, maxLagSeconds, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
+import type { Finding } from '../../reasons.ts';
+import { Reason } from '../../reasons.ts';
+import { comparedSettings } from './compared-settings.ts';
+import { isUnsettled } from './config-files.ts';
+import { mayLogInAnew } from './password-rotation.ts';
+
+/**
+ * Settings of every node, whatever the spec says. A ping every second shows within seconds that a replica has lost its
+ * primary (redis.conf: repl-ping-replica-period, 10 s by default). Another setting says how soon a primary notices that no
+ * replica acknowledges.
+ */
+const ownSettings: Readonly<Record<string, string>> = {
+  'repl-ping-replica-period': '1',
+  'min-replicas-max-lag': String(maxLagSeconds),
+  // Redis 7 ends a replica whose disk is full (redis.conf); the standby must go on, and FailoverReady reports it.
+  'replica-ignore-disk-write-errors': 'yes',
+  // A writable replica acknowledges writes that its next resync drops.
+  'replica-read-only': 'yes',
+  // Redis closes the connection of a dead controller within 6 s (3 s of silence and three probes), not after 10 minutes.
+  // So it never carries out an order that the network has delayed for longer.
+  'tcp-keepalive': '3',
+  // A primary that has had no replica for an hour takes another replication id, names no former one, and stops counting
+  // what it writes. A standby that comes back then seems to hold what the primary has lost.
+  'repl-backlog-ttl': '0',
+};
+
+/**
+ * Settings of every node unless the spec says otherwise. Example: a primary is killed and restarts at once without its data,
+ * and its replica is about to copy the empty data set. With a delay of 5 s, the replica still has the data for that long and
+ * can be promoted. With 0 it is wiped within a second, often before the controller has looked.
+ */
+const defaultSettings: Readonly<Record<string, string>> = { 'repl-diskless-sync-delay': '5' };
+
+/** Where the spec's ports speak TLS, a replica that does not would never get a link (redis.conf: tls-replication). */
+const withTls: Readonly<Record<string, string>> = { 'tls-replication': 'yes' };
+
+/** Our settings come first. They are set in this order until a server refuses one, and only the spec's can be wrong. */
+function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
+  const defaults = { ...defaultSettings, ...(spec.redis.tls === undefined ? {} : withTls) };
+  return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
+}
+
+const alone = 'min-replicas-to-write';
+
+/** The settings that the controller changes although the spec does not name them. */
+export const implicitSettings: readonly string[] = [
+  ...Object.keys({ ...ownSettings, ...defaultSettings }),
+  alone,
+];
+
+/** The names of all settings that the controller keeps or compares: what a look must report. */
+export function managedSettings(spec: FailoverGroupSpec): string[] {
+  const listens = spec.address === undefined ? [] : ['bind'];
+  return [...new Set([...Object.keys(wantedEverywhere(spec)), alone, ...comparedSettings, ...listens])];
+}
+
+/**
+ * The wanted min-replicas-to-write. 1 on a primary whose replica acknowledges, if a failover can make use of it
+ * (isolated-writes.ts): once isolated, the primary refuses writes that would be lost. 0 when its replicas are known to be
+ * away. Also 0 on every replica, so that it accepts writes as soon as it is promoted.
+ */
+function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
+  if (node.primary === undefined) return '0';
+  // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
+  if (node.name !== primary.name) return closedToWrites[alone];
+  return canRefuse && shouldRefuseAlone(node, node.primary) ? '1' : '0';
+}
+
+const units: Readonly<Record<string, number>> = {
+  '': 1,
+  b: 1,
+  k: 1000,
+  kb: 1024,
+  m: 1000 ** 2,
+  mb: 1024 ** 2,
+  g: 1000 ** 3,
+  gb: 1024 ** 3,
+};
+
+/** '512mb' and '536870912' are one value (redis.conf: 1k => 1000 bytes, 1kb => 1024 bytes, case-insensitive). */
+function canonical(value: string): string {
+  const match = /^(\d+)\s*([kmg]?b?)$/i.exec(value.trim());
+  if (match === null) return value.trim().replace(/\s+/g, ' ').toLowerCase();
+  return String(Number(match[1]) * (units[(match[2] ?? '').toLowerCase()] ?? 1));
+}
+
+const isSame = (shown: string, wanted: string): boolean =>
+  shown === wanted || canonical(shown) === canonical(wanted);
+
+/** Sets the settings that differ. A setting that Redis accepted but shows in another form counts as set. */
+export function configActions(
+  { nodes, spec, now, drained }: Pick<GroupFacts, 'nodes' | 'spec' | 'now' | 'drained'>,
+  primary: NodeFacts,
+  moving: readonly Effect[],
+): Effect[] {
+  const everywhere = Object.entries(wantedEverywhere(spec));
+  // One whose replica is about to stop accepts writes alone before that.
+  const away = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
+  const canRefuse = canUseRefusal(primary, spec) && !hasNoHeir(spec.nodes, away, primary.name);
+  return nodes.flatMap((node): Effect[] => {
+    const { name, data } = node;
+    // A node that changes its role in this plan gets its settings in the next one, for its new role.
+    if (data === undefined || moving.some((action) => 'node' in action && action.node === name)) return [];
+    const wanted = [[alone, wantedAlone(node, primary, canRefuse)] as const, ...everywhere];
+    const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
+    const isComplete = Object.keys(settings).length === 0;
+    const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
+    if (isComplete && !replicationLogin) return [];
+    const mayPass =
+      !replicationLogin &&
+      name === primary.name &&
+      // Where no failover can use its refusal, the primary does not refuse writes alone again soon.
+      canRefuse &&
+      isPassing(node, settings, now);
+    return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
+  });
+}
+
+function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number): boolean {
+  const shown = node.data?.config[setting];
+  if (shown === undefined || isSame(shown, wanted) || isPutOff(node, setting, wanted, now)) return false;
+  const accepted = node.memory.acceptedConfig?.[setting];
+  return setting === alone || accepted?.wanted !== wanted || accepted.shown !== shown;
+}
+
+/** Whether the setting may soon change back: a stalled standby makes its primary accept writes alone, and may recover soon. */
+function isPassing(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
+  if (Object.keys(settings).some((name) => name !== alone)) return false;
+  return settings[alone] === '0' || isUnsettled(primary, now);
+}
+
+/** Longest wait between two tries of settings that a server refused (ms). */
+const longestPutOffMs = 60_000;
+
+/** Whether the setting waits because the server has just refused it, or one before it. The controller's own settings never wait. */
+function isPutOff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
+  const refused = memory.refusedConfig;
+  if (refused === undefined || Object.hasOwn(ownSettings, name) || refused.settings[name] !== value)
+    return false;
+  return now < refused.at + backoffMs(refused.count, 1000, longestPutOffMs);
+}
+
+/** A setting of the spec that a server refuses or does not know. Everything else goes on without it. */
+export function refusedSetting(group: GroupFacts): Finding | undefined {
+  const { nodes, spec } = group;
+  const found = firstAmong(nodes, (node) => {
+    const why = whyNotSet(node, spec.redis.config);
+    if (why === undefined) return undefined;
+    const message = `Redis on ${node.name} refuses a setting of spec.redis.config: ${why}`;
+    return { reason: Reason.SettingRefused, message };
+  });
+  return found ?? recordedRefusal(group);
+}
+
+/** What the controller was told. Who has not tried itself, such as `understudy status`, sees only that the setting is not there. */
+function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
+  const recorded = status.conditions?.find(({ type }) => type === 'Ready');
+  if (recorded?.reason !== Reason.SettingRefused || status.observedGeneration !== generation)
+    return undefined;
+  const isOpen = nodes.some(
+    ({ data, memory }) =>
+      data !== undefined &&
+      memory.acceptedConfig === undefined &&
+      Object.entries(spec.redis.config).some(([name, wanted]) => !isSame(data.config[name] ?? '', wanted)),
+  );
+  return isOpen ? { reason: Reason.SettingRefused, message: recorded.message } : undefined;
+}
+
+function whyNotSet(
+  { data: view, memory }: NodeFacts,
+  config: FailoverGroupSpec['redis']['config'],
+): string | undefined {
+  if (view === undefined) return undefined;
+  const names = Object.keys(config);
+  const refused = memory.refusedConfig;
+  if (refused !== undefined && names.some((name) => refused.settings[name] === config[name]))
+    return `${refused.message.replace(/\.?$/, '.')} Fix that value, or remove it. The controller tries again, less and less often.`;
+  // A server that shows no settings at all does not let the controller run CONFIG GET.
+  const unknown = names.find((name) => view.config[name] === undefined);
+  return unknown === undefined || view.config[alone] === undefined
+    ? undefined
+    : `it does not know ${unknown}. Fix that name, or remove it.`;
+}
+
+/** After a server refused an applyConfig: its settings are tried again later, the others at once. */
+export function refuseConfig(
+  memory: Memory,
+  node: string,
+  { settings, message }: { settings: Readonly<Record<string, string>>; message: string },
+  at: number,
+): Memory {
+  const count = (nodeMemory(memory, node).refusedConfig?.count ?? 0) + 1;
+  return withNodeMemory(memory, node, { refusedConfig: { settings, count, at, message } });
+}
+
+/**
+ * The primary of a paused group must accept writes when its replica is taken down for maintenance. There is no failover while
+ * the group is paused, so those writes are not lost.
+ */
+export function openWhilePaused(primary: NodeFacts): Effect[] {
+  if (primary.primary === undefined || !refusesAlone(primary.primary)) return [];
+  return [openToWrites(primary.name)];
+}
+
+/**
+ * The controller closed this node as a second primary, and somebody made it a replica before the controller could. It has to
+ * accept writes as soon as somebody promotes it, even while the primary is out of the controller's sight.
+ */
+export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
+  return nodes
+    .filter(({ replica }) => replica !== undefined && isClosedToWrites(replica))
+    .map(({ name }) => openToWrites(name));
+}
+
+const openToWrites = (node: string): Effect => ({
+  kind: 'applyConfig',
+  node,
+  settings: { [alone]: '0' },
+  replicationLogin: false,
+});
+
+/** Whether the action may let a primary accept writes that no replica acknowledges, even if its outcome is unknown. */
+export function opensToWrites(action: Action): action is EffectOf<'applyConfig'> {
+  return action.kind === 'applyConfig' && action.settings[alone] === '0';
+}
+
+/** After Redis accepted the settings of an applyConfig: the values that it shows next count as the ones that were set. */
+export function acceptConfig(
+  memory: Memory,
+  node: string,
+  settings: Readonly<Record<string, string>>,
+): Memory {
+  const accepted: Record<string, AcceptedSetting> = { ...nodeMemory(memory, node).acceptedConfig };
+  for (const [name, wanted] of Object.entries(settings)) accepted[name] = { wanted };
+  const { refusedConfig: refused, ...known } = nodeMemory(memory, node);
+  const stillRefused =
+    refused !== undefined && Object.keys(settings).every((name) => refused.settings[name] !== settings[name]);
+  const kept = { ...known, ...(stillRefused ? { refusedConfig: refused } : {}), acceptedConfig: accepted };
+  return { ...memory, nodes: { ...memory.nodes, [node]: kept } };
+}

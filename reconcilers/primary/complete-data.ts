@@ -1,0 +1,56 @@
+import type { Check } from '../checklist.ts';
+import { runOn, say } from '../facts/advice.ts';
+import { redisCommand } from '../facts/redis-command.ts';
+import { missingModules } from '../facts/replication/integrity.ts';
+import { commandLine } from '../facts/shell-word.ts';
+import { type Advice, Reason } from '../reasons.ts';
+import type { Candidacy } from './candidacy.ts';
+import { orGiveUp } from './enough-data.ts';
+
+/** A replica flushes its data before it loads a snapshot. If the load fails, it keeps its old replication ID. */
+export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
+  const { node, from, data, accepted } = candidacy;
+  if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
+  // A dead primary may have been filled since it was last seen empty.
+  if (from.data?.keys === 0) return undefined;
+  return orGiveUp(candidacy, {
+    reason: Reason.CandidateDataIncomplete,
+    message: `${node.name} is empty: it dropped its data for a full resync that has not completed.${differences(candidacy)} Check the log of its Redis.`,
+  });
+};
+
+/** A replica's offset advances over commands that it could not run. */
+export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
+  const { node, from, data, accepted, planned, rescues } = candidacy;
+  const fault = node.integrity?.fault;
+  if (fault === undefined || node.name === from.name || (accepted && !planned)) return undefined;
+  // An incomplete replica is still better than a primary that came back with even less.
+  if (rescues && data.keys > (from.data?.keys ?? 0)) return undefined;
+  const fact =
+    fault === 'RejectedWrites'
+      ? `${node.name} rejected writes from its primary, so it lacks data. The log of its Redis names the commands; check its modules, version and rename-command.`
+      : `${node.name} has fewer keys than its primary at the same replication offset, so it lacks data.`;
+  const advice = say`${fact}${differences(candidacy)}${howToResync(candidacy)}`;
+  return orGiveUp(candidacy, { reason: Reason.CandidateDataIncomplete, ...advice });
+};
+
+/** Likely causes, as sentences with a leading space. */
+function differences({ node, data, from }: Candidacy): string {
+  const modules = missingModules(data, from.data).map((name) => ` ${node.name} lacks the module ${name}.`);
+  const version = from.data?.version ?? data.version;
+  const versions =
+    version === data.version ? '' : ` ${node.name} runs ${data.version}, ${from.name} ${version}.`;
+  return `${modules.join('')}${versions}`;
+}
+
+/** A promotion changes the replication ID, which rules out a partial resync. No client can write within the transaction. */
+function howToResync({ group, node, from, isStale }: Candidacy): Advice | string {
+  if (from.primary === undefined || from.spec === undefined || isStale) return '';
+  const { host, port } = from.spec.redis;
+  const commands = ['MULTI', 'REPLICAOF NO ONE', `REPLICAOF ${host} ${port}`, 'EXEC'];
+  // --askpass would read the password from the pipe.
+  const client = redisCommand(group.spec, node, []).args.filter((arg) => arg !== '--askpass');
+  const pipeline = `printf "%s\\n" "$@" | ${commandLine(client)}`;
+  const login = group.spec.redis.auth === undefined ? '' : ', with the password in REDISCLI_AUTH';
+  return say` Fix the cause. Then, to force a full resync${login}, run on ${node.name}: ${runOn(node.name, 'sh', '-c', pipeline, 'sh', ...commands)}`;
+}

@@ -1,0 +1,24 @@
+import type { Status } from '../../crd/status.ts';
+import { conditionOf } from '../facts/condition-of.ts';
+import { type Finding, Reason } from '../reasons.ts';
+
+/** Why a group waits: `rival` is connected to its Redis. */
+export function otherController(
+  group: string,
+  rival: { readonly group: string; readonly address: string },
+): Finding {
+  const host = rival.address.replace(/:\d+$/, '');
+  const message =
+    rival.group === group
+      ? `Another controller, at ${host}, already manages these Redis servers as the group ${group}, so this one changes nothing. Stop one of the controllers, or delete its copy of the group.`
+      : `The group ${rival.group} (controller at ${host}) already manages a Redis server of this group, so this group changes nothing. Delete one of the groups, or correct spec.nodes.`;
+  return { reason: Reason.OtherController, message };
+}
+
+/** The recorded finding, if the controller that wrote this status is waiting for another one. */
+export function recordedRival(status: Status): Finding | undefined {
+  const ready = conditionOf(status, 'Ready');
+  return ready?.reason === Reason.OtherController
+    ? { reason: Reason.OtherController, message: ready.message }
+    : undefined;
+}

@@ -1,0 +1,65 @@
+import type { DataHolder, Restore } from '../../crd/requests/restore-request.ts';
+import { nodeOf } from '../facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { ServerView } from '../facts/observation.ts';
+import { jobKey, type RestoreJob } from '../facts/replication/restoring.ts';
+
+/** How long a server may time out, in ms: forking and flushing block it. */
+const blockedMs = 20_000;
+
+export const holderAt = (node: string, { runId, replicationId }: ServerView): DataHolder => ({
+  node,
+  runId,
+  replicationId,
+});
+
+export const membersOf = ({ nodes }: GroupFacts, { members }: Restore): NodeFacts[] =>
+  nodes.filter(({ name }) => members.includes(name));
+
+/** A supplying command counts as dead after this long without a heartbeat, in ms. */
+const supplierMs = 30_000;
+
+export function jobOf({ restoreJob, overrides, now }: GroupFacts, restore: Restore): RestoreJob | undefined {
+  const key = jobKey(restore);
+  if (restore.supplied !== true) return restoreJob?.key === key ? restoreJob : undefined;
+  const supplier = overrides.restore?.time === restore.request ? overrides.restore.supplier : undefined;
+  if (supplier === undefined) return undefined;
+  const job = supplier.job?.key === key ? supplier.job : undefined;
+  // Each duration is measured on one clock.
+  const aliveMs = Date.parse(supplier.time) - Date.parse(restore.request);
+  if (now - Date.parse(restore.startTime) - aliveMs <= supplierMs) return job;
+  const message = 'The command that supplied the backups has exited. Run it again.';
+  return { ...job, key, failure: { kind: 'Failed', message } };
+}
+
+/** A probe has timed out only recently, so the state of the group is unknown. */
+export const hasRecentTimeout = ({ nodes, now }: GroupFacts): boolean =>
+  nodes.some(
+    (node) =>
+      (node.redis.state === 'silent' && !isLongGone(node, now)) ||
+      (node.host.state === 'silent' && now - (node.memory.hostSilentSince ?? now) <= blockedMs),
+  );
+
+export function isLongGone({ spec, data, memory }: NodeFacts, now: number): boolean {
+  if (spec === undefined) return true;
+  return data === undefined && now - (memory.toldOfWorkAt ?? memory.redisDownSince ?? now) > blockedMs;
+}
+
+/** The node whose data the group continues with. A restarted process is never trusted: it may have loaded any snapshot. */
+export function holderOf(
+  group: GroupFacts,
+  { original, loaded }: Restore,
+): { readonly node: NodeFacts; readonly state: 'intact' | 'unknown' | 'lost' } {
+  const { node: name, runId, replicationId } = loaded ?? original;
+  const node = nodeOf(group, name);
+  const { data, redis, replica } = node;
+  if (data === undefined) {
+    const hasExited = redis.state === 'refused' || redis.state === 'loading';
+    return { node, state: hasExited || isLongGone(node, group.now) ? 'lost' : 'unknown' };
+  }
+  const hasData =
+    replica === undefined
+      ? [data.replicationId, data.previousReplicationId].includes(replicationId)
+      : loaded !== undefined && replica.replicationId === replicationId && replica.link !== 'syncing';
+  return { node, state: data.runId === runId && hasData ? 'intact' : 'lost' };
+}

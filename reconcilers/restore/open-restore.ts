@@ -1,0 +1,80 @@
+import type { Restore, RestoreFailure } from '../../crd/requests/restore-request.ts';
+import type { Status } from '../../crd/status.ts';
+import { nodeOf } from '../facts/derive.ts';
+import { isDrained } from '../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { isoTime } from '../facts/iso-time.ts';
+import { epochOf } from '../facts/situation.ts';
+import { proofOfStop } from '../fencing/proofs.ts';
+import { hasRecentTimeout, holderAt } from './holders.ts';
+
+/** A request expires after this long, in ms: its annotation may stay for years. */
+const requestMs = 60_000;
+
+type Placement = Pick<Restore, 'original' | 'to' | 'members' | 'bytes' | 'fromEpoch'>;
+
+const refused = (message: string): RestoreFailure => ({ kind: 'Refused', message });
+
+/** The nodes of a restore that begins now, or why none may begin. */
+export function placement(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
+  const { spec, status, nodes } = group;
+  if (spec.redis.tls !== undefined) {
+    const message =
+      'With spec.redis.tls only single keys can be restored (--keys). For all data, put the file in the place of dump.rdb while the group is paused.';
+    return { kind: 'Unsupported', message };
+  }
+  if (spec.paused) return refused('The group is paused.');
+  if (status.transition !== undefined || status.drills?.open !== undefined)
+    return refused('A change of primary or a drill is running. Try again when it has finished.');
+  if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
+  const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
+  const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);
+  const standbys = replicas.filter((node) => !isDrained(group, node)).map(({ name }) => name);
+  const to = standbys.find((name) => name === (wanted ?? name));
+  if (primary === undefined || to === undefined)
+    return refused(
+      `A restore needs a standby that is in sync and not drained${wanted === undefined ? '' : `, and ${wanted} is not one`}. Such standbys now: ${standbys.join(', ') || 'none'}.`,
+    );
+  const unchecked = nodes.find((node) => mayRunPrograms(group, node) && node.activeUnits === undefined);
+  if (unchecked !== undefined)
+    return refused(`The host of ${unchecked.name} is unreachable, so its programs cannot be proved stopped.`);
+  return {
+    original: holderAt(from, primary),
+    to,
+    members: [from, ...replicas.map(({ name }) => name)],
+    bytes: primary.usedMemoryBytes,
+    fromEpoch: epochOf(status),
+  };
+}
+
+export const mayRunPrograms = (group: GroupFacts, node: NodeFacts): boolean =>
+  proofOfStop(node, group) === undefined;
+
+/** Records a new request, or its refusal. */
+export function withRequestedRestore(group: GroupFacts): Status {
+  const { status, overrides, now } = group;
+  if (overrides.restore === undefined) return status;
+  const { time: request, backup, node, directory, supplier } = overrides.restore;
+  const at = Date.parse(request);
+  const last = status.restores?.last;
+  if (Math.abs(now - at) > requestMs || (last !== undefined && at <= Date.parse(last.request))) return status;
+  const placed = placement(group, node);
+  if ('kind' in placed && hasRecentTimeout(group)) return status;
+  const time = isoTime(now);
+  if ('kind' in placed)
+    return {
+      ...status,
+      restores: { ...status.restores, last: { request, completionTime: time, failure: placed } },
+    };
+  const open: Restore = {
+    request,
+    ...(backup === undefined ? {} : { backup }),
+    ...(directory === undefined ? {} : { directory }),
+    ...(supplier === undefined ? {} : { supplied: true }),
+    ...placed,
+    startTime: time,
+    step: 'Prepare',
+    stepTime: time,
+  };
+  return { ...status, restores: { ...status.restores, open } };
+}

@@ -1,0 +1,74 @@
+import type { Restore } from '../../crd/requests/restore-request.ts';
+import type { Effect } from '../action.ts';
+import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
+import { nodeOf } from '../facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { othersThan } from '../facts/group-facts.ts';
+import { admitOnly } from '../plan/admission.ts';
+import type { Plan } from '../plan/plan.ts';
+import { endUnits } from '../plan/programs/unit-stop.ts';
+import { redisToStart } from '../primary/remedy.ts';
+import { holderOf, jobOf, membersOf } from './holders.ts';
+
+/** Replaces the ordinary plan while a restore is active. It never starts a program. */
+export function restorePlan(group: GroupFacts, restore: Restore): Plan {
+  if (group.spec.paused) return { actions: [] };
+  const stops = group.nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], group.now));
+  return { actions: [...stops, ...stepActions(group, restore)], retryInMs: 200 };
+}
+
+function stepActions(group: GroupFacts, restore: Restore): Effect[] {
+  const members = membersOf(group, restore);
+  // Both data sets are in the store by then, so whatever a server starts with does no harm.
+  const starts = members.flatMap((node) => redisToStart({ ...group, nodes: [node] }, node) ?? []);
+  switch (restore.step) {
+    case 'StopPrograms':
+      // Programs may write while they shut down.
+      return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : members.flatMap(close);
+    case 'Load':
+      return [...members.flatMap(close), ...load(group, restore), ...starts];
+    case 'Replicate':
+      return [...replicate(group, restore), ...starts];
+    default:
+      return [];
+  }
+}
+
+/** Saved in the config file, so that a server that restarts with an old snapshot accepts no write either. */
+function close({ name: node, data }: NodeFacts): Effect[] {
+  if (data === undefined || isClosedToWrites(data)) return [];
+  return [{ kind: 'applyConfig', node, settings: closedToWrites, replicationLogin: false }];
+}
+
+function load(group: GroupFacts, restore: Restore): Effect[] {
+  const { feed, failure } = jobOf(group, restore) ?? {};
+  const { name: node, data, replica } = nodeOf(group, restore.to);
+  if (feed === undefined || failure !== undefined || data === undefined) return [];
+  const { host, port } = feed;
+  const isLoading = replica?.of.host === host && replica.of.port === port;
+  return isLoading ? [] : [{ kind: 'loadBackup', node, source: { host, port } }];
+}
+
+function replicate(group: GroupFacts, restore: Restore): Effect[] {
+  const { node: holder, state } = holderOf(group, restore);
+  const { name: to, replica, memory } = holder;
+  if (state !== 'intact') return [];
+  if (replica !== undefined)
+    return [{ kind: 'promoteRestored', node: to, replicationId: replica.replicationId }];
+  const members = membersOf(group, restore);
+  const isSaved = memory.saved === true || memory.unwritable !== undefined;
+  return [
+    ...(isSaved ? [] : [{ kind: 'persistRole', node: to } as const]),
+    ...admitOnly(holder, members),
+    ...othersThan(members, holder)
+      .filter(({ data, follows }) => data !== undefined && follows !== to)
+      .map(
+        ({ name, primary }): Effect => ({
+          kind: 'repoint',
+          node: name,
+          to,
+          wasPrimary: primary !== undefined,
+        }),
+      ),
+  ];
+}

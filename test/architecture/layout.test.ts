@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { test } from 'node:test';
+import { type SourceFile, sourcesOf } from './source-files.ts';
+
+const root = join(import.meta.dirname, '..', '..');
+const sources = new Map(sourcesOf('controller').map((file) => [file.path, file]));
+const commands = sourcesOf('controller/cli');
+
+const resolved = ({ path }: SourceFile, specifier: string): string =>
+  specifier.startsWith('.') ? join(dirname(path), specifier) : specifier;
+
+/** A module, and all modules that it re-exports. */
+function withReexports(path: string): string[] {
+  const file = sources.get(path);
+  if (file === undefined) return [path];
+  const passedOn = /^export \{[^}]*\};/m.test(file.text)
+    ? file.imports
+    : [...file.text.matchAll(/^export (?:type )?(?:\*|\{)[^;]*?from '([^']+)'/gm)].map(
+        ([, from = '']) => from,
+      );
+  return [path, ...passedOn.flatMap((specifier) => withReexports(resolved(file, specifier)))];
+}
+
+const importsMatching = (files: readonly SourceFile[], forbidden: RegExp): string[] =>
+  files.flatMap((file) =>
+    file.imports
+      .flatMap((specifier) => withReexports(resolved(file, specifier)))
+      .filter((path) => forbidden.test(path))
+      .map((path) => `${file.path} imports ${path}`),
+  );
+
+test('commands import neither the Redis adapter nor ioredis, even through a re-export', () => {
+  const redis = /^ioredis|^controller\/(?:redis\/|connect-group|ports\/direct-client)/;
+  assert.deepEqual(importsMatching(commands, redis), []);
+});
+
+test('commands send no raw Redis commands', () => {
+  const raw = commands.filter(({ code }) => /\.direct\b|\bcallBuffer\b/.test(code));
+  assert.deepEqual(
+    raw.map(({ path }) => path),
+    [],
+  );
+});
+
+test('commands and operations reach a group only through its interface', () => {
+  // program.ts supplies the default of --file. adopt and setup create files for groups that do not exist yet.
+  const files = [...commands, ...sourcesOf('controller/operations')].filter(
+    ({ path }) => !/^controller\/cli\/(?:program\.ts|adopt\/|setup\/)/.test(path),
+  );
+  assert.deepEqual(importsMatching(files, /^@kubernetes|^controller\/(?:stores|access\/\w+)\//), []);
+});
+
+test('no source folder holds more than 25 files', () => {
+  const files = ['crd', 'reconcilers', 'controller', 'deploy']
+    .flatMap((top) => readdirSync(join(root, top), { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && entry.parentPath !== join(root, 'deploy/dist'));
+  const crowded = [...Map.groupBy(files, ({ parentPath }) => relative(root, parentPath))]
+    .filter(([, { length }]) => length > 25)
+    .map(([folder, { length }]) => `${folder}: ${length}`);
+  assert.deepEqual(crowded, []);
+});
+
+test('test/ has at most 12 folders', () => {
+  const folders = readdirSync(join(root, 'test'), { withFileTypes: true }).filter((entry) =>
+    entry.isDirectory(),
+  );
+  assert.ok(folders.length <= 12, folders.map(({ name }) => name).join(', '));
+});

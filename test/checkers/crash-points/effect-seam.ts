@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
+import type { FencePort } from '../../../controller/ports/fence.ts';
+import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
+import type { HostPort, LeaseTerms } from '../../../controller/ports/host.ts';
+import type { Endpoint, RedisNodePort } from '../../../controller/ports/redis-node.ts';
+import type { StorePort } from '../../../controller/ports/store.ts';
+import type { Outcome } from '../../../reconcilers/action.ts';
+import type { HostView, RedisView } from '../../../reconcilers/facts/observation.ts';
+import { HostDouble } from '../../support/fakes/host-double.ts';
+import type { Seams } from './open-controller.ts';
+import { recordName } from './record-name.ts';
+
+/** What stands between a controller and its ports. */
+export interface Between {
+  /** Carries out an effect, and what is to happen when it has taken place; the answer is given on only then. */
+  effect<T extends { readonly kind: string }>(name: string, act: () => Promise<T>): Promise<T>;
+  /** A look of the loop at one witness (not one that an action takes just before it acts). */
+  look<T>(witness: string, ask: () => Promise<T>): Promise<T>;
+}
+
+/** Every call that changes something goes through `between`, named as in `redis b promote`; so does every look. */
+export function seamsThrough(between: Between): Seams {
+  return {
+    store: (store) => storeThrough(between, store),
+    connect: (connect: ConnectGroup) => async (group, status) =>
+      (await connect(group, status)).map((node) => nodeThrough(between, node)),
+  };
+}
+
+function nodeThrough(between: Between, node: GroupNode): GroupNode {
+  const { name, host, fence } = node;
+  if (host === undefined) throw new Error(`${name} has no host: its looks could not be told apart`);
+  const looking = { now: false };
+  return {
+    ...node,
+    redis: redisThrough(between, { name, inner: node.redis, looking }),
+    host: hostThrough(between, { name, inner: host, looking }),
+    ...(fence === undefined ? {} : { fence: fenceThrough(between, name, fence) }),
+  };
+}
+
+/** Not only the order: it is over when the other machine has confirmed it. */
+function fenceThrough(between: Between, name: string, inner: FencePort): FencePort {
+  return {
+    powerOff: (withinMs) => between.effect(`fence ${name} powerOff`, () => inner.powerOff(withinMs)),
+    isOff: () => inner.isOff(),
+    powerOn: () => between.effect(`fence ${name} powerOn`, () => inner.powerOn()),
+    close: () => inner.close(),
+  };
+}
+
+/** Tells the looks of the loop from those of an action: the loop asks a node's Redis and host at once, an action only its Redis. */
+interface Looking {
+  now: boolean;
+}
+
+function redisThrough(
+  between: Between,
+  { name, inner, looking }: { name: string; inner: RedisNodePort; looking: Looking },
+): RedisNodePort {
+  const effect = <T extends { readonly kind: string }>(what: string, act: () => Promise<T>): Promise<T> =>
+    between.effect(`redis ${name} ${what}`, act);
+  return {
+    observe: async (): Promise<RedisView> => {
+      // The question to the host comes in the same turn.
+      await Promise.resolve();
+      const ask = () => inner.observe();
+      return looking.now ? between.look(`redis ${name}`, ask) : ask();
+    },
+    claim: (epoch) => effect('claim', () => inner.claim(epoch)),
+    position: () => inner.position(),
+    pauseWrites: (milliseconds) => effect('pauseWrites', () => inner.pauseWrites(milliseconds)),
+    resumeWrites: () => effect('resumeWrites', () => inner.resumeWrites()),
+    follow: (primary: Endpoint) => effect('follow', () => inner.follow(primary)),
+    promote: () => effect('promote', () => inner.promote()),
+    dropClients: () => effect('dropClients', () => inner.dropClients()),
+    persistConfig: () => effect('persistConfig', () => inner.persistConfig()),
+    admitReplicas: (replicas, runId) => effect('admitReplicas', () => inner.admitReplicas(replicas, runId)),
+    setGuard: (on) => effect('setGuard', () => inner.setGuard(on)),
+    setReplicationLogin: () => effect('setReplicationLogin', () => inner.setReplicationLogin()),
+    acceptPassword: () => effect('acceptPassword', () => inner.acceptPassword()),
+    setPasswordHash: (hash, isAccepted) =>
+      effect('setPasswordHash', async () => inner.setPasswordHash?.(hash, isAccepted) ?? assert.fail()),
+    retirePassword: () => effect('retirePassword', () => inner.retirePassword()),
+    // The adapter sends one after the other, too.
+    setConfig: (settings) =>
+      oneByOne(Object.entries(settings), ([key, value]) =>
+        effect(`setConfig ${key} ${value}`, () => inner.setConfig({ [key]: value })),
+      ),
+    endScript: () => effect('endScript', () => inner.endScript()),
+    startSave: () => effect('startSave', () => inner.startSave()),
+    savedFile: () => inner.savedFile(),
+    onLost: (listener) => inner.onLost(listener),
+    close: () => inner.close(),
+  };
+}
+
+function hostThrough(
+  between: Between,
+  { name, inner, looking }: { name: string; inner: HostPort; looking: Looking },
+): HostPort {
+  const effect = <T extends { readonly kind: string }>(what: string, act: () => Promise<T>): Promise<T> =>
+    between.effect(`host ${name} ${what}`, act);
+  const played: Partial<HostPort> = {
+    observe: async (lease?: LeaseTerms): Promise<HostView> => {
+      looking.now = true;
+      queueMicrotask(() => {
+        looking.now = false;
+      });
+      return between.look(`host ${name}`, () => inner.observe(lease));
+    },
+    startUnits: (units, epoch) =>
+      oneByOne(units, (unit) => effect(`startUnits ${unit}`, () => inner.startUnits([unit], epoch))),
+    stopUnits: (units, epoch) =>
+      oneByOne(units, (unit) => effect(`stopUnits ${unit}`, () => inner.stopUnits([unit], epoch))),
+    beginStop: (units, epoch) => effect('beginStop', () => inner.beginStop(units, epoch)),
+    order: (order, epoch) => effect(order, () => inner.order(order, epoch)),
+    copyAside: (order) => effect('copyAside', () => inner.copyAside(order)),
+  };
+  return Object.assign(new HostDouble(inner), played);
+}
+
+/** A controller may die between any two of them. */
+async function oneByOne<T>(items: readonly T[], act: (item: T) => Promise<Outcome>): Promise<Outcome> {
+  for (const item of items) {
+    const outcome = await act(item);
+    if (outcome.kind !== 'done') return outcome;
+  }
+  return { kind: 'done' };
+}
+
+function storeThrough(between: Between, inner: StorePort): StorePort {
+  return {
+    start: (onChange) => inner.start(onChange),
+    keys: () => inner.keys(),
+    get: (key) => inner.get(key),
+    rejected: (key) => inner.rejected(key),
+    claim: (key) => inner.claim(key),
+    letGo: (key) => inner.letGo(key),
+    writeStatus: (key, status, version) =>
+      between.effect(recordName(inner.get(key)?.status ?? {}, status), () =>
+        inner.writeStatus(key, status, version),
+      ),
+    stop: () => inner.stop(),
+  };
+}

@@ -1,0 +1,40 @@
+import type { Status } from '../../../crd/status.ts';
+import { seamsThrough } from './effect-seam.ts';
+import { openController } from './open-controller.ts';
+import type { Looks } from './replayed-looks.ts';
+import { ReplayedLooks } from './replayed-looks.ts';
+import { passOf, RestWatch } from './rest-watch.ts';
+
+/**
+ * Runs a controller in this process until it has nothing left to do. Used to prepare a group, and as the successor of a killed
+ * controller. `old`: answers that its first look gets in place of the real ones. `arrived`: resolves when the result shows at
+ * the servers.
+ */
+export async function settle(
+  folder: string,
+  goal: (status: Status) => boolean,
+  act: { readonly old?: Looks; readonly arrived?: () => Promise<void> } = {},
+): Promise<void> {
+  const rest = new RestWatch();
+  const looks = new ReplayedLooks(act.old);
+  const seams = seamsThrough({
+    effect: (_name, carryOut) => carryOut(),
+    look: (witness, ask) => looks.answer(witness, ask),
+  });
+  const { controller, close } = openController(
+    folder,
+    (event) => {
+      const pass = passOf(event);
+      if (pass !== undefined) rest.note(pass);
+    },
+    seams,
+  );
+  try {
+    await controller.start();
+    await act.arrived?.();
+    await rest.atRest(goal);
+  } finally {
+    await close();
+    rest.close();
+  }
+}

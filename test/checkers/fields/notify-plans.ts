@@ -1,0 +1,90 @@
+import type { SinkKind } from '../../../crd/spec/notify-spec.ts';
+import { put } from './document-edit.ts';
+import type { FieldPlan } from './field-plan.ts';
+import { secretPlans } from './secret-plans.ts';
+
+/** The simulated world has nobody to tell: what the sinks get is tried with real and played services. */
+const elsewhere = { test: 'test/controller/notify/services.test.ts', shows: 'what each service gets' };
+
+const from = { env: 'URL' };
+/** One valid sink of each kind. */
+const whole = {
+  webhook: { urlFrom: from },
+  slack: { urlFrom: from },
+  discord: { urlFrom: from },
+  telegram: { tokenFrom: from, chatId: '-1' },
+  ntfy: { urlFrom: from },
+  pagerduty: { routingKeyFrom: from },
+  alertmanager: { urlFrom: from },
+  email: { smtpFrom: from, to: ['ops@example.org'] },
+  postgres: { connectionFrom: from, statement: 'UPDATE t SET s = $role WHERE u = $unit' },
+  ping: { urlFrom: from },
+} satisfies Record<SinkKind, object>;
+
+const secret = (kind: SinkKind, field: string): FieldPlan[] =>
+  secretPlans(`notify[0].${kind}.${field}`, elsewhere, put('notify', [{ [kind]: whole[kind] }])).map(
+    (plan) => ({
+      ...plan,
+      field: plan.field.replace('[0]', '[]'),
+    }),
+  );
+
+/** A field of one kind of sink, or of every sink. */
+function plain(
+  [kind, field]: readonly [kind: SinkKind, field: string],
+  good: readonly unknown[],
+  [wrong, says]: readonly [value: unknown, says: RegExp],
+  place: 'inside' | 'beside' = 'inside',
+): FieldPlan {
+  const given = (value: unknown) =>
+    put('notify', [
+      place === 'inside'
+        ? { [kind]: { ...whole[kind], [field]: value } }
+        : { [kind]: whole[kind], [field]: value },
+    ]);
+  const path = place === 'inside' ? `${kind}.${field}` : field;
+  const isList = Array.isArray(good[0]);
+  return {
+    field: `notify[].${path}${isList ? '[]' : ''}`,
+    valid: good.map((value) => ({ what: JSON.stringify(value), edit: given(value) })),
+    invalid: [{ what: JSON.stringify(wrong), edit: given(wrong), at: `notify[0].${path}`, says }],
+    elsewhere,
+  };
+}
+
+const kinds = [['PrimaryChanged'], ['ActionNeeded', 'ProgramTrouble']];
+
+export const notifyPlans: readonly FieldPlan[] = [
+  plain(['slack', 'name'], ['phone', 'night'], ['My Phone', /lower-case/], 'beside'),
+  plain(['slack', 'on'], kinds, ['PrimaryChanged', /must be a list/], 'beside'),
+  plain(['slack', 'true'], kinds, ['PrimaryChanged', /must be a list/], 'beside'),
+  plain(['slack', 'afterSeconds'], [0, 600], [-1, /at least 0/], 'beside'),
+  ...secret('webhook', 'urlFrom'),
+  ...secret('webhook', 'secretFrom'),
+  ...secret('slack', 'urlFrom'),
+  ...secret('discord', 'urlFrom'),
+  ...secret('telegram', 'tokenFrom'),
+  plain(['telegram', 'chatId'], ['-1001', '@ops'], ['the chat', /must be a number in quotes/]),
+  plain(
+    ['telegram', 'server'],
+    ['http://127.0.0.1:8081', 'https://bots.example.org'],
+    ['bots', /must be a URL/],
+  ),
+  ...secret('ntfy', 'urlFrom'),
+  ...secret('ntfy', 'tokenFrom'),
+  ...secret('pagerduty', 'routingKeyFrom'),
+  plain(['pagerduty', 'server'], ['https://events.eu.pagerduty.com', 'http://a'], ['eu', /must be a URL/]),
+  ...secret('alertmanager', 'urlFrom'),
+  ...secret('email', 'smtpFrom'),
+  plain(['email', 'to'], [['a@example.org'], ['a@example.org', 'b@example.org']], ['a@b', /must be a list/]),
+  plain(['email', 'from'], ['a@example.org', 'b@example.org'], ['me', /must be an e-mail address/]),
+  ...secret('postgres', 'connectionFrom'),
+  plain(
+    ['postgres', 'statement'],
+    ['UPDATE t SET s = $role', 'UPDATE t SET e = $epoch WHERE u = $unit'],
+    ['UPDATE t SET s = $bot', /uses \$bot, but there are only/],
+  ),
+  ...secret('ping', 'urlFrom'),
+  plain(['ping', 'everySeconds'], [10, 300], [5, /at least 10/]),
+  plain(['ping', 'onlyWhenReady'], [true, false], ['yes', /true or false/]),
+];

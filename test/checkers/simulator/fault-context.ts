@@ -1,0 +1,115 @@
+import type { Chance } from './chance.ts';
+import type { ControllerSeat } from './controller-seat.ts';
+import type { Judge } from './judge.ts';
+import type { Network } from './network.ts';
+import type { SimStore } from './sim-store.ts';
+import type { Stage } from './stage.ts';
+
+export interface FaultTerms {
+  readonly chance: Chance;
+  /** Drawn apart: the other draws of a seed stay what they were. */
+  readonly mistakes: Chance;
+  readonly network: Network;
+  readonly store: SimStore;
+  readonly judge: Judge;
+  readonly seats: readonly ControllerSeat[];
+  readonly note: (words: string) => void;
+}
+
+/** One kind of fault. Most kinds hit the node of that name. */
+export type Fault = (name: string) => void;
+
+/** The repairs that are still due, and whether all faults have stopped. */
+interface Repairs {
+  readonly due: Set<() => void>;
+  areOver: boolean;
+}
+
+/** The parts that all faults use, and the repairs that are due. */
+export class FaultContext {
+  readonly chance: Chance;
+  readonly network: Network;
+  readonly store: SimStore;
+  readonly judge: Judge;
+  readonly seats: readonly ControllerSeat[];
+  readonly stage: Stage;
+  readonly #note: (words: string) => void;
+  readonly #terms: FaultTerms;
+  readonly #repairs: Repairs;
+  /** How long a fault lasts (ms); undefined: chance decides. */
+  readonly #lasts: (() => number) | undefined;
+
+  constructor(
+    terms: FaultTerms,
+    repairs: Repairs = { due: new Set(), areOver: false },
+    lasts?: () => number,
+  ) {
+    this.#terms = terms;
+    this.#repairs = repairs;
+    this.#lasts = lasts;
+    this.chance = terms.chance;
+    this.network = terms.network;
+    this.store = terms.store;
+    this.judge = terms.judge;
+    this.seats = terms.seats;
+    this.stage = terms.network.stage;
+    this.#note = terms.note;
+  }
+
+  /** A scenario says what happens: nothing is left to chance. */
+  get isPlayed(): boolean {
+    return this.#lasts !== undefined;
+  }
+
+  get isMended(): boolean {
+    return this.#repairs.due.size === 0;
+  }
+
+  note(words: string): void {
+    this.#note(`* ${words}`);
+  }
+
+  /** The same context, but every fault lasts that long (ms). */
+  lasting(milliseconds: number): FaultContext {
+    return new FaultContext(this.#terms, this.#repairs, () => milliseconds);
+  }
+
+  /** The same context with another length of faults, unless a scenario has set one. */
+  lastingAbout(milliseconds: () => number): FaultContext {
+    return new FaultContext(this.#terms, this.#repairs, this.#lasts ?? milliseconds);
+  }
+
+  /** Repairs mostly within seconds or minutes, seldom at once or after a long time. */
+  mendLater(repair: () => void): void {
+    if (this.#lasts !== undefined) {
+      this.mendAfter(this.#lasts(), repair);
+      return;
+    }
+    const { chance } = this;
+    const lot = chance.unit();
+    if (lot < 0.15) this.mendAfter(chance.scaled(1, 1_000), repair);
+    else if (lot < 0.55) this.mendAfter(chance.scaled(1_000, 10_000), repair);
+    else if (lot < 0.93) this.mendAfter(chance.scaled(10_000, 120_000), repair);
+    else this.mendAfter(chance.scaled(120_000, 1_200_000), repair);
+  }
+
+  mendAfter(milliseconds: number, repair: () => void): void {
+    const once = (): void => {
+      if (this.#repairs.due.delete(once)) repair();
+    };
+    this.#repairs.due.add(once);
+    this.network.time.after(milliseconds, once);
+  }
+
+  /** Waits for something that a fault depends on, for 10 s at most. */
+  onceSo(isSo: () => boolean, then: () => void, leftMs = 10_000): void {
+    if (this.#repairs.areOver || leftMs <= 0) return;
+    if (isSo()) then();
+    else this.network.time.after(10, () => this.onceSo(isSo, then, leftMs - 10));
+  }
+
+  mendAll(): void {
+    this.#repairs.areOver = true;
+    for (const repair of [...this.#repairs.due]) repair();
+  }
+}

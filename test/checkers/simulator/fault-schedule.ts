@@ -1,0 +1,131 @@
+import type { Chance } from './chance.ts';
+import { dataFaultKinds } from './data-faults.ts';
+import type { Fault, FaultTerms } from './fault-context.ts';
+import { FaultContext } from './fault-context.ts';
+import type { FaultKind } from './faults.ts';
+import { faultsUnder } from './faults.ts';
+import { start } from './node-faults.ts';
+import type { ScenarioEvent } from './scenario.ts';
+
+/** Kinds that only scenarios use, or that are drawn apart: another kind in the draw would change every seed. */
+const onlyInScenarios: readonly string[] = [
+  'crashLate',
+  'stopSlowly',
+  'byHand',
+  'releaseBacklog',
+  'removeUnit',
+  'holdUnit',
+  'mistake',
+  ...dataFaultKinds,
+];
+
+/** Faults of the machines, controllers and store, drawn by chance. Each is repaired after a while. */
+export class FaultSchedule {
+  readonly #context: FaultContext;
+  readonly #mistakes: Chance;
+  readonly #faults: Readonly<Record<FaultKind, Fault>>;
+  /** Some kinds never happen in a seed, others often: a mix of everything would look the same in all of them. */
+  readonly #likely: readonly FaultKind[];
+  faults = 0;
+  #isOver = false;
+
+  constructor(terms: FaultTerms) {
+    const context = new FaultContext(terms);
+    this.#context = context;
+    this.#mistakes = terms.mistakes;
+    this.#faults = faultsUnder(context);
+    const { chance } = terms;
+    const drawn = Object.entries(this.#faults).filter(([kind]) => !onlyInScenarios.includes(kind));
+    const chosen = drawn.flatMap(([kind]) =>
+      chance.happens(0.35) ? [] : Array<FaultKind>(1 + chance.below(4)).fill(kind as FaultKind),
+    );
+    this.#likely = chosen.length === 0 ? ['crash'] : chosen;
+  }
+
+  begin(): void {
+    this.#later();
+    if (this.#mistakes.happens(0.3)) this.#mistakeLater();
+  }
+
+  /** Plays the faults of a scenario, and no others. */
+  play(events: readonly ScenarioEvent[]): void {
+    const { network } = this.#context;
+    for (const { at, fault, node = '', lasts = 0 } of events)
+      network.time.after(at * 1000, () => {
+        if (this.#isOver) return;
+        this.#count(fault);
+        faultsUnder(this.#context.lasting(lasts * 1000))[fault](node);
+      });
+  }
+
+  /** Ends all faults: links are whole, machines are on, processes run. */
+  end(): void {
+    const { network, stage, store, seats } = this.#context;
+    this.#isOver = true;
+    this.#context.mendAll();
+    network.isStormy = false;
+    for (const machine of stage.machines.values()) {
+      machine.leaving = undefined;
+      stage.power(machine.name, true);
+      start(this.#context, stage.server(machine.name));
+    }
+    for (const seat of seats) {
+      seat.process.freezeAtSend = undefined;
+      seat.process.killAfter = undefined;
+      seat.process.thaw();
+      seat.start();
+    }
+    if (store.spec.paused || store.spec.failover.mode === 'Manual')
+      store.edit({ paused: false, failover: { ...store.spec.failover, mode: 'Automatic' } });
+  }
+
+  /** In bursts, so that they meet each other and the work that they cause; with quiet times in between. */
+  #gapMs(): number {
+    const { chance } = this.#context;
+    const pace = chance.unit();
+    if (pace < 0.4) return chance.scaled(1, 5_000);
+    if (pace < 0.65) return chance.scaled(5_000, 60_000);
+    return chance.scaled(60_000, 5_400_000);
+  }
+
+  #later(): void {
+    this.#context.network.time.after(this.#gapMs(), () => {
+      if (this.#isOver) return;
+      this.#befall();
+      this.#later();
+    });
+  }
+
+  /** Where operators edit the document by hand; mostly somebody restarts the controller, too. */
+  #mistakeLater(): void {
+    const { network } = this.#context;
+    network.time.after(this.#mistakes.scaled(600_000, 20_000_000), () => {
+      if (this.#isOver) return;
+      this.#count('mistake');
+      const lastsMs = this.#mistakes.scaled(5_000, 3_600_000);
+      const { mistake, kill } = faultsUnder(this.#context.lasting(lastsMs));
+      mistake('');
+      if (this.#mistakes.happens(0.7))
+        network.time.after(this.#mistakes.between(0, lastsMs), () => this.#isOver || kill(''));
+      this.#mistakeLater();
+    });
+  }
+
+  #befall(): void {
+    const { chance, stage } = this.#context;
+    if (chance.happens(0.05)) this.#context.store.backUp();
+    // Every now and then a server saves what it has.
+    for (const server of stage.servers.values())
+      if (server.process === 'running' && server.link !== 'syncing' && chance.happens(0.3))
+        server.snapshot = server.data;
+    const name = chance.pick(stage.options.names) ?? '';
+    const kind = chance.pick(this.#likely) ?? 'crash';
+    this.#count(kind);
+    this.#faults[kind](name);
+  }
+
+  #count(kind: FaultKind): void {
+    this.faults += 1;
+    this.#context.judge.confirmed.beforeFault(kind, this.#context.isMended);
+  }
+}

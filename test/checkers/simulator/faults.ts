@@ -1,0 +1,39 @@
+import type { ControllerFaultKind } from './controller-faults.ts';
+import { controllerFaults } from './controller-faults.ts';
+import { type DataFaultKind, dataFaults } from './data-faults.ts';
+import type { DifferenceKind } from './differences.ts';
+import { differences } from './differences.ts';
+import type { EditKind } from './edits.ts';
+import { edits } from './edits.ts';
+import type { Fault, FaultContext } from './fault-context.ts';
+import type { MaintenanceKind } from './maintenance.ts';
+import { maintenance } from './maintenance.ts';
+import type { NodeFaultKind } from './node-faults.ts';
+import { nodeFaults } from './node-faults.ts';
+import type { SuccessionKind } from './successions.ts';
+import { successions } from './successions.ts';
+import type { WireFaultKind } from './wire-faults.ts';
+import { wireFaults } from './wire-faults.ts';
+
+export type FaultKind =
+  | DataFaultKind
+  | DifferenceKind
+  | SuccessionKind
+  | MaintenanceKind
+  | NodeFaultKind
+  | WireFaultKind
+  | ControllerFaultKind
+  | EditKind;
+
+export function faultsUnder(context: FaultContext): Readonly<Record<FaultKind, Fault>> {
+  return {
+    ...differences(context),
+    ...successions(context),
+    ...maintenance(context),
+    ...nodeFaults(context),
+    ...wireFaults(context),
+    ...controllerFaults(context),
+    ...edits(context),
+    ...dataFaults(context),
+  };
+}

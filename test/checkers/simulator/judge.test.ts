@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { judgedStage } from './judged-stage.ts';
+
+/** a hands over to b, and takes writes as a replica, too: somebody has set that so long (ms) after the last look. */
+function ruleBrokenWhenSet(afterLook: number): string | undefined {
+  const { stage, store, judge } = judgedStage({ names: ['a', 'b'], writesPerSecond: 0 });
+  const [a, b] = [stage.server('a'), stage.server('b')];
+  const startTime = '2026-01-01T00:00:00Z';
+  const change = { kind: 'Switchover', step: 'HandOver', cause: 'Requested' } as const;
+  const transition = { ...change, from: 'a', to: 'b', epoch: 2, fromEpoch: 1, startTime };
+  store.status = { currentPrimary: 'a', epoch: 2, transition };
+  stage.follow(b, 'a');
+  stage.settle(stage.now + 60_000);
+  for (const name of ['a', 'b']) judge.sights.heardAt.set(name, stage.now);
+  a.config['replica-read-only'] = 'no';
+  a.changedAt = stage.now + afterLook;
+  judge.following(a, 'b', '@1');
+  return judge.violation?.rule;
+}
+
+test('a setting that somebody changes between the last look and the handover is not held against the controller (seed 10113)', () => {
+  assert.equal(ruleBrokenWhenSet(200), undefined);
+  assert.equal(ruleBrokenWhenSet(-200), 'S2');
+});
+
+/** b is promoted over a, which is cut off: a replica outside the spec came to a so long (ms) after anybody last saw a. */
+function ruleBrokenByStranger(afterLook: number): string | undefined {
+  const { stage, store, judge } = judgedStage({ names: ['a', 'b'], writesPerSecond: 0 });
+  const [a, b] = [stage.server('a'), stage.server('b')];
+  stage.follow(b, 'a');
+  stage.settle(stage.now + 60_000);
+  const redisUnit = plainUnit('redis-server.service', 'running');
+  const host = { state: 'answers', bootId: 'boot', epoch: 1, units: [], redisUnit } as const;
+  const nodes = [{ name: 'a', redis: { state: 'silent' } as const, host }];
+  judge.sights.looked('@1', { nodes }, { at: stage.now, servers: stage.servers });
+  judge.sights.heardAt.set('a', stage.now);
+  a.config = { ...a.config, 'min-replicas-to-write': '1', 'min-replicas-max-lag': '3' };
+  a.strangerSince = stage.now + afterLook;
+  for (const other of ['b', '@1']) stage.cut('a', other, true);
+  for (let second = 0; second < 20; second += 1) {
+    stage.settle(stage.now + 1_000);
+    judge.settled();
+  }
+  const change = { kind: 'Failover', step: 'Promote', cause: 'PrimaryHostDown' } as const;
+  const transition = {
+    ...change,
+    from: 'a',
+    to: 'b',
+    epoch: 2,
+    fromEpoch: 1,
+    startTime: '2026-01-01T00:00:00Z',
+  };
+  store.status = { currentPrimary: 'a', epoch: 2, transition };
+  judge.promoting(b, '@1');
+  stage.raise(b, 'controller');
+  for (let look = 0; look < 10; look += 1) stage.settle(stage.now + 100);
+  return judge.violation?.rule;
+}
+
+test('a replica outside the spec that comes to a primary which is cut off already is nobody’s fault (seed 40181)', () => {
+  assert.equal(ruleBrokenByStranger(10_000), undefined);
+  assert.equal(ruleBrokenByStranger(-10_000), 'overlap');
+});

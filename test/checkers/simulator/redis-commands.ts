@@ -1,0 +1,240 @@
+import type { Answer, Command } from '../../../controller/redis/transport/connection.ts';
+import type { AttachedReplica, RedisView } from '../../../reconcilers/facts/observation.ts';
+import { admit, guardView, saveGuard, setGuard } from '../../support/world/sim-guard.ts';
+import { integrityView } from '../../support/world/sim-integrity.ts';
+import { toldOffset } from './history.ts';
+import type { Server, ServerConnection } from './server.ts';
+import { endSave, goOn, isBusy, isThere } from './server.ts';
+import type { Stage } from './stage.ts';
+
+export const redisPort = 6379;
+
+/** Told of what a controller's commands do, before they do it. */
+export interface CommandWatcher {
+  /** REPLICAOF host port */
+  following(server: Server, to: string, by: string): void;
+  /** REPLICAOF NO ONE */
+  promoting(server: Server, by: string): void;
+  /** CONFIG REWRITE: an fsync on the main thread. */
+  rewriting(server: Server): void;
+  /** Any command that changes a server. */
+  effect(words: string): void;
+}
+
+const ok: Answer = { value: 'OK' };
+const saveBusy: Answer = { error: 'ERR Background save already in progress' };
+
+/** What a simulated Redis does with a command of a controller's. `look` and `info` are answered without their text. */
+export class RedisCommands {
+  readonly #stage: Stage;
+  readonly #watcher: CommandWatcher;
+
+  constructor(stage: Stage, watcher: CommandWatcher) {
+    this.#stage = stage;
+    this.#watcher = watcher;
+  }
+
+  execute(
+    server: Server,
+    [name, ...words]: Command,
+    { from, by }: { from: ServerConnection; by: string },
+  ): Answer {
+    endSave(server, this.#stage.now);
+    if (isBusy(server, this.#stage.now)) return this.#busy(server, [name, ...words], by);
+    if (server.process === 'loading') return loading(name, this.#stage.now - server.loadedAt + server.loadMs);
+    switch (name) {
+      case 'look':
+        server.askedAt = this.#stage.now;
+        if (server.role === 'primary') this.#stage.unseenPromotions.delete(server.data.segment.id);
+        return { value: this.#view(server) };
+      case 'info':
+        return words[0] === 'persistence' && server.saving !== undefined
+          ? saveBusy
+          : { value: positionOf(server) };
+      case 'client':
+        return this.#client(server, words, { from, by });
+      case 'replicaof':
+        return this.#replicaof(server, words, by);
+      case 'config':
+        return this.#config(server, words, by);
+      case 'bgsave':
+        this.#watcher.effect(`${by}: ${server.name} BGSAVE`);
+        if (server.saving !== undefined) return saveBusy;
+        server.saving = { data: server.data, doneAt: this.#stage.now + server.saveMs };
+        return ok;
+      case 'script':
+        return { error: 'NOTBUSY No scripts in execution right now.' };
+      case 'admit': {
+        const [runId = '', ...replicas] = words.map(String);
+        this.#watcher.effect(`${by}: ${server.name} admits [${replicas}]`);
+        return admit(server, replicas, runId).kind === 'done' ? ok : { error: 'ERR it has restarted' };
+      }
+      case 'guard':
+        this.#watcher.effect(`${by}: ${server.name} guard ${words[0]}`);
+        setGuard(server, words[0] === 'on');
+        return ok;
+      case 'acl':
+        this.#watcher.effect(`${by}: ${server.name} ACL`);
+        return ok;
+      default:
+        return { error: `ERR unknown command '${name}'` };
+    }
+  }
+
+  /** Redis: "You can only call SCRIPT KILL or SHUTDOWN NOSAVE." */
+  #busy(server: Server, [name, verb]: Command, by: string): Answer {
+    if (name === 'look') return { value: { state: 'busy' } satisfies RedisView };
+    if (name !== 'script' || verb !== 'KILL') return { error: 'BUSY Redis is busy running a script.' };
+    if (server.hung.hasWritten) return { error: 'UNKILLABLE The script has already written something.' };
+    this.#watcher.effect(`${by}: ${server.name} SCRIPT KILL`);
+    goOn(server, this.#stage.now);
+    return ok;
+  }
+
+  #replicaof(server: Server, [host, port]: readonly (string | number)[], by: string): Answer {
+    const promotes = host === 'NO';
+    this.#watcher.effect(`${by}: ${server.name} REPLICAOF ${host} ${promotes ? 'ONE' : port}`);
+    if (promotes) {
+      this.#watcher.promoting(server, by);
+      this.#stage.raise(server, 'controller');
+      return ok;
+    }
+    this.#watcher.following(server, String(host), by);
+    this.#stage.follow(server, String(host));
+    return ok;
+  }
+
+  #config(server: Server, [verb, name, value]: readonly (string | number)[], by: string): Answer {
+    this.#watcher.effect(`${by}: ${server.name} CONFIG ${verb} ${name ?? ''} ${value ?? ''}`);
+    if (verb === 'REWRITE') {
+      this.#watcher.rewriting(server);
+      if (!server.isConfigWritable) return { error: 'ERR Rewriting config file: Permission denied' };
+      server.savedRole = { role: server.role, of: server.of };
+      server.savedConfig = { ...server.config };
+      saveGuard(server);
+    } else server.config[String(name)] = String(value);
+    return ok;
+  }
+
+  #client(
+    server: Server,
+    [verb, ...words]: readonly (string | number)[],
+    { from, by }: { from: ServerConnection; by: string },
+  ): Answer {
+    const { now } = this.#stage;
+    switch (verb) {
+      case 'SETNAME':
+        from.name = String(words[0]);
+        return ok;
+      case 'LIST':
+        return { value: listed(server) };
+      case 'KILL':
+        return this.#kill(server, words, by);
+      case 'PAUSE':
+        this.#watcher.effect(`${by}: ${server.name} CLIENT PAUSE ${words[0]}`);
+        server.pausedUntil = Math.max(server.pausedUntil, now + Number(words[0]));
+        return ok;
+      default:
+        this.#watcher.effect(`${by}: ${server.name} CLIENT ${verb}`);
+        if (verb === 'UNPAUSE') server.pausedUntil = 0;
+        return ok;
+    }
+  }
+
+  /** CLIENT KILL ID n ends a controller's connection; TYPE is about clients, which come back at once. */
+  #kill(server: Server, [what, id]: readonly (string | number)[], by: string): Answer {
+    if (what !== 'ID') {
+      this.#watcher.effect(`${by}: ${server.name} CLIENT KILL ${what} ${id}`);
+      return ok;
+    }
+    const connection = server.connections.get(Number(id));
+    if (connection === undefined) return ok;
+    server.connections.delete(Number(id));
+    connection.onEnd();
+    return ok;
+  }
+
+  #view(server: Server): RedisView {
+    const { data, former } = server;
+    const { now } = this.#stage;
+    const common = {
+      state: 'answers' as const,
+      runId: `${server.name}#${server.incarnation}`,
+      configFile: '/etc/redis/redis.conf',
+      replicationId: data.segment.id,
+      ...(former === undefined
+        ? {}
+        : { previousReplicationId: former.id, previousEndOffset: former.end - data.segment.zero }),
+      offset: toldOffset(data),
+      keys: data.offset,
+      ...appendOnlyOf(server),
+      ...integrityView(server),
+      usedMemoryBytes: 1_000_000,
+      ...(server.isTooSmall ? { maxMemoryBytes: 500_000 } : {}),
+      ...(server.saving === undefined ? {} : { isSaving: true }),
+      diskFailing: server.isDiskFailing,
+      config: { ...server.config },
+      ...guardView(server),
+      otherAgent: false,
+      priority: 100,
+    };
+    if (server.role === 'primary') return { ...common, role: 'primary', replicas: this.#replicasOf(server) };
+    const since = (at: number): number => Math.floor((now - at) / 1000);
+    return {
+      ...common,
+      role: 'replica',
+      of: { host: server.of ?? '', port: redisPort },
+      link: server.link,
+      ...(server.link === 'down' && server.linkLostAt !== undefined
+        ? { linkDownSeconds: since(server.linkLostAt) }
+        : {}),
+      ...(server.heardAt === 0 ? {} : { lastIoSeconds: since(server.heardAt) }),
+    };
+  }
+
+  /** A silent one stays on the list until its socket is closed, as in Redis. */
+  #replicasOf(server: Server): AttachedReplica[] {
+    const listed: AttachedReplica[] = [];
+    for (const other of this.#stage.servers.values()) {
+      const heard = server.acknowledgedAt.get(other.name);
+      const attached = other.role === 'replica' && other.of === server.name && other.link !== 'down';
+      if (heard === undefined || !attached || !isThere(other)) continue;
+      listed.push({
+        host: other.name,
+        port: redisPort,
+        state: other.link === 'up' ? 'online' : 'syncing',
+        offset: toldOffset(other.data),
+        lagSeconds: Math.floor((this.#stage.now - heard) / 1000),
+      });
+    }
+    if (server.acknowledgedAt.has('stranger'))
+      listed.push({
+        host: 'stranger',
+        port: redisPort,
+        state: 'online',
+        offset: toldOffset(server.data),
+        lagSeconds: 0,
+      });
+    return listed;
+  }
+}
+
+/** INFO and CLIENT are answered while the data set is loaded; the rest is not. */
+function loading(name: Command[0] | undefined, uptimeMs: number): Answer {
+  if (name === 'look')
+    return { value: { state: 'loading', uptimeSeconds: Math.floor(uptimeMs / 1000) } satisfies RedisView };
+  return name === 'client' ? ok : { error: 'LOADING Redis is loading the dataset in memory' };
+}
+
+function positionOf({ role, data, integrity: { errorReplies } }: Server): unknown {
+  return { role, replicationId: data.segment.id, offset: toldOffset(data), errorReplies };
+}
+
+/** INFO persistence; what is in the file beside the writes is passed over. */
+function appendOnlyOf({ data, appendOnly }: Server): { aofBytes?: number } {
+  return appendOnly === undefined ? {} : { aofBytes: data.offset };
+}
+
+function listed(server: Server): string {
+  return [...server.connections.values()].map(({ id, name }) => `id=${id} name=${name}`).join('\n');
+}

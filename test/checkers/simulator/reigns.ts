@@ -1,0 +1,88 @@
+import type { Status } from '../../../crd/status.ts';
+import type { Bench } from './bench.ts';
+import { missingFrom } from './history.ts';
+import type { Witnesses } from './outages.ts';
+import { Outages } from './outages.ts';
+import type { Server } from './server.ts';
+import { isPlannedChange } from './transitions.ts';
+
+/**
+ * How old (ms) a decision may be when its order arrives: it is recorded first, the epoch is claimed, the old primary is
+ * fenced. An outage that was over for no longer than this was there when the controller decided.
+ */
+const decisionMs = 8_000;
+
+/**
+ * A healthy primary stays primary. Healthy is one that
+ * - is on record as the primary, and answers as one (nobody demoted it by hand),
+ * - holds all that the node holds which would replace it,
+ * - is in service, or was out of it for less than the policy puts up with: `stoppedGraceSeconds` after a clean stop (and
+ *   after any end where no host tells one from the other), `unreachableAfterSeconds` while it hangs or nobody reaches it,
+ *   `blockedAfterSeconds` while its process works and answers nobody, half of that while it says itself that it loads or is
+ *   busy.
+ * No controller may stop it, switch it off, or promote another node over it, unless somebody asked for that.
+ */
+export class Reigns {
+  readonly #bench: Bench;
+  readonly #outages: Outages;
+  /** Whom somebody asked for when the open change was decided on: a failover takes the request for answered. */
+  #asked: string | undefined;
+  /** Who held more than the old primary when the open change was recorded. It may copy that one before the order arrives. */
+  #held: string | undefined;
+
+  constructor(bench: Bench, witnesses: () => Witnesses) {
+    this.#bench = bench;
+    this.#outages = new Outages(bench.stage, witnesses, (ill) => {
+      const { unreachableAfterSeconds, stoppedGraceSeconds, blockedAfterSeconds } = bench.store.spec.failover;
+      if (ill === 'hung' || ill === 'unreachable') return unreachableAfterSeconds * 1000;
+      if (ill === 'blocked') return blockedAfterSeconds * 1000;
+      if (ill === 'busy' || ill === 'loading') return blockedAfterSeconds * 500;
+      return ill === 'crashed' && witnesses().hasHosts ? 0 : stoppedGraceSeconds * 1000;
+    });
+  }
+
+  /** To be called whenever the stage has settled. */
+  settled(): void {
+    this.#outages.settled();
+  }
+
+  recorded(before: Status, { transition }: Status): void {
+    if (transition === undefined) return;
+    const { from = transition.to, to } = transition;
+    const { stage } = this.#bench;
+    this.#held = missingFrom(stage.server(from).data, stage.server(to).data) > 0 ? to : undefined;
+    // Recorded again under a newer epoch, it is the same change.
+    if (to === before.transition?.to) return;
+    const { spec, annotations } = this.#bench.store;
+    const isFailback = annotations['understudy.dev/failback'] === String(before.epoch ?? 0);
+    this.#asked = spec.primary !== before.lastRequestedPrimary || isFailback ? spec.primary : undefined;
+  }
+
+  promoting(server: Server, by: string): void {
+    const { stage, store } = this.#bench;
+    // A power cut came right after a handover, before that was recorded: the old primary is the one on record.
+    if (store.status.currentPrimary === server.name) return;
+    const from = store.status.transition?.from ?? store.status.currentPrimary;
+    if (from === undefined || from === server.name || this.#asked === server.name) return;
+    if (this.#held === server.name) return;
+    const old = stage.server(from);
+    if (missingFrom(old.data, server.data) > 0) return;
+    this.#judge(old, `${by} promotes ${server.name}`);
+  }
+
+  /** Its Redis is stopped, or its machine switched off. */
+  ending(name: string, by: string): void {
+    const { stage, store } = this.#bench;
+    if (store.status.currentPrimary === name) this.#judge(stage.server(name), `${by} ends ${name}'s Redis`);
+    this.#outages.ended(name);
+  }
+
+  #judge(old: Server, what: string): void {
+    const { stage, store, accuse } = this.#bench;
+    const { status } = store;
+    if (old.role !== 'primary' || isPlannedChange(status)) return;
+    if (this.#bench.excuses.isAnyAccepted(status)) return;
+    if (stage.now - this.#outages.overdueAt(old.name) <= decisionMs) return;
+    accuse('healthy', `${what}, and the primary ${old.name} ${this.#outages.inWords(old.name)}`);
+  }
+}

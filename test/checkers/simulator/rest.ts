@@ -1,0 +1,67 @@
+import { canUseRefusal } from '../../../reconcilers/fencing/isolated-writes.ts';
+import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
+import { answersClients } from '../../support/world/held-address.ts';
+import { isMovedBack } from '../../support/world/moved-back.ts';
+import type { SimStore } from './sim-store.ts';
+import type { Stage } from './stage.ts';
+
+export function conditionOf({ status }: SimStore, type: string) {
+  return status.conditions?.find((condition) => condition.type === type);
+}
+
+/** The controller waits for the time when it may move the primary back by itself. Where that failed it waits for a person. */
+export function movesBack({ spec, status }: SimStore): boolean {
+  const { currentPrimary, failedAttempt } = status;
+  if (failedAttempt?.to === spec.primary && waitsForPerson(failedAttempt)) return false;
+  return spec.failback.policy === 'Automatic' && spec.primary !== currentPrimary;
+}
+
+/** Without a fence and without a lease a group is never ready for every failover, and says so. */
+const mayLast = (reason: string | undefined, status: SimStore['status']): boolean =>
+  reason === 'FencingMissing' || isMovedBack(status);
+
+/** What is not yet as it should be, in words. */
+export function unrest(stage: Stage, store: SimStore): string {
+  const wrong: string[] = [];
+  const { status, spec } = store;
+  const primary = status.currentPrimary;
+  if (conditionOf(store, 'Ready')?.status !== 'True') wrong.push('not ready');
+  if (movesBack(store)) wrong.push('it is to move back');
+  if (conditionOf(store, 'PrimaryAsRequested')?.reason === 'RetryingLater')
+    wrong.push('a request is put off');
+  const failover = conditionOf(store, 'FailoverReady');
+  if (failover?.status !== 'True' && !mayLast(failover?.reason, status))
+    wrong.push('not ready for a failover');
+  if (status.transition !== undefined) wrong.push('a transition is open');
+  if (spec.primary !== status.lastRequestedPrimary && spec.primary !== primary)
+    wrong.push('a request is not met');
+  const led = spec.nodes.find(({ name }) => name === primary);
+  const mayRefuse = led !== undefined && spec.nodes.length > 1 && canUseRefusal({ spec: led }, spec);
+  // It depends on a standby only once that has been steady for a while.
+  if (mayRefuse && Number(stage.server(led.name).config['min-replicas-to-write']) === 0)
+    wrong.push(`${led.name} would take writes alone`);
+  for (const name of stage.options.names) wrong.push(...unrestAt(stage, name, name === primary, primary));
+  return wrong.join(', ');
+}
+
+function unrestAt(stage: Stage, name: string, leads: boolean, primary: string | undefined): string[] {
+  const wrong: string[] = [];
+  const server = stage.server(name);
+  if (server.process !== 'running') wrong.push(`${name} is ${server.process}`);
+  if ((server.role === 'primary') !== leads) wrong.push(`${name} is ${server.role}`);
+  if (!leads && (server.of !== primary || server.link !== 'up')) wrong.push(`${name} is no replica in sync`);
+  if (server.pausedUntil > stage.now) wrong.push(`${name} is paused`);
+  const { role, of } = server.savedRole;
+  if (role !== server.role || of !== server.of)
+    wrong.push(`${name} would come back as ${role}${of === undefined ? '' : ` of ${of}`}`);
+  const units = [...stage.machine(name).units.values()];
+  const hasAddress = units.some(({ address }) => address !== undefined);
+  if (hasAddress && units.some(answersClients) !== leads)
+    wrong.push(`${name} ${leads ? 'does not answer' : 'answers'} for the clients' address`);
+  for (const [unit, { state, gate }] of stage.machine(name).units) {
+    const works = state === 'running' && gate !== 'closed';
+    if (works !== leads) wrong.push(`${unit} is ${state} on ${name}`);
+    if (gate !== undefined && state !== 'running') wrong.push(`${unit} does not wait on ${name}`);
+  }
+  return wrong;
+}

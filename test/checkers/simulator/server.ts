@@ -1,0 +1,314 @@
+import { freshGuard, type Linked } from '../../support/world/sim-guard.ts';
+import { intact, resetCounters, type SimIntegrity } from '../../support/world/sim-integrity.ts';
+import type { Data } from './history.ts';
+import { continued, emptyData } from './history.ts';
+
+/** A controller's connection as the server knows it. It stays until the server ends it, however dead the other side is. */
+export interface ServerConnection {
+  readonly id: number;
+  name: string;
+  /** Tells the other side, when that is reached, that the connection is over. */
+  readonly onEnd: () => void;
+}
+
+/** One simulated Redis server: what it holds, whom it follows, what it would come back with. */
+export interface Server extends Linked {
+  readonly name: string;
+  /**
+   * loading: it reads its data set from disk. hung: it answers nobody, since it was stopped short (SIGSTOP, a dead
+   * disk), or works on one command, one script, or the last save before its end.
+   */
+  process: 'running' | 'crashed' | 'stopped' | 'hung' | 'loading';
+  /** What it hangs in, and since when. */
+  hung: {
+    readonly by: 'nothing' | 'command' | 'script' | 'lastSave';
+    readonly since: number;
+    /** A script that has written something cannot be ended. */
+    readonly hasWritten: boolean;
+  };
+  /** Processor time (s) that it had used by then (ms), and what it uses since, as a share of one processor. */
+  load: { readonly usedSeconds: number; readonly at: number; readonly share: number };
+  /** How long (ms) it takes to load its data set, and when that is done. */
+  loadMs: number;
+  loadedAt: number;
+  role: 'primary' | 'replica';
+  of: string | undefined;
+  data: Data;
+  /** master_replid2 and second_repl_offset. */
+  former: { readonly id: string; readonly end: number } | undefined;
+  link: 'up' | 'down' | 'syncing';
+  syncDoneAt: number;
+  /** What is on its way from its primary. */
+  coming: { readonly data: Data; readonly due: number } | undefined;
+  heardAt: number;
+  /** When a controller last asked it something. */
+  askedAt: number;
+  /** When the link was lost; undefined: never up since the server started or was told whom to follow (Redis says -1). */
+  linkLostAt: number | undefined;
+  pausedUntil: number;
+  /** Until then (ms) it gets no link to its primary. */
+  linksAgainAt: number;
+  /** Until then (ms) it does nothing at all, as a replica. */
+  stalledUntil: number;
+  /** Its maxmemory is less than its data takes: as a primary it evicts. */
+  isTooSmall: boolean;
+  /** When somebody last changed how it is set up. */
+  changedAt: number;
+  isDiskFailing: boolean;
+  integrity: SimIntegrity;
+  /** Somebody started it by hand: its unit is stopped. */
+  isOutsideUnit: boolean;
+  /** Since when (ms) a replica follows it that is not in the spec. */
+  strangerSince: number | undefined;
+  /** How long (ms) it takes to write a snapshot. */
+  saveMs: number;
+  /** Takes nothing from its primary for now. */
+  lagging: boolean;
+  savedRole: { role: 'primary' | 'replica'; of: string | undefined };
+  /** It keeps an append-only file (`appendonly yes`), which was so big when the server started. */
+  appendOnly: { readonly baseBytes: number } | undefined;
+  /** The data set on its disk. */
+  snapshot: Data;
+  /** The snapshot that is being written. */
+  saving: { readonly data: Data; readonly doneAt: number } | undefined;
+  config: Record<string, string>;
+  /** Whether CONFIG REWRITE comes through. */
+  isConfigWritable: boolean;
+  savedConfig: Record<string, string>;
+  /** When each of its replicas last acknowledged to it. */
+  readonly acknowledgedAt: Map<string, number>;
+  endedAt: number;
+  /** Until then it goes by how many replicas it had when it was stopped short: its cron counts them once a second. */
+  countsAgainAt: number;
+  /** Since when it has run without a break. */
+  runsSince: number;
+  incarnation: number;
+  readonly connections: Map<number, ServerConnection>;
+  /** Up to when its clients' writes are counted in. */
+  wroteAt: number;
+  /** Who made it the primary that it is. */
+  raisedBy: 'controller' | 'somebodyElse';
+  raisedAt: number;
+}
+
+/** Of one processor, by a server that does its ordinary work. */
+const ordinaryShare = 0.05;
+
+const defaults = {
+  'repl-ping-replica-period': '10',
+  'min-replicas-to-write': '0',
+  'min-replicas-max-lag': '10',
+  'replica-read-only': 'yes',
+  'tcp-keepalive': '300',
+  'repl-backlog-ttl': '3600',
+};
+
+export function freshServer(name: string, now: number): Server {
+  return {
+    name,
+    ...freshGuard,
+    process: 'running',
+    hung: { by: 'nothing', since: 0, hasWritten: false },
+    load: { usedSeconds: 0, at: now, share: ordinaryShare },
+    loadMs: 0,
+    loadedAt: 0,
+    role: 'primary',
+    of: undefined,
+    data: emptyData(`${name}-0`),
+    former: undefined,
+    link: 'down',
+    syncDoneAt: 0,
+    coming: undefined,
+    heardAt: 0,
+    askedAt: Number.NEGATIVE_INFINITY,
+    linkLostAt: undefined,
+    pausedUntil: 0,
+    linksAgainAt: 0,
+    stalledUntil: 0,
+    isTooSmall: false,
+    changedAt: now,
+    isDiskFailing: false,
+    integrity: intact,
+    isOutsideUnit: false,
+    strangerSince: undefined,
+    saveMs: 300,
+    lagging: false,
+    savedRole: { role: 'primary', of: undefined },
+    appendOnly: undefined,
+    snapshot: emptyData(`${name}-0`),
+    saving: undefined,
+    config: { ...defaults },
+    isConfigWritable: true,
+    savedConfig: { ...defaults },
+    acknowledgedAt: new Map(),
+    endedAt: 0,
+    countsAgainAt: 0,
+    runsSince: now,
+    incarnation: 0,
+    connections: new Map(),
+    wroteAt: now,
+    raisedBy: 'somebodyElse',
+    raisedAt: now,
+  };
+}
+
+/** So long after the last word of a client that cannot be reached its server ends the connection (redis.conf: tcp-keepalive). */
+export const deadPeerMs = ({ config }: Server): number => Number(config['tcp-keepalive']) * 2_000;
+
+/** redis.conf, min-replicas-to-write: a replica counts while its last word is no older than min-replicas-max-lag. */
+export function writesEndAt(server: Server): number {
+  if (server.process !== 'running' || server.role !== 'primary') return 0;
+  const wanted = Number(server.config['min-replicas-to-write']);
+  if (wanted === 0) return Number.POSITIVE_INFINITY;
+  // A second primary is made to wait for more replicas than there are.
+  if (wanted > 1 && wanted > server.acknowledgedAt.size) return 0;
+  const patienceMs = (Number(server.config['min-replicas-max-lag']) + 1) * 1000;
+  let last = Number.NEGATIVE_INFINITY;
+  for (const at of server.acknowledgedAt.values()) last = Math.max(last, at);
+  return Math.max(last + patienceMs, server.countsAgainAt);
+}
+
+/** What was under way by itself and is done now: the data set is loaded, a snapshot is written. */
+export function finish(server: Server, now: number): void {
+  endSave(server, now);
+  if (server.process === 'loading' && now >= server.loadedAt) server.process = 'running';
+}
+
+/** It refuses all writes for want of a replica. */
+export const isShut = (server: Server, now: number): boolean => now >= writesEndAt(server);
+
+export function takesWrites(server: Server, now: number): boolean {
+  return server.pausedUntil <= now && now < writesEndAt(server);
+}
+
+/** PSYNC: whether `replica` can go on from `source` without a full copy (redis: masterTryPartialResynchronization). */
+export function canContinue(replica: Server, source: Server): boolean {
+  if (replica.integrity.damage === 'emptied') return false;
+  const own = replica.data.segment.id;
+  if (own === source.data.segment.id) return replica.data.offset <= source.data.offset;
+  return source.former?.id === own && replica.data.offset + 1 <= source.former.end;
+}
+
+/** REPLICAOF NO ONE: a new history that continues the old one up to here. */
+export function raise(server: Server, id: string): void {
+  const { segment, offset } = server.data;
+  server.role = 'primary';
+  server.of = undefined;
+  server.link = 'down';
+  server.coming = undefined;
+  server.acknowledgedAt.clear();
+  server.former = { id: segment.id, end: offset + 1 };
+  server.data = continued(server.data, id);
+}
+
+/** REPLICAOF host port: the data stays until the first sync. */
+export function demote(server: Server, of: string): void {
+  if (server.role === 'replica' && server.of === of) return;
+  server.role = 'replica';
+  server.of = of;
+  server.link = 'down';
+  server.coming = undefined;
+  server.linkLostAt = undefined;
+  server.acknowledgedAt.clear();
+}
+
+/** The file takes the place of the one before when it is whole. */
+export function endSave(server: Server, now: number): void {
+  if (server.saving === undefined || now < server.saving.doneAt) return;
+  server.snapshot = server.saving.data;
+  server.saving = undefined;
+}
+
+/**
+ * The process ends; memory is lost. A clean stop saves first, as Redis does on SHUTDOWN with save points; an append-only
+ * file holds all in any case.
+ */
+export function endProcess(server: Server, how: 'crashed' | 'stopped', now: number): void {
+  if (server.process === 'crashed' || server.process === 'stopped') return;
+  endSave(server, now);
+  if (how === 'stopped' || server.appendOnly !== undefined) server.snapshot = server.data;
+  server.process = how;
+  server.saving = undefined;
+  server.endedAt = now;
+  server.pausedUntil = 0;
+  server.countsAgainAt = 0;
+  server.acknowledgedAt.clear();
+  server.coming = undefined;
+  const connections = [...server.connections.values()];
+  server.connections.clear();
+  for (const connection of connections) connection.onEnd();
+}
+
+/** How long (ms) a script keeps the others waiting before Redis tells them so (redis.conf: busy-reply-threshold). */
+const busyAfterMs = 5_000;
+
+/** A script has run for so long that every command is answered with BUSY. */
+export function isBusy({ process, hung }: Server, now: number): boolean {
+  return process === 'hung' && hung.by === 'script' && now - hung.since >= busyAfterMs;
+}
+
+/** Whether it ends what it is asked on the wire: a process that hangs leaves it lying. */
+export function hears(server: Server, now: number): boolean {
+  return server.process === 'running' || server.process === 'loading' || isBusy(server, now);
+}
+
+/** A process of it is there. */
+export const isThere = ({ process }: Server): boolean => process !== 'crashed' && process !== 'stopped';
+
+/** It works on something, and hears nobody until that is done. */
+export function hang(
+  server: Server,
+  { by, hasWritten = false }: { by: Server['hung']['by']; hasWritten?: boolean },
+  now: number,
+): void {
+  server.process = 'hung';
+  server.hung = { by, since: now, hasWritten };
+  server.load = { usedSeconds: cpuSecondsOf(server, now), at: now, share: by === 'nothing' ? 0 : 1 };
+}
+
+/** What it hung in is over. */
+export function goOn(server: Server, now: number): void {
+  if (server.process !== 'hung') return;
+  server.process = 'running';
+  server.runsSince = now;
+  server.load = { usedSeconds: cpuSecondsOf(server, now), at: now, share: ordinaryShare };
+}
+
+/** A process that works uses its processor; one that was stopped short (SIGSTOP, a dead disk) does not. */
+export function cpuSecondsOf({ load: { usedSeconds, at, share } }: Server, now: number): number {
+  return usedSeconds + ((now - at) / 1000) * share;
+}
+
+/** The process starts with its saved role and last snapshot. A primary always gets a new replication id. */
+export function startProcess(server: Server, now: number): void {
+  if (isThere(server)) return;
+  server.incarnation += 1;
+  resetCounters(server);
+  server.process = server.loadMs > 0 ? 'loading' : 'running';
+  server.loadedAt = now + server.loadMs;
+  server.runsSince = server.loadedAt;
+  server.load = { usedSeconds: 0, at: now, share: ordinaryShare };
+  server.role = server.savedRole.role;
+  server.of = server.savedRole.of;
+  server.link = 'down';
+  server.linkLostAt = undefined;
+  server.heardAt = 0;
+  server.wroteAt = server.loadedAt;
+  server.config = { ...server.savedConfig };
+  server.guard = server.savedGuard;
+  server.raisedBy = 'somebodyElse';
+  server.raisedAt = now;
+  const kept = server.snapshot;
+  server.former = undefined;
+  server.data = kept;
+  if (server.appendOnly !== undefined) {
+    // Redis 7.0.15: a new id, no former one, offset 0, whatever the role.
+    server.appendOnly = { baseBytes: kept.offset };
+    server.data = continued(kept, `${server.name}-aof${server.incarnation}`, kept.offset);
+    return;
+  }
+  if (server.role === 'replica') return;
+  // Without a snapshot there is nothing to go on from.
+  if (kept.offset > 0) server.former = { id: kept.segment.id, end: kept.offset + 1 };
+  server.data = continued(kept, `${server.name}-run${server.incarnation}`);
+}

@@ -1,0 +1,112 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { simAddress, simAddressUnit } from '../../support/world/held-address.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
+import { Chance } from './chance.ts';
+
+/** The properties of a simulated group before the first fault: drawn from a seed, or given by a scenario. */
+export interface Setting {
+  readonly names: readonly string[];
+  readonly units: readonly string[];
+  /** Programs wait on the standby, behind their gates. */
+  readonly isWarm?: boolean;
+  /** The controller's Redis user may not manage ACL users, so there is no resync guard. */
+  readonly isUnguarded?: boolean;
+  /** Without hosts the controller reaches the Redis servers alone: no units, no leases, no copies. */
+  readonly hasHosts: boolean;
+  readonly leaseSeconds: number;
+  readonly cooldownSeconds: number;
+  readonly maxLagBytes: number;
+  readonly mode: 'Automatic' | 'Manual';
+  readonly controllers: number;
+  /** Nodes that another machine can switch off. */
+  readonly fencedNodes: readonly string[];
+  /** Nodes whose Redis keeps an append-only file. */
+  readonly appendOnly: readonly string[];
+  /** How long (ms) a Redis takes to load its data set. */
+  readonly loadMs: number;
+  /** How long (ms) a snapshot takes to be written. */
+  readonly saveMs: number;
+  readonly writesPerSecond: number;
+  readonly bytesPerWrite: number;
+  /** How long (ms) a write is on its way to a replica. */
+  readonly replicationMs: number;
+  readonly fullSyncMs: number;
+  /** How much sooner (ms) than it may the watch on a node acts. */
+  readonly watchHaste: number;
+  /** The shortest way (ms) between a controller and a node. */
+  readonly wayMs: number;
+  /** How often a message is lost, or comes late. */
+  readonly messageFaults: number;
+}
+
+export function settingOf(seed: number): Setting {
+  const chance = new Chance(seed, 'setting');
+  const names = ['a', 'b', 'c'].slice(0, chance.happens(0.6) ? 2 : 3);
+  const units = ['bot-a.service', 'bot-b.service'].slice(0, 1 + chance.below(2));
+  const leaseSeconds = chance.pick([0, 5, 15] as const);
+  const writesPerSecond = chance.pick([2, 100, 2_000, 20_000] as const);
+  const replicationMs = chance.scaled(0.05, 5);
+  const fullSyncMs = chance.scaled(200, 20_000);
+  const watchHaste = chance.happens(0.5) ? 0 : chance.between(0, 5_000);
+  const wayMs = chance.scaled(0.05, 4);
+  const messageFaults = chance.pick([0, 0.002, 0.02, 0.1] as const);
+  const cooldownSeconds = chance.pick([0, 10, 60, 300] as const);
+  const maxLagBytes = chance.happens(0.5) ? 1_000_000 : 1_000 + 2 * 40 * writesPerSecond;
+  const fencedNodes = names.filter(() => chance.happens(0.4));
+  const controllers = chance.happens(0.5) ? 2 : 1;
+  const hasHosts = chance.happens(0.85);
+  // Mostly all alike; sometimes each as it was set up.
+  const appendOnly = names.filter(
+    chance.pick([() => false, () => false, () => true, () => chance.happens(0.5)] as const),
+  );
+  const loadMs = chance.pick([0, 0, chance.scaled(50, 5_000), chance.scaled(5_000, 1_800_000)] as const);
+  const saveMs = chance.pick([250, 250, chance.scaled(300, 30_000), chance.scaled(30_000, 600_000)] as const);
+  // Drawn apart: the other draws of a seed stay what they were.
+  const address = new Chance(seed, 'address').happens(0.3) ? [simAddressUnit] : [];
+  return {
+    names,
+    units: hasHosts ? [...address, ...units] : [],
+    isWarm: new Chance(seed, 'warm').happens(0.3),
+    isUnguarded: new Chance(seed, 'guard').happens(0.15),
+    hasHosts,
+    leaseSeconds: hasHosts ? leaseSeconds : 0,
+    cooldownSeconds,
+    maxLagBytes,
+    mode: 'Automatic',
+    controllers,
+    fencedNodes,
+    appendOnly,
+    loadMs,
+    saveMs,
+    writesPerSecond,
+    bytesPerWrite: 40,
+    replicationMs,
+    fullSyncMs,
+    watchHaste,
+    wayMs,
+    messageFaults,
+  };
+}
+
+/** The group's document. */
+export function specOf(setting: Setting): FailoverGroup['spec'] {
+  const { names, units, hasHosts, leaseSeconds, cooldownSeconds, maxLagBytes, mode } = setting;
+  const spec = simSpec(names, leaseSeconds);
+  const host = (name: string) => (hasHosts ? { ssh: { host: name, port: 22, user: 'root' } } : {});
+  return {
+    ...spec,
+    nodes: names.map((name) => ({ name, redis: { host: name, port: 6379 }, ...host(name) })),
+    ...(units.includes(simAddressUnit) ? { address: simAddress } : {}),
+    units: units.map((name) => ({
+      name,
+      ...(setting.isWarm === true && name !== simAddressUnit ? { standby: 'Warm' } : {}),
+    })),
+    failover: { ...spec.failover, mode, leaseSeconds, cooldownSeconds, maxLagBytes },
+  } as FailoverGroup['spec'];
+}
+
+export function describe(setting: Setting): string {
+  const { names, units, hasHosts, leaseSeconds, controllers, writesPerSecond, fencedNodes } = setting;
+  const hosts = hasHosts ? `${units.length} units, lease ${leaseSeconds} s` : 'no hosts';
+  return `${names.length} nodes, ${hosts}, ${controllers} controllers, ${writesPerSecond} writes/s, fences ${fencedNodes.join(' ') || 'none'}, message faults ${setting.messageFaults}`;
+}

@@ -1,0 +1,170 @@
+import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import type { Bench } from './bench.ts';
+import type { Data } from './history.ts';
+import { commonEnd } from './history.ts';
+import type { Witnesses } from './outages.ts';
+import { conditionOf } from './rest.ts';
+
+/** How long (ms) a controller has to tell of a loss. */
+const patienceMs = 60_000;
+
+/**
+ * A figure on record is of the last look (ms), and clients write on until the next. Example: b was promoted, and a, back
+ * from its crash, takes writes until 09:00:40.759. The record counted them at 09:00:40.753. S3 judges the figure itself.
+ */
+const lookMs = 1_000;
+
+interface Loss {
+  readonly data: Data;
+  readonly words: string;
+  readonly at: number;
+  /** When the last of the lost writes was made (ms). */
+  readonly writtenAt: number;
+  /** Some of the lost writes were on record. */
+  readonly isRecorded: boolean;
+  /** The controllers that saw some of them, and still run. */
+  readonly seenBy: Set<string>;
+}
+
+/**
+ * No write disappears in silence: where the last copy of writes is overwritten, the record tells a loss of bytes after
+ * they were made, or that the group is not ready. What an operator did by hand meanwhile is the operator's.
+ */
+export class SilentLosses {
+  readonly #bench: Bench;
+  readonly #witnesses: () => Witnesses;
+  #losses: Loss[] = [];
+  #toldAt = 0;
+  /** Since when (ms) a primary is on record. */
+  #knownSince = 0;
+  /** Since when (ms) a controller runs that can write status. */
+  #writableSince: number | undefined = 0;
+  /** Histories that a primary was writing which a restored, older record does not name: nothing compares them with it. */
+  #unrecorded: ReadonlySet<string> = new Set();
+  /** Where primaries stood, by their histories, as it was on record at some time. */
+  readonly #recorded = new Map<string, Data>();
+
+  constructor(bench: Bench, witnesses: () => Witnesses) {
+    this.#bench = bench;
+    this.#witnesses = witnesses;
+  }
+
+  /** `left`: the data that took the place of `data`. */
+  lost(data: Data, left: Data, bytes: number): void {
+    const { stage, excuses, store } = this.#bench;
+    const writtenAt = stage.log.writtenAt(data);
+    if (excuses.handsOnAt >= writtenAt || store.spec.paused || bytes <= 0) return;
+    // An operator who was asked whose data to keep gave up the others'.
+    if (excuses.isAnyAccepted(store.status) || this.#isBesideTheRecord(data)) return;
+    if (this.#unrecorded.has(data.segment.id)) return;
+    const kept = commonEnd(data, left);
+    // These writes were made before any primary was on record, and the data that took their place shares nothing with them:
+    // a replica that is set up for the first time looks the same.
+    if (kept === 0 && writtenAt < this.#knownSince) return;
+    const isSome = (one: Data): boolean => commonEnd(one, data) > Math.max(kept, unnamedIn(one, left));
+    const isRecorded = [...this.#recorded.values()].some(isSome);
+    const seenBy = new Set<string>();
+    if (!isNameless(left, data, kept) && isNamedBy(left, data))
+      for (const [by, seen] of this.#bench.sights.known()) if (isSome(seen)) seenBy.add(by);
+    // Nobody can report writes that nobody saw.
+    if (!isRecorded && seenBy.size === 0) return;
+    const words = `${bytes} bytes of writes are gone`;
+    this.#losses.push({ data, words, at: stage.now, writtenAt, isRecorded, seenBy });
+  }
+
+  /**
+   * Losses are counted against the primary on record. After the record was lost there is none to compare with. And a node
+   * that somebody promoted by hand is compared with itself only from when it is on record: before that, for example while
+   * the store takes no writes, it may restart with less.
+   */
+  #isBesideTheRecord({ segment }: Data): boolean {
+    const { currentPrimary, transition, lastTransition } = this.#bench.store.status;
+    if (currentPrimary === undefined) return true;
+    const writer = this.#bench.stage.log.whole(segment.id)?.by;
+    const known = [currentPrimary, transition?.from, transition?.to, lastTransition?.from];
+    return writer !== undefined && !known.includes(writer);
+  }
+
+  /**
+   * Redis names its own history and the one before. While no controller ran, b copied a's data, which had come back with
+   * less, and somebody promoted b, then a, then b: nothing that is left names what a had before.
+   */
+  #isNamed({ segment: lost }: Data): boolean {
+    const named = [lost, lost.parent];
+    return [...this.#bench.stage.servers.values()].some(
+      ({ data: { segment } }) => named.includes(segment) || named.includes(segment.parent),
+    );
+  }
+
+  /** The process of that controller has ended: what only it saw, and had not yet recorded, nobody can report. */
+  forgotten(by: string): void {
+    for (const { seenBy } of this.#losses) seenBy.delete(by);
+    this.#losses = this.#losses.filter(({ isRecorded, seenBy }) => isRecorded || seenBy.size > 0);
+  }
+
+  recorded(before: Status, after: Status): void {
+    const stood = this.#bench.sights.told(after.primaryLastSeen);
+    if (stood !== undefined) this.#recorded.set(stood.segment.id, stood);
+    if (before.currentPrimary === undefined) this.#knownSince = this.#bench.stage.now;
+    const known = new Set(before.history?.map(toldLoss));
+    // A loss and the end of a change may come with one record: then the change is the latest.
+    const isNew = after.history?.some((one) => tellsLoss(one) && !known.has(toldLoss(one))) === true;
+    if (isNew) this.#toldAt = this.#bench.stage.now;
+  }
+
+  /** The record was lost. Nobody can report losses that only it showed. */
+  restored(status: Status): void {
+    this.#recorded.clear();
+    this.#losses = [];
+    const others = [...this.#bench.stage.servers.values()].filter(
+      ({ name, role }) => role === 'primary' && name !== status.currentPrimary,
+    );
+    this.#unrecorded = new Set(others.map(({ data }) => data.segment.id));
+    const stood = this.#bench.sights.told(status.primaryLastSeen);
+    if (stood !== undefined) this.#recorded.set(stood.segment.id, stood);
+  }
+
+  /** To be called whenever the stage has settled. */
+  settled(): void {
+    const { stage, store } = this.#bench;
+    // Nobody can report anything while no controller runs or status takes no writes: the time to do so begins after that.
+    const canReport = this.#witnesses().leaders.length > 0 && !store.isFull && store.cutOff.size === 0;
+    if (!canReport) this.#writableSince = undefined;
+    else if (this.#writableSince === undefined) {
+      this.#writableSince = stage.now;
+      this.#losses = this.#losses.filter(({ data }) => this.#isNamed(data));
+    }
+    const [first] = this.#losses;
+    if (first === undefined || this.#writableSince === undefined) return;
+    if (stage.now - Math.max(first.at, this.#writableSince) < patienceMs) return;
+    this.#losses.shift();
+    const isReady = conditionOf(store, 'Ready')?.status === 'True';
+    if (isReady && this.#toldAt < first.writtenAt - lookMs)
+      this.#bench.accuse('silentLoss', `${first.words}, and nothing tells`);
+  }
+}
+
+/**
+ * Whether nothing tells that `left` and `data` ever had something in common: they parted before the server of `left` started
+ * from its append-only file, which names no former history. One that holds far less shows that by itself.
+ */
+const isNameless = (left: Data, data: Data, kept: number): boolean =>
+  kept <= left.segment.zero && 2 * left.offset >= data.offset;
+
+/** A replica names no history but its own, after a full copy: what continued an earlier one elsewhere is not linked to it. */
+const isNamedBy = ({ segment: { id, parent } }: Data, { segment }: Data): boolean =>
+  segment.id === id || segment.id === parent?.id;
+
+/** Of a failover without a figure, status and its event say that it is unknown how much was lost. */
+const tellsLoss = ({ kind, lostBytes }: TransitionRecord): boolean =>
+  lostBytes === undefined ? kind === 'Failover' : lostBytes > 0;
+
+const toldLoss = ({ epoch, startTime, lostBytes }: TransitionRecord): string =>
+  `${epoch} ${startTime} ${lostBytes}`;
+
+/**
+ * Up to where (an offset) nothing tells whose writes `seen` holds: a server that starts from an append-only file names no
+ * former history. What tells is that another one has come to hold far less.
+ */
+const unnamedIn = ({ segment, offset }: Data, left: Data): number =>
+  2 * left.offset < offset ? 0 : segment.zero;

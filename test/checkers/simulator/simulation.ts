@@ -1,0 +1,343 @@
+import type { ControllerEvent } from '../../../controller/loop/controller.ts';
+import { Chance } from './chance.ts';
+import { ControllerSeat } from './controller-seat.ts';
+import { Election } from './election.ts';
+import { FaultSchedule } from './fault-schedule.ts';
+import { Judge } from './judge.ts';
+import { Network } from './network.ts';
+import { answerQuestions, isAsking } from './operator.ts';
+import { RedisCommands } from './redis-commands.ts';
+import { conditionOf, movesBack, unrest } from './rest.ts';
+import type { Scenario } from './scenario.ts';
+import type { Setting } from './setting.ts';
+import { describe, settingOf, specOf } from './setting.ts';
+import { SimStore } from './sim-store.ts';
+import { SimTime } from './sim-time.ts';
+import { Stage } from './stage.ts';
+import type { Tally } from './tally.ts';
+import { Trace } from './trace.ts';
+
+export type Verdict = 'ok' | 'crash' | 'violation' | 'notConverged';
+
+export interface RunResult {
+  readonly seed: number;
+  readonly verdict: Verdict;
+  /** The rule that was broken, where one was. */
+  readonly rule?: string;
+  /** What was wrong, in words. */
+  readonly why: string;
+  readonly hash: string;
+  readonly hours: number;
+  readonly faults: number;
+  readonly passes: number;
+  readonly tally: Tally;
+  /** How long (ms) it took to come to rest once the faults had stopped. */
+  readonly convergedInMs: number;
+  /** The last events before the end, in words. */
+  readonly recent: readonly string[];
+}
+
+export interface RunOptions {
+  readonly seed: number;
+  readonly hours: number;
+  readonly tell?: (line: string) => void;
+  readonly except?: readonly string[];
+  /** The faults of a scenario, in place of those drawn from the seed. */
+  readonly scenario?: Scenario;
+}
+
+/** Bound on the second stage (ms): the longest pause between attempts, the cooldown, and some work in between. */
+const convergeMs = 30 * 60_000;
+const restMs = 10 * 60_000;
+/** A standby counts again after 10 s, and a setting that may pass is kept after 30 s: until then nothing may be done (ms). */
+const restlessMs = 45_000;
+const operatorMs = 30_000;
+/** So long (ms) nothing must have happened before time leaps, and what is left of the way when it lands. */
+const calmMs = 3_000;
+const uneasyMs = 20_000;
+/** The same after a leap, where it has been as it is for long. */
+const briefMs = 400;
+const putOffMs = 400;
+const margin = 2_000;
+const longestUneasyLeapMs = 30_000;
+const probeMs = 1_000;
+
+/** One group with its controllers and faults, all from one seed. */
+export class Simulation {
+  readonly #options: RunOptions;
+  readonly #time = new SimTime();
+  readonly #trace: Trace;
+  readonly #stage: Stage;
+  readonly #network: Network;
+  readonly #store: SimStore;
+  readonly #judge: Judge;
+  readonly #schedule: FaultSchedule;
+  readonly #seats: readonly ControllerSeat[];
+  #crash: unknown;
+  #passes = 0;
+  /** When a controller last decided otherwise than to do nothing. */
+  #busyAt = 0;
+  /** When the last fault or action happened. */
+  #stirredAt = 0;
+  #lastLookAt = 0;
+  /** When the last decision wanted to look again, if before the next probe. */
+  #awaitedAt = 0;
+  #beganAt = 0;
+  /** When a pass last found nothing to do. */
+  #idleAt = 0;
+  /** The last look wanted a status that has not been written. */
+  #isUnrecorded = false;
+  #isAnswering = false;
+  #unitOrders = 0;
+  #putOff: Parameters<SimTime['postpone']>[0] | undefined;
+
+  constructor(options: RunOptions) {
+    this.#options = options;
+    const { seed } = options;
+    const setting = { ...settingOf(seed), ...options.scenario?.setting };
+    this.#trace = new Trace(this.#time.now, options.tell);
+    this.#stage = new Stage(setting, this.#time.now);
+    this.#network = new Network(this.#time, this.#stage, new Chance(seed, 'network'), {
+      wayMs: [setting.wayMs, setting.wayMs * 3],
+      faultRate: setting.messageFaults,
+    });
+    this.#store = new SimStore(this.#network, specOf(setting));
+    const note = (words: string): void => {
+      this.#stirs();
+      this.#trace.note(this.#time.now, words);
+    };
+    this.#judge = new Judge({
+      stage: this.#stage,
+      store: this.#store,
+      witnesses: () => ({
+        leaders: this.#seats.filter((seat) => seat.leads).map(({ name }) => name),
+        hasHosts: setting.hasHosts,
+      }),
+      except: options.except ?? [],
+      note,
+    });
+    this.#seats = this.#seatsOf(setting, note);
+    this.#schedule = new FaultSchedule({
+      chance: new Chance(seed, 'schedule'),
+      mistakes: new Chance(seed, 'mistakes'),
+      network: this.#network,
+      store: this.#store,
+      judge: this.#judge,
+      seats: this.#seats,
+      note,
+    });
+    note(`seed ${seed}: ${describe(setting)}`);
+  }
+
+  #seatsOf(setting: Setting, note: (words: string) => void): ControllerSeat[] {
+    const names = ['@1', '@2'].slice(0, setting.controllers);
+    const election = names.length > 1 ? new Election(this.#time) : undefined;
+    let ids = 0;
+    const terms = {
+      network: this.#network,
+      store: this.#store,
+      commands: new RedisCommands(this.#stage, this.#judge),
+      watcher: this.#judge,
+      nextId: () => {
+        ids += 1;
+        return ids;
+      },
+      fencedNodes: new Set(setting.fencedNodes),
+      hasHosts: setting.hasHosts,
+      ...(election === undefined ? {} : { election }),
+      tell: (seat: string, event: ControllerEvent) => this.#told(seat, event),
+      note,
+    };
+    const seats = names.map((name) => new ControllerSeat(name, terms));
+    if (election !== undefined) for (const seat of seats) election.join(seat);
+    return seats;
+  }
+
+  async run(): Promise<RunResult> {
+    const { hours, scenario } = this.#options;
+    const begun = this.#time.now;
+    this.#beganAt = begun;
+    for (const seat of this.#seats) seat.start();
+    this.#network.isStormy = false;
+    // The first five minutes are calm: a group that is not up has nothing to fail.
+    await this.#until(begun + 120_000);
+    this.#network.isStormy = true;
+    if (scenario === undefined) this.#schedule.begin();
+    else this.#schedule.play(scenario.events);
+    await this.#until(this.#time.now + hours * 3_600_000);
+    const { currentPrimary } = this.#store.status;
+    if (scenario?.leader !== undefined && scenario.leader !== currentPrimary)
+      this.#judge.accuse('leader', `${currentPrimary} leads, not ${scenario.leader}`);
+    const healed = this.#time.now;
+    this.#trace.note(healed, '* all faults stop');
+    this.#schedule.end();
+    let convergedInMs = -1;
+    // Without a record nobody is chosen before every server has loaded its data.
+    const latest = healed + convergeMs + this.#stage.options.loadMs;
+    while (this.#verdict() === 'ok' && this.#time.now < latest) {
+      await this.#until(this.#time.now + 5_000);
+      if (!this.#isAtRest() || this.#idleAt < Math.max(healed, this.#judge.lastEffectAt)) continue;
+      convergedInMs = this.#time.now - healed;
+      this.#judge.confirmed.closeEpisode();
+      break;
+    }
+    if (this.#verdict() !== 'ok') return this.#result(this.#verdict(), convergedInMs);
+    if (convergedInMs < 0) return this.#result('notConverged', convergedInMs);
+    const quietFrom = this.#time.now;
+    await this.#until(quietFrom + restMs);
+    if (this.#verdict() !== 'ok') return this.#result(this.#verdict(), convergedInMs);
+    const isQuiet = this.#judge.lastEffectAt <= quietFrom;
+    return this.#result(isQuiet ? 'ok' : 'notConverged', convergedInMs);
+  }
+
+  #verdict(): Verdict {
+    if (this.#crash !== undefined) return 'crash';
+    return this.#judge.violation === undefined ? 'ok' : 'violation';
+  }
+
+  #result(verdict: Verdict, convergedInMs: number): RunResult {
+    const { violation, tally } = this.#judge;
+    const conditions = this.#store.status.conditions ?? [];
+    const words: Record<Verdict, string> = {
+      ok: '',
+      crash: this.#crash instanceof Error ? (this.#crash.stack ?? this.#crash.message) : String(this.#crash),
+      violation: `${violation?.rule}: ${violation?.words}`,
+      notConverged: `${convergedInMs < 0 ? 'not converged' : 'something was done after it had come to rest'}: ${conditions.map((c) => `${c.type} ${c.status} ${c.reason}: ${c.message}`).join('; ')} | ${unrest(this.#stage, this.#store)}`,
+    };
+    return {
+      seed: this.#options.seed,
+      verdict,
+      ...(verdict === 'violation' && violation !== undefined ? { rule: violation.rule } : {}),
+      why: words[verdict],
+      hash: this.#trace.hash,
+      hours: (this.#time.now - this.#beganAt) / 3_600_000,
+      faults: this.#schedule.faults,
+      passes: this.#passes,
+      tally,
+      convergedInMs,
+      recent: this.#trace.recent(),
+    };
+  }
+
+  #told(seat: string, event: ControllerEvent): void {
+    if (event.kind === 'fault') {
+      this.#crash ??= event.cause;
+      return;
+    }
+    if (event.kind === 'decided') {
+      this.#passes += 1;
+      this.#lastLookAt = this.#time.now;
+      this.#awaitedAt = this.#time.now + (event.decision.lookAgainInMs ?? Number.POSITIVE_INFINITY);
+      const { observation } = event.situation;
+      const { servers } = this.#stage;
+      this.#judge.sights.looked(seat, observation, { at: observation.begunAt ?? this.#time.now, servers });
+      this.#isUnrecorded = event.decision.actions.some(({ kind }) => kind === 'record');
+      if (event.decision.actions.length > 0) this.#stirs();
+      else this.#idleAt = this.#time.now;
+      if (event.decision.actions.length > 0 && isAsking(event.decision.status)) this.#asked();
+      return;
+    }
+    if (event.kind === 'acted') {
+      const { action, outcome } = event;
+      if (action.kind === 'startUnits' || action.kind === 'stopUnits') this.#ordered();
+      if (outcome.kind === 'done' && action.kind === 'record') this.#isUnrecorded = false;
+      if (outcome.kind === 'done') return;
+      this.#stirs();
+      const at = 'node' in action ? ` ${action.node}` : '';
+      this.#trace.note(this.#time.now, `${seat}: ${action.kind}${at} ${outcome.kind} ${outcome.reason}`);
+    }
+  }
+
+  #ordered(): void {
+    this.#unitOrders += 1;
+    const { mostUnitOrders = Number.POSITIVE_INFINITY } = this.#options.scenario ?? {};
+    if (this.#unitOrders > mostUnitOrders)
+      this.#judge.accuse('unitOrders', `programs were started or stopped more than ${mostUnitOrders} times`);
+  }
+
+  /** Where the controller asks something, an operator answers after a while. */
+  #asked(): void {
+    if (this.#isAnswering) return;
+    this.#isAnswering = true;
+    this.#time.after(operatorMs, () => {
+      this.#isAnswering = false;
+      const answer = answerQuestions(this.#stage, this.#store, this.#judge);
+      if (answer !== undefined)
+        this.#trace.note(this.#time.now, `* the operator accepts the data of ${answer}`);
+      if (isAsking(this.#store.status)) this.#asked();
+    });
+  }
+
+  async #until(end: number): Promise<void> {
+    const time = this.#time;
+    let isThere = false;
+    time.at(end, () => {
+      isThere = true;
+    });
+    while (!isThere && this.#verdict() === 'ok') {
+      const next = time.next();
+      if (next === undefined) return;
+      if (next.isProbe && this.#leaps(next)) continue;
+      time.now = next.due;
+      // What ends by itself, for example the loading of data, is news to the next look.
+      if (this.#stage.nextEnd() <= time.now) this.#stirs();
+      this.#stage.settle(time.now);
+      this.#judge.settled();
+      this.#trace.mix(time.now);
+      next.call();
+      await settled();
+    }
+  }
+
+  #stirs(): void {
+    this.#busyAt = this.#time.now;
+    this.#stirredAt = this.#time.now;
+  }
+
+  /** Something is wrong but does not change. The real loop looks ten times a second then; here twice is enough. */
+  #putsOff(probe: Parameters<SimTime['postpone']>[0]): boolean {
+    if (this.#putOff === probe) return false;
+    this.#putOff = probe;
+    this.#time.postpone(probe, putOffMs);
+    return true;
+  }
+
+  /** While nothing happens, the loop's probes are left out: as if each had found what the last one found. */
+  #leaps(probe: Parameters<SimTime['postpone']>[0]): boolean {
+    const time = this.#time;
+    const idle = probe.due - Math.max(this.#busyAt, this.#judge.lastEffectAt);
+    // A status that was not written for want of a store is written as soon as there is one again.
+    if (this.#isUnrecorded && !this.#store.isFull && this.#store.cutOff.size === 0) return false;
+    const ready = conditionOf(this.#store, 'Ready')?.status === 'True' && !movesBack(this.#store);
+    if (idle < (ready ? calmMs : uneasyMs)) return !ready && idle >= calmMs && this.#putsOff(probe);
+    const other = time.peek();
+    if (other === undefined) return false;
+    const awaited = this.#awaitedAt - probe.due;
+    const longest = awaited > 0 ? awaited : longestUneasyLeapMs;
+    // The longer it has been as it is, the less is left that time alone would change.
+    const still = Math.max(longestUneasyLeapMs, (probe.due - this.#stirredAt) / 4);
+    // A look that is wanted within the second waits for nothing in particular.
+    const due = awaited > probeMs ? Math.max(awaited, longestUneasyLeapMs) : Number.POSITIVE_INFINITY;
+    const most = ready ? longest : Math.min(still, due);
+    const room = Math.min(other, this.#stage.nextEnd(), probe.due + margin + most) - probe.due - margin;
+    const leap = Math.floor(room / probeMs) * probeMs;
+    if (leap < probeMs) return false;
+    this.#stage.leapt(leap, this.#lastLookAt - probeMs);
+    time.postpone(probe, leap);
+    // Some looks in between, all the same.
+    this.#busyAt = probe.due - (ready ? 0 : uneasyMs - (still > longestUneasyLeapMs ? briefMs : calmMs));
+    return true;
+  }
+
+  #isAtRest(): boolean {
+    const { now, lastUnderWay } = this.#time;
+    // What was sent before the faults stopped arrives still: a late write of a status that was true then.
+    return (
+      unrest(this.#stage, this.#store) === '' &&
+      now - Math.max(this.#judge.lastEffectAt, lastUnderWay) > restlessMs
+    );
+  }
+}
+
+/** Lets everything that is ready to run in this process run. */
+const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

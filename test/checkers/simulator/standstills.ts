@@ -1,0 +1,194 @@
+import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { isPlanned } from '../../../reconcilers/transition/change.ts';
+import type { Bench } from './bench.ts';
+import { missingFrom } from './history.ts';
+import type { Witnesses } from './outages.ts';
+import type { Server } from './server.ts';
+import { isThere, takesWrites } from './server.ts';
+
+/** What a failover takes at the most where nothing stands in its way (ms), on top of what the policy waits for. */
+const workMs = 120_000;
+
+/** How long (ms) a way out must have been there before a question was needless. */
+const surelyMs = 20_000;
+
+/**
+ * Availability: where a node could safely take writes, one does so again within a bound. Nobody takes writes, and for all
+ * of that time a controller works that reaches its store, and one of these holds:
+ * - a replica that was in sync with the old primary and lacks no more than maxLagBytes answers, and the old primary has
+ *   ended, or can be ended, as its own host or another machine tells;
+ * - the primary itself answers a controller, and refuses writes for want of a replica;
+ * - the primary's process has crashed, its host answers, all that it had is on its disk, and no replica may hold more.
+ */
+export class Standstills {
+  readonly #bench: Bench;
+  readonly #witnesses: () => Witnesses;
+  #since: number | undefined;
+  /** Data is being saved, since it is to be copied aside before another node's data replaces it. */
+  #saves = false;
+  /** The policy by which a controller last looked after the group. */
+  #fencing: string | undefined;
+  /** By replica: the primary that it was last in sync with. A replica that never was may not be promoted (S4). */
+  readonly #syncedWith = new Map<string, string>();
+
+  constructor(bench: Bench, witnesses: () => Witnesses) {
+    this.#bench = bench;
+    this.#witnesses = witnesses;
+  }
+
+  /** An older record, or none: it does not tell that a replica has been in sync since. */
+  restored(): void {
+    this.#syncedWith.clear();
+  }
+
+  /** A person is not asked whether the old primary may take over again from one that died right after the handover. */
+  answering(node: string): void {
+    const { stage, store, accuse } = this.#bench;
+    const { currentPrimary, transition, conditions } = store.status;
+    const old = transition === undefined ? currentPrimary : transition.to;
+    if (old === undefined || !this.#hasHandedOver(stage.server(node), stage.server(old))) return;
+    if (conditions?.some(({ reason }) => reason === Reason.CandidateStalenessUnknown)) return;
+    const way = this.#wayOut();
+    if (way === undefined || !way.startsWith(node) || this.#since === undefined) return;
+    if (stage.now - this.#since > surelyMs) accuse('standstill', `a person had to answer, and ${way}`);
+  }
+
+  /** To be called whenever the stage has settled. */
+  settled(): void {
+    const { stage, store, accuse } = this.#bench;
+    const { now, servers } = stage;
+    if (this.#witnesses().leaders.length > 0) this.#fencing = store.spec.failover.fencing;
+    for (const { name, of, link, appendOnly, process } of servers.values()) {
+      // What it took as a primary itself nobody else had, and an append-only file does not name its history.
+      const isUnknown = of === undefined || (appendOnly !== undefined && process === 'loading');
+      if (isUnknown) this.#syncedWith.delete(name);
+      else if (link === 'up' && this.#isSeen(name, of)) this.#syncedWith.set(name, of);
+    }
+    for (const server of servers.values())
+      if (takesWrites(server, now)) {
+        this.#since = undefined;
+        return;
+      }
+    const way = this.#wayOut();
+    if (way === undefined) this.#since = undefined;
+    else this.#since ??= now;
+    this.#saves =
+      way !== undefined && (this.#saves || [...servers.values()].some(({ saving }) => saving !== undefined));
+    if (way === undefined || this.#since === undefined || now - this.#since <= this.#boundMs()) return;
+    const seconds = Math.round((now - this.#since) / 1000);
+    accuse('standstill', `nobody has taken writes for ${seconds} s, and ${way}`);
+    this.#since = undefined;
+  }
+
+  /** A controller that does not reach the primary cannot tell whether the replica is in sync with it. */
+  #isSeen(replica: string, primary: string): boolean {
+    const { stage } = this.#bench;
+    return this.#witnesses().leaders.some((by) => stage.reaches(by, replica) && stage.reaches(by, primary));
+  }
+
+  #boundMs(): number {
+    const { store, stage } = this.#bench;
+    const { cooldownSeconds, blockedAfterSeconds, leaseSeconds } = store.spec.failover;
+    const saveMs = this.#saves ? 2 * stage.options.saveMs : 0;
+    return (cooldownSeconds + blockedAfterSeconds + leaseSeconds) * 1000 + workMs + saveMs;
+  }
+
+  #wayOut(): string | undefined {
+    const { stage, store } = this.#bench;
+    const { leaders, hasHosts } = this.#witnesses();
+    const [leader] = leaders;
+    const primary = this.#primary();
+    if (primary === undefined) return undefined;
+    if (leader === undefined) return hasHosts ? undefined : this.#refusesForNobody(stage.server(primary));
+    if (store.isFull || store.cutOff.size > 0) return undefined;
+    if (store.spec.paused || store.spec.failover.mode === 'Manual') return undefined;
+    if (this.#mayBePromoted(leader)) return undefined;
+    const old = stage.server(primary);
+    const hostAnswers =
+      hasHosts && stage.machine(primary).powered && stage.reaches(`${leader}/host`, primary);
+    if (this.#holdsMore(old)) return undefined;
+    if (old.process === 'running' && old.role === 'primary' && stage.reaches(leader, primary))
+      return old.pausedUntil > stage.now ? undefined : `${primary} could`;
+    if (!hostAnswers) return undefined;
+    const heir = [...stage.servers.values()].find((other) => this.#couldLead(other, old, leader));
+    if (heir !== undefined) return `${heir.name} could, since ${primary} can be ended`;
+    // One that somebody stopped cleanly is left alone.
+    return old.process === 'crashed' && missingFrom(old.snapshot, old.data) === 0 && !this.#mayBeWiped(old)
+      ? `${primary} could be started with all that it had`
+      : undefined;
+  }
+
+  /** The new primary was stopped before that was on record, and loads its data, while the old one came back with less. */
+  #holdsMore(old: Server): boolean {
+    const { transition: open } = this.#bench.store.status;
+    const to = open === undefined ? old : this.#bench.stage.server(open.to);
+    return to !== old && isThere(to) && missingFrom(old.data, to.data) > 0 && to.process === 'loading';
+  }
+
+  /** A new primary has the data, and maybe writes, from its promotion on: the record names it when all else is done. */
+  #primary(): string | undefined {
+    const { stage, store } = this.#bench;
+    const { transition, currentPrimary } = store.status;
+    const isPromoted = transition !== undefined && stage.server(transition.to).role === 'primary';
+    return isPromoted ? transition.to : currentPrimary;
+  }
+
+  /**
+   * The machine of the new primary fell silent right after its promotion, or before that was confirmed. It may have taken
+   * writes: nobody else leads until it is proved off.
+   */
+  #mayBePromoted(leader: string): boolean {
+    const { stage, store } = this.#bench;
+    const { transition: open } = store.status;
+    if (open?.from === undefined) return false;
+    const wasPromoted = stage.server(open.to).raisedAt >= Date.parse(open.startTime);
+    const isHandedOver = isPlanned(open) && stage.server(open.from).of === open.to;
+    if (!wasPromoted && !isHandedOver) return false;
+    return !stage.machine(open.to).powered || !stage.reaches(`${leader}/host`, open.to);
+  }
+
+  /** Without a host nobody would fail over from it while it is out of sight, unless by BestEffort: its refusal of writes serves nobody. */
+  #refusesForNobody({ name, process, role, pausedUntil, config }: Server): string | undefined {
+    if (this.#fencing === 'BestEffort') return undefined;
+    // A controller closed it as a second primary. Somebody promoted it by hand since, and only a controller opens it again.
+    if (config['min-replicas-to-write'] === closedToWrites['min-replicas-to-write']) return undefined;
+    const serves = process === 'running' && role === 'primary' && pausedUntil <= this.#bench.stage.now;
+    return serves ? `${name} refuses them, though nobody would fail over from it` : undefined;
+  }
+
+  /**
+   * Only an append-only file shows that nothing is missing on the old primary's disk. Without one, a replica that is still
+   * loading may hold more, and would copy the poorer data: it is waited for. So is one whose machine is off, since nobody can
+   * tell that from a machine that is cut off: status gives the command that starts the old primary (seed 180247).
+   */
+  #mayBeWiped(old: Server): boolean {
+    if (old.appendOnly !== undefined) return false;
+    const { stage } = this.#bench;
+    const others = [...stage.servers.values()].filter((server) => server !== old);
+    const mayBeThere = (server: Server): boolean => isThere(server) || !stage.machine(server.name).powered;
+    return others.some((server) => mayBeThere(server) && server.data.offset > 0);
+  }
+
+  /** The new primary died before anybody saw the old one in sync with it. That one has all that it had handed over. */
+  #hasHandedOver({ name, appendOnly, runsSince }: Server, to: Server): boolean {
+    const { transition: open } = this.#bench.store.status;
+    // It restarted since, and an append-only file names no history.
+    if (appendOnly !== undefined && runsSince > to.raisedAt) return false;
+    return open?.from === name && open.to === to.name && isPlanned(open) && to.raisedAt > 0;
+  }
+
+  #couldLead(server: Server, old: Server, leader: string): boolean {
+    const { stage, store } = this.#bench;
+    if (server === old || server.process !== 'running' || server.link === 'syncing') return false;
+    // It came back with nothing, as the old primary did.
+    if (server.data.offset === 0) return false;
+    if (!stage.reaches(leader, server.name) || !stage.reaches(`${leader}/host`, server.name)) return false;
+    if (server.of !== old.name || server.pausedUntil > stage.now) return false;
+    if (this.#syncedWith.get(server.name) !== old.name && !this.#hasHandedOver(server, old)) return false;
+    // It may have come back with less than it was seen with.
+    const seen = this.#bench.sights.newestOf(old.name) ?? old.data;
+    const lack = Math.max(missingFrom(server.data, old.data), missingFrom(server.data, seen));
+    return lack <= store.spec.failover.maxLagBytes;
+  }
+}

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { inspect } from 'node:util';
+import { importFrom } from '../docs/reference/extract/source-tree.ts';
+import { installation, Machine } from './machine.ts';
+import { releaseFile } from './releases.ts';
+
+/** Has the release in `root` install a node, start the program and preserve a snapshot in epoch 4, and archives that node's files. */
+export async function recordNode(root: string, release: string): Promise<void> {
+  const installer = await importFrom<typeof import('../../controller/hosts/ssh/node-installation.ts')>(
+    root,
+    'controller/hosts/ssh/node-installation.ts',
+  );
+  const { SshHost } = await importFrom<typeof import('../../controller/hosts/ssh/ssh-host.ts')>(
+    root,
+    'controller/hosts/ssh/ssh-host.ts',
+  );
+  const { NodeScript } = await importFrom<typeof import('../../controller/hosts/ssh/node-script.ts')>(
+    root,
+    'controller/hosts/ssh/node-script.ts',
+  );
+  const assertDone = (outcome: { readonly kind: string }): void =>
+    assert.equal(outcome.kind, 'done', inspect(outcome));
+
+  await using machine = await Machine.create();
+  const admin = await machine.adminLogin();
+  assertDone(await installer.installNode(admin, admin, installation, 'install'));
+  // c05b4ec installs in one step.
+  if ('installTried' in installer)
+    assertDone(await installer.installNode(admin, admin, installation, 'guard'));
+  const host = new SshHost({
+    ...installation,
+    login: await machine.controllerLogin(),
+    script: await NodeScript.read(),
+    lookMs: 20_000,
+  });
+  try {
+    await host.observe();
+    assertDone(await host.startUnits(installation.units, 4));
+    const order = { path: '/var/lib/redis/dump.rdb', epoch: 4, replicationId: 'a1b2', offset: 17, keep: 3 };
+    // c05b4ec takes positional arguments.
+    const args = host.copyAside.length > 1 ? [order.path, order.epoch, order.keep] : [order];
+    const copy = await Reflect.apply(host.copyAside, host, args);
+    assert.ok(copy.kind === 'done' && copy.value !== 'underway', inspect(copy));
+  } finally {
+    host.close();
+  }
+  machine.pack(releaseFile(release, 'node.tar.gz'));
+}

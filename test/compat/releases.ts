@@ -1,0 +1,17 @@
+import { createHash } from 'node:crypto';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+const folder = join(import.meta.dirname, 'releases');
+
+/** The releases that record.ts has recorded. */
+export const releases: readonly string[] = readdirSync(folder);
+
+export const releaseFile = (release: string, ...path: readonly string[]): string =>
+  join(folder, release, ...path);
+
+/** Reveals a search and replace that renamed something in the source and in the list alike. */
+export function surfaceDigest(list: ReadonlyMap<string, string>, release: string): string {
+  const entries = [...list.keys()].filter((entry) => list.get(entry) === release).sort();
+  return `${createHash('sha256').update(entries.join('\n')).digest('hex')}\n`;
+}

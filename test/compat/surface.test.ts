@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { repository } from '../docs/reference/extract/source-tree.ts';
+import { isRelaxed } from './bounds.ts';
+import { declaredSurface } from './declared-surface.ts';
+import { releaseFile, releases, surfaceDigest } from './releases.ts';
+import { isSuperseded, superseded } from './superseded.ts';
+import { isObserved, readSurfaceList } from './surface-list.ts';
+
+const list = await readSurfaceList();
+const declared = new Set(await declaredSurface(repository));
+
+test('nothing in the public surface was renamed, changed or removed', () => {
+  const lost = [...list]
+    .filter(
+      ([entry]) =>
+        !declared.has(entry) && !isObserved(entry) && !isSuperseded(entry) && !isRelaxed(entry, declared),
+    )
+    .map(([entry, release]) => `${release} ${entry}`);
+  assert.ok(lost.length === 0, `Restore these; a new name can stand beside the old one:\n${lost.join('\n')}`);
+});
+
+test('the range of a field may widen, but not narrow', () => {
+  const present = new Set(['field spec.x minimum 2', 'field spec.x maximum 20']);
+  const listed = ['minimum 1', 'minimum 3', 'maximum 3', 'maximum 30', 'default 3'];
+  assert.deepEqual(
+    listed.filter((bound) => isRelaxed(`field spec.x ${bound}`, present)),
+    ['minimum 3', 'maximum 3'],
+  );
+});
+
+test('every addition to the public surface is listed', () => {
+  const unlisted = [...declared].filter((entry) => !list.has(entry));
+  assert.ok(unlisted.length === 0, `To list these, run: npm run generate\n${unlisted.join('\n')}`);
+});
+
+for (const release of releases)
+  test(`the list has the entries of ${release} as they were recorded`, async () => {
+    assert.equal(
+      surfaceDigest(list, release),
+      await readFile(releaseFile(release, 'surface.sha256'), 'utf8'),
+    );
+  });
+
+test('docs/upgrading.md names everything that a later release superseded', async () => {
+  const page = await readFile(join(repository, 'docs/upgrading.md'), 'utf8');
+  assert.deepEqual(
+    Object.values(superseded).filter((name) => !page.includes(name)),
+    [],
+  );
+});

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Command } from 'commander';
+import { describeProgram } from '../../../controller/cli/program.ts';
+import type { Terminal } from '../../../controller/cli/terminal.ts';
+import { commandTable } from './command-table.ts';
+
+/** These create or remove a whole installation on this machine, so neither adapter applies. */
+const withoutGroup = ['demo', 'setup', 'teardown'];
+
+const namesOf = ({ commands }: Command): string[] =>
+  commands.flatMap((command) =>
+    command.commands.length === 0
+      ? [command.name()]
+      : namesOf(command).map((name) => `${command.name()} ${name}`),
+  );
+
+test('every command has a row in the table that every-command.k8s.ts runs', () => {
+  const names = namesOf(describeProgram({} as Terminal, () => undefined));
+  assert.deepEqual([...Object.keys(commandTable), ...withoutGroup].sort(), names.sort());
+});

@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { Redis } from 'ioredis';
+import { withGroup } from '../../../controller/access/open-group.ts';
+import { readRedisSecrets } from '../../../controller/secrets/redis-secrets.ts';
+import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { adoptRow, nodeRow } from './host-rows.ts';
+import { jsonOf, type SyncedGroup } from './synced-group.ts';
+
+type Row = (group: SyncedGroup, t: TestContext) => Promise<void>;
+
+const run = ({ deployment }: SyncedGroup, line: string, codes?: readonly number[]) =>
+  jsonOf([...line.split(' '), ...deployment.options], codes);
+const onBackups = ({ deployment, folder }: SyncedGroup, line: string) =>
+  jsonOf([...line.split(' '), '--to', join(folder, 'backups'), ...deployment.options]);
+const statusOf = async ({ access }: SyncedGroup) => (await access.record()).status;
+const botsOn = async ({ bots }: SyncedGroup, ...on: string[]) =>
+  assert.deepEqual(await bots.look(), { on, everTwo: false });
+const ready = (group: SyncedGroup) =>
+  group.until(
+    (status) => status.transition === undefined && isTrue(status, 'Ready') && isTrue(status, 'FailoverReady'),
+  );
+const passwordOf = ({ deployment }: SyncedGroup) =>
+  withGroup(
+    deployment.choice,
+    async ({ group, secrets }) => (await readRedisSecrets(group, secrets)).password?.reveal() ?? '',
+  );
+
+/** Sends a command to the recorded primary. */
+async function redis(group: SyncedGroup, command: string, ...args: string[]): Promise<unknown> {
+  const { host, port } =
+    (await statusOf(group)).currentPrimary === 'a' ? group.pair.primary : group.pair.replica;
+  const client = new Redis({ host, port, password: await passwordOf(group) });
+  return client.call(command, ...args).finally(() => client.disconnect());
+}
+
+const pauseRow =
+  (name: string, paused: boolean): Row =>
+  async (group) => {
+    const result = await group.committing({ paused }, () => run(group, `${name} --wait --timeout 60`));
+    assert.partialDeepStrictEqual(result, { outcome: 'done', revertedBy: group.deployment.tool });
+    assert.equal(isTrue(await statusOf(group), 'Paused'), paused);
+  };
+
+/** One row per command that works on a group. They run in this order, on one group. */
+export const commandTable: Readonly<Record<string, Row>> = {
+  validate: async (group) => assert.deepEqual((await run(group, 'validate')).groups, ['pair']),
+  run: async (group) => {
+    group.deployment.run();
+    await ready(group);
+    await botsOn(group, 'a');
+    await redis(group, 'SET', 'order:1', 'filled');
+  },
+  status: async (group) =>
+    assert.partialDeepStrictEqual(await run(group, 'status'), {
+      ready: true,
+      observation: { currentPrimary: 'a' },
+    }),
+  plan: async (group) =>
+    assert.partialDeepStrictEqual(await run(group, 'plan'), {
+      controllerRunning: true,
+      lead: { current: 'a' },
+    }),
+  // The test servers have no append-only file.
+  doctor: async (group) => assert.match(JSON.stringify(await run(group, 'doctor', [3])), /append/),
+  rehearse: async (group) =>
+    assert.partialDeepStrictEqual((await run(group, 'rehearse')).checks, [
+      { node: 'b', checks: [{ state: 'passed' }] },
+    ]),
+  'notify test': async (group) => {
+    const before = group.notifications();
+    await run(group, 'notify test');
+    assert.ok(group.notifications() > before);
+  },
+  hold: async (group) => {
+    await run(group, 'hold bot');
+    await group.sync();
+    await botsOn(group);
+  },
+  pause: pauseRow('pause', true),
+  resume: pauseRow('resume', false),
+  release: async (group) => {
+    await botsOn(group);
+    await run(group, 'release bot');
+    await botsOn(group, 'a');
+  },
+  drain: async (group) => {
+    await ready(group);
+    assert.equal((await run(group, 'drain a --wait')).canBeShutDown, true);
+    await botsOn(group, 'b');
+  },
+  undrain: async (group) => {
+    await group.sync();
+    assert.equal((await statusOf(group)).drainedNodes?.length, 1);
+    await run(group, 'undrain a --timeout 60');
+    assert.deepEqual((await statusOf(group)).drainedNodes ?? [], []);
+  },
+  failback: async (group) => {
+    await ready(group);
+    assert.partialDeepStrictEqual(await run(group, 'failback --wait'), {
+      outcome: 'done',
+      from: 'b',
+      to: 'a',
+    });
+    await botsOn(group, 'a');
+  },
+  switchover: async (group) => {
+    await ready(group);
+    const result = await group.committing({ primary: 'b' }, () => run(group, 'switchover b --wait'));
+    assert.partialDeepStrictEqual(result, { outcome: 'done', to: 'b', revertedBy: group.deployment.tool });
+    assert.match(String(result.stderr), /^Warning: .* set spec\.primary to b in Git\./);
+    await botsOn(group, 'b');
+  },
+  backup: async (group) => {
+    await ready(group);
+    assert.match(JSON.stringify(await onBackups(group, 'backup')), /"keys":1\b/);
+  },
+  backups: async (group) => assert.match(JSON.stringify(await onBackups(group, 'backups')), /"keys":1\b/),
+  diff: async (group) => {
+    await redis(group, 'RENAME', 'order:1', 'order:2');
+    assert.match(JSON.stringify(await onBackups(group, 'diff latest')), /order:1/);
+  },
+  drill: async (group) => {
+    await ready(group);
+    const { epoch = 0 } = await statusOf(group);
+    await run(group, 'drill switchover --yes');
+    assert.partialDeepStrictEqual(await statusOf(group), { epoch: epoch + 2, currentPrimary: 'b' });
+  },
+  restore: async (group) => {
+    await ready(group);
+    await onBackups(group, 'restore latest --yes');
+    assert.deepEqual(await redis(group, 'MGET', 'order:1', 'order:2'), ['filled', null]);
+    await ready(group);
+    await botsOn(group, (await statusOf(group)).currentPrimary ?? '');
+  },
+  'rotate-password': async (group) => {
+    await run(group, 'rotate-password');
+    assert.notEqual(await passwordOf(group), group.pair.primary.password);
+    assert.equal(await redis(group, 'PING'), 'PONG');
+  },
+  'confirm-off': async (group) =>
+    assert.equal((await run(group, 'confirm-off a --wait', [3])).reason, 'NodeAnswers'),
+  'accept-data-of': async (group) => {
+    const { currentPrimary, epoch } = await statusOf(group);
+    await run(group, `accept-data-of ${currentPrimary} --wait`);
+    await group.sync();
+    const { annotations } = (await group.access.read()).metadata;
+    assert.equal(annotations?.[acceptDataOfAnnotation], `${currentPrimary}@${epoch}`);
+  },
+  adopt: adoptRow,
+  'node install': (group, t) => nodeRow('install', group, t),
+  'node uninstall': (group, t) => nodeRow('uninstall', group, t),
+};

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { Redis } from 'ioredis';
+import { freePort } from '../../support/redis/free-port.ts';
+import { until } from '../../support/redis/until.ts';
+import { GroupStage } from './group-stage.ts';
+
+let stage: GroupStage;
+let sentinel: { host: string; port: number };
+let http = '';
+const opened: Redis[] = [];
+
+before(async () => {
+  stage = await GroupStage.start({ spec: '  failover: { stoppedGraceSeconds: 0, cooldownSeconds: 0 }\n' });
+  sentinel = { host: '127.0.0.1', port: await freePort() };
+  const httpPort = await freePort();
+  http = `http://127.0.0.1:${httpPort}`;
+  stage.startController('--sentinel', `127.0.0.1:${sentinel.port}`, '--http', String(httpPort));
+  await stage.untilStatus('the group to be ready', ({ conditions }) =>
+    conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
+  );
+});
+after(async () => {
+  for (const client of opened) client.disconnect();
+  await stage.stop();
+});
+
+const open = (client: Redis): Redis => {
+  opened.push(client.on('error', () => undefined));
+  return client;
+};
+const asSentinel = () => open(new Redis({ ...sentinel, lazyConnect: false }));
+const portOf = (node: string) => String((node === 'a' ? stage.pair.primary : stage.pair.replica).port);
+
+test('a program that is set up for Sentinel follows a switchover, and a subscriber hears of it first', async () => {
+  const program = open(
+    new Redis({ sentinels: [sentinel], name: 'stage', password: stage.pair.primary.password }),
+  );
+  assert.equal(await program.set('order', '1'), 'OK');
+  const listener = asSentinel();
+  const heard: string[] = [];
+  await listener.subscribe('+switch-master', '+slave');
+  const all = new Promise<void>((resolve) =>
+    listener.on('message', (channel, text) => {
+      if (heard.push(`${channel} ${text}`) === 2) resolve();
+    }),
+  );
+  assert.equal((await stage.command('switchover', 'b')).code, 0);
+  assert.equal(await program.set('order', '2'), 'OK');
+  assert.match(await program.call('CONFIG', 'GET', 'port').then(String), new RegExp(portOf('b')));
+  await all;
+  const [a, b] = ['a', 'b'].map((node) => `127.0.0.1 ${portOf(node)}`);
+  assert.deepEqual(heard, [
+    `+switch-master stage ${a} ${b}`,
+    `+slave slave ${a?.replace(' ', ':')} ${a} @ stage ${b}`,
+  ]);
+});
+
+test('a Sentinel is asked for a failover: only by who can log in', async () => {
+  const client = asSentinel();
+  await assert.rejects(client.call('SENTINEL', 'FAILOVER', 'stage'), /NOPERM .* --sentinel-password-from/);
+  await assert.rejects(client.call('SENTINEL', 'REMOVE', 'stage'), /unknown command .*It knows: /);
+  assert.equal(await client.call('PING'), 'PONG');
+});
+
+test('a proxy asks for the primary, and for a replica that is not far behind', async () => {
+  const statusOf = async (path: string, method = 'GET') => (await fetch(`${http}${path}`, { method })).status;
+  await until('b is the primary', async () => (await statusOf('/stage/b/primary')) === 200);
+  for (const [path, status] of [
+    ['/stage/a/primary', 503],
+    ['/stage/a/primary?no=404', 404],
+    ['/stage/a/read-only', 200],
+    ['/stage/b/read-only', 200],
+    ['/stage/a/health', 200],
+    ['/stage/a/replica?lag=10MB', 200],
+    ['/stage/b/replica', 503],
+    ['/stage/a/replica?lag=much', 400],
+    ['/stage/c/primary', 404],
+    ['/birds/a/primary', 404],
+  ] as const) {
+    assert.equal(await statusOf(path), status, path);
+    assert.equal(await statusOf(path, 'HEAD'), status, path);
+  }
+  assert.equal(await statusOf('/stage/b/primary', 'OPTIONS'), 200);
+});
+
+const address = (client: Redis) => client.call('SENTINEL', 'get-master-addr-by-name', 'stage');
+
+test('who asks right after a crash is not sent to the dead primary', async () => {
+  const client = asSentinel();
+  assert.deepEqual(await address(client), ['127.0.0.1', portOf('b')]);
+  await stage.untilStatus('a failover to be possible', ({ conditions }) =>
+    conditions?.some(({ type, status }) => type === 'FailoverReady' && status === 'True'),
+  );
+  await stage.pair.replica.kill();
+  const named = await until('somebody to be named', async () => (await address(client)) ?? false);
+  assert.deepEqual(named, ['127.0.0.1', portOf('a')]);
+});
+
+test('while there is no primary, a Sentinel names none', async () => {
+  const client = asSentinel();
+  await stage.command('pause');
+  await stage.pair.primary.kill();
+  await until('nobody is named', async () => (await address(client)) === null);
+});

@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { chmod, chown, copyFile, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { promisify } from 'node:util';
+import { PostgresPools } from '../../../controller/heartbeats/postgres-pools.ts';
+import { writeTable } from '../../../controller/notify/program-table.ts';
+import { checkSecrets } from '../../../controller/notify/secret-checks.ts';
+import { Secret } from '../../../controller/ports/secret.ts';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { PostgresServer } from '../../support/postgres/postgres-server.ts';
+import { freePort } from '../../support/redis/free-port.ts';
+import { TlsAuthority } from '../../support/redis/tls-authority.ts';
+
+let server: PostgresServer;
+let authority: TlsAuthority;
+let stranger: TlsAuthority;
+let closedPort: number;
+const pools = new PostgresPools();
+
+before(async () => {
+  [server, authority, stranger] = await Promise.all([
+    PostgresServer.start(),
+    TlsAuthority.create(),
+    TlsAuthority.create(),
+  ]);
+  closedPort = await freePort();
+  const [{ data_directory: data }] = (await server.query('SHOW data_directory')) as [
+    { data_directory: string },
+  ];
+  const { certificateFile, keyFile } = await authority.issue('DNS:localhost');
+  const { uid, gid } = await stat(data);
+  for (const [name, source] of Object.entries({ 'server.crt': certificateFile, 'server.key': keyFile })) {
+    await copyFile(source, join(data, name));
+    await chown(join(data, name), uid, gid);
+    await chmod(join(data, name), 0o600);
+  }
+  await server.query(
+    "CREATE USER tls PASSWORD 'hunter2'; CREATE USER plain; CREATE USER odd PASSWORD 'a#b?c ''d+'",
+  );
+  await server.query('ALTER SYSTEM SET ssl = on');
+  const rules = 'local all all trust\nhostssl all tls,odd all scram-sha-256\nhostnossl all plain all trust\n';
+  await writeFile(join(data, 'pg_hba.conf'), rules);
+  await server.halt();
+  await server.launch();
+});
+after(async () => {
+  await pools.close();
+  await Promise.all([server.stop(), authority.remove(), stranger.remove()]);
+});
+
+const filled = (text: string): string =>
+  text.replace(/PORT|CLOSED|OUR_CA|OTHER_CA/g, (name) =>
+    String(
+      {
+        PORT: server.port,
+        CLOSED: closedPort,
+        OUR_CA: authority.certificateFile,
+        OTHER_CA: stranger.certificateFile,
+      }[name],
+    ),
+  );
+
+const uri = 'postgres://tls:hunter2@127.0.0.1:PORT/postgres';
+const keywords = 'port=PORT dbname=postgres user=tls password=hunter2';
+const usesTls = 'SELECT ssl::int FROM pg_stat_ssl WHERE pid = pg_backend_pid()';
+const transports = ['plain', 'encrypted'] as const;
+
+for (const [text, expected] of [
+  [uri, 'encrypted'],
+  [`${uri}?sslmode=allow`, 'encrypted'],
+  [`${uri}?sslmode=prefer`, 'encrypted'],
+  [`${uri}?sslmode=require&channel_binding=require`, 'encrypted'],
+  [`${uri}?ssl=true`, 'encrypted'],
+  [`${uri}?sslmode=disable`, 'refused'],
+  [`${uri}?sslmode=requir`, 'refused'],
+  [`${uri}?sslmode=require&sslrootcert=OTHER_CA`, 'refused'],
+  [`${uri}?sslmode=verify-ca`, 'refused'],
+  [`${uri}?sslmode=verify-ca&sslrootcert=OUR_CA`, 'encrypted'],
+  [`${uri}?sslmode=verify-full&sslrootcert=OUR_CA`, 'refused'],
+  [`${uri}?target_session_attrs=standby`, 'refused'],
+  [`host=localhost hostaddr=127.0.0.1 ${keywords} sslmode=verify-full sslrootcert=OUR_CA`, 'encrypted'],
+  [`host=localhost ${keywords} sslmode=verify-full`, 'refused'],
+  ["host = 127.0.0.1 port=PORT dbname=postgres user=odd password='a#b?c \\'d+'", 'encrypted'],
+  [`host=127.0.0.1 ${keywords} options='unclosed`, 'refused'],
+  ["postgresql://odd:a#b?c%20'd+@127.0.0.1:PORT/postgres", 'encrypted'],
+  ['postgresql:///postgres?host=127.0.0.1&port=PORT&user=plain&sslmode=prefer', 'plain'],
+  ['postgres://plain@127.0.0.1:PORT/postgres?sslmode=require', 'refused'],
+  ['postgres://plain@127.0.0.1:CLOSED,127.0.0.1:PORT/postgres?target_session_attrs=read-write', 'plain'],
+] as const)
+  test(`${text} is ${expected} for psql, a heartbeat and a sink`, async () => {
+    const psql = await promisify(execFile)('psql', ['-XwAtc', usesTls, filled(text)]).then(
+      ({ stdout }) => transports[Number(stdout)],
+      () => 'refused',
+    );
+    const reply = await pools.ask(new Secret(filled(text)), usesTls);
+    const delivery = await writeTable(filled(text), {
+      statement: 'SELECT 1',
+      group: 'g',
+      epoch: 1,
+      roles: [],
+    });
+    const heartbeat = reply.kind === 'done' ? transports[reply.value.ageSeconds ?? -1] : 'refused';
+    assert.deepEqual(
+      [psql, heartbeat, delivery.kind === 'failed'],
+      [expected, expected, expected === 'refused'],
+    );
+    assert.doesNotMatch(JSON.stringify([reply, delivery]), /hunter2/);
+  });
+
+test('a wrong password is reported, not the refusal of the plain-text attempt after it', async () => {
+  const reply = await pools.ask(new Secret(filled(uri.replace('hunter2', 'wrong'))), usesTls);
+  assert.match(JSON.stringify(reply), /password authentication failed/);
+});
+
+test('doctor reports a connection that would pass verification but does not ask for it', async () => {
+  const group = {
+    metadata: {},
+    spec: { notify: [{ postgres: { connectionFrom: { env: 'URL' } } }] },
+  } as FailoverGroup;
+  const found = async (options: string): Promise<readonly string[]> => {
+    const current = new Secret(filled(`host=localhost ${keywords} ${options}`));
+    return (await checkSecrets(group, { read: async () => ({ current }) })).map(({ kind }) => kind);
+  };
+  assert.deepEqual(await found('sslmode=require sslrootcert=OUR_CA'), ['postgresUnverified']);
+  assert.deepEqual(await found('sslmode=verify-full sslrootcert=OUR_CA'), []);
+  assert.deepEqual(await found('sslmode=require'), []);
+});
+
+test('the unit of the virtual IP needs no row in the table of programs', async () => {
+  const units = ['bot.service', 'understudy-address-192.0.2.1.service'];
+  const roles = units.map((unit) => ({ unit, node: 'a', role: 'PRIMARY' as const }));
+  const content = { statement: "SELECT 1 WHERE $unit = 'bot'", group: 'g', epoch: 1, roles };
+  assert.deepEqual(await writeTable(server.url.replace('//postgres', '//plain'), content, true), {
+    kind: 'delivered',
+    detail: '1 row',
+  });
+});

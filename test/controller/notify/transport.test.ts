@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http from 'node:http';
+import net, { type AddressInfo } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { S3Store } from '../../../controller/backup/s3-store.ts';
+import { Mailer } from '../../../controller/notify/email.ts';
+import { send } from '../../../controller/notify/http-request.ts';
+import type { Message } from '../../../controller/notify/message.ts';
+import { ping } from '../../../controller/notify/ping-sink.ts';
+import { toSlack } from '../../../controller/notify/services/slack.ts';
+import { toTelegram } from '../../../controller/notify/services/telegram.ts';
+import { plainLoginWarning, smtpUrl } from '../../../controller/notify/smtp-url.ts';
+import { freePort } from '../../support/redis/free-port.ts';
+
+const message: Message = {
+  id: 'g-1',
+  group: 'g',
+  kind: 'ActionNeeded',
+  state: 'news',
+  subject: 'test',
+  severity: 'info',
+  title: '@here',
+  text: 'bot@live.service logged: @channel _@all_ <!everyone> [click](http://example.org)',
+  time: '2026-12-23T03:11:07.250Z',
+};
+
+async function addressOf(t: TestContext, server: net.Server): Promise<string> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test('sinks and S3 use the proxy of the environment, except for hosts in NO_PROXY', async (t) => {
+  const listing = '<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>';
+  const server = http.createServer((_request, response) =>
+    response.setHeader('connection', 'close').end(listing),
+  );
+  const [target, denied, direct] = [
+    `127.0.0.1:${await freePort()}`,
+    `127.0.0.1:${await freePort()}`,
+    `127.0.0.1:${await freePort()}`,
+  ];
+  server.on('connect', ({ url }, socket) => {
+    if (url === denied) return void socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
+    socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    server.emit('connection', socket);
+  });
+  const proxy = `http://${await addressOf(t, server)}`;
+  // What NODE_USE_ENV_PROXY=1 does at start-up.
+  t.after(http.setGlobalProxyFromEnv({ HTTP_PROXY: proxy, HTTPS_PROXY: proxy, NO_PROXY: direct }));
+  const sent = async (url: string): Promise<string> => JSON.stringify(await send({ url: new URL(url) }));
+  assert.match(await sent(`http://${target}/`), /delivered/);
+  assert.match(await sent(`https://${denied}/`), /the proxy did not open a tunnel/);
+  assert.match(await sent(`http://${direct}/`), /ECONNREFUSED/);
+  const login = { region: 'auto', accessKeyId: 'id', secretAccessKey: 'key' };
+  assert.deepEqual(
+    await new S3Store({ ...login, endpoint: `http://${target}/bucket`, prefix: 'g/' }).names(),
+    [],
+  );
+});
+
+test('a ping that the service ignores has failed, despite status 200', async (t) => {
+  const address = await addressOf(
+    t,
+    http.createServer(({ url = '' }, response) => response.end(decodeURI(url.slice(1)))),
+  );
+  for (const [body, kind] of Object.entries({
+    OK: 'delivered',
+    'OK (not found)': 'failed',
+    'OK (rate limited)': 'failed',
+  })) {
+    const secrets = { text: async () => '', url: async () => new URL(`http://${address}/${body}`) };
+    assert.equal(
+      (await ping({ urlFrom: {}, everySeconds: 60, onlyWhenReady: true }, secrets)).kind,
+      kind,
+      body,
+    );
+  }
+});
+
+test('with requireTLS a server without STARTTLS gets no password, and without it there is a warning', async (t) => {
+  let heard = '';
+  const server = net.createServer((client) => {
+    client.on('error', () => undefined).write('220 mail\r\n');
+    client.on('data', (line) => {
+      heard += line;
+      client.write(line.includes('EHLO') ? '250-mail\r\n250 AUTH PLAIN\r\n' : '502 unsupported\r\n');
+    });
+  });
+  const url = `smtp://ops:hunter2@${await addressOf(t, server)}`;
+  const mailer = new Mailer({ smtpFrom: {}, to: ['ops@example.org'] });
+  assert.match(JSON.stringify(await mailer.send(message, `${url}?requireTLS=true`)), /refused STARTTLS/);
+  assert.match(JSON.stringify(await mailer.send(message, `${url}?requireTSL=true`)), /only option is/);
+  assert.doesNotMatch(heard, /AUTH/);
+  const urls = [url, `${url}/?requireTLS=true`, url.replace('smtp', 'smtps'), 'smtp://localhost'];
+  assert.deepEqual(
+    urls.filter((one) => plainLoginWarning(smtpUrl(one)) !== undefined),
+    [url],
+  );
+});
+
+test('chat text mentions nobody and hides no link, and unit names stay as they are', () => {
+  const server = 'http://localhost';
+  const [slack, telegram] = [
+    toSlack(message, new URL(server)),
+    toTelegram(message, { server, token: 't', chatId: '1' }),
+  ].map(({ body = '' }) => JSON.parse(body).text);
+  assert.doesNotMatch(slack, /@(here|channel|all)|<!|\]\(/);
+  assert.doesNotMatch(telegram, /@(here|channel|all)/);
+  assert.match(slack, /bot@live\.service/);
+});

@@ -1,0 +1,11 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
+import { patientNode } from '../../../controller/restore/patient-node.ts';
+
+test('a restore repeats a probe that timed out, but not one that was refused', async () => {
+  const states = ['silent', 'silent', 'refused', 'loading'];
+  const node = { redis: { observe: async () => ({ state: states.shift() }) } } as unknown as GroupNode;
+  const { redis } = patientNode(node, new AbortController().signal);
+  assert.deepEqual(await redis.observe(), { state: 'refused' });
+});

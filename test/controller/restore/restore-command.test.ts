@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { chmod, truncate } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { freePort } from '../../support/redis/free-port.ts';
+import { restoreStage, sizes } from './restore-stage.ts';
+
+test('a full restore through a fixed address, without a temporary directory', async (context) => {
+  const env = { UNDERSTUDY_RESTORE_ADDRESS: `127.0.0.1:${await freePort()}`, TMPDIR: '/nonexistent' };
+  const { stage, backup, start, untilStatus, endsWith, seen } = await restoreStage(context, env);
+  const restore = (...args: readonly string[]) => start('restore', '--yes', ...args);
+  const setOnStandby = (name: string, value: string) =>
+    stage.admin('b', (admin) => admin.config('SET', name, value));
+
+  await context.test('is rolled back by Ctrl-C, and leaves nothing to undo', async () => {
+    await setOnStandby('key-load-delay', '4000');
+    const command = restore('latest');
+    await untilStatus('the load', ({ restores }) => restores?.open?.step === 'Load');
+    command.child.kill('SIGINT');
+    assert.match((await command.ended).err, /The group is as it was before/);
+    assert.equal((await endsWith(sizes.today)).currentPrimary, 'a');
+    await setOnStandby('key-load-delay', '0');
+    const { code, err } = await restore('--undo').ended;
+    assert.match(err, /Nothing was restored lately/);
+    assert.equal(code, 2);
+  });
+
+  await context.test('replaces all data, reports no loss, and can be undone', async () => {
+    const { code, out, err } = await restore('latest', '--json').ended;
+    assert.equal(code, 0, err);
+    assert.partialDeepStrictEqual(JSON.parse(out), { outcome: 'done', id: backup, primary: 'b' });
+    await endsWith(sizes.backup);
+    assert.match((await restore('--undo').ended).out, /^a is primary/);
+    const { history = [], preserved } = await endsWith(sizes.today);
+    assert.deepEqual(
+      history.map(({ cause, lostBytes }) => lostBytes ?? cause),
+      ['Restored', 'Restored'],
+    );
+    assert.equal(preserved, undefined);
+  });
+
+  await context.test('stops no program if the backup is too large or damaged', async () => {
+    const starts = await seen();
+    await setOnStandby('maxmemory', '100kb');
+    assert.match((await restore(backup).ended).err, /maxmemory on b/);
+    await setOnStandby('maxmemory', '0');
+    const file = join(stage.folder, 'backups', 'crash', `${backup}.rdb.gz`);
+    await chmod(file, 0o600);
+    await truncate(file, 500);
+    const { code, err } = await restore(backup).ended;
+    assert.match(err, /not restored.*rdb\.gz/);
+    assert.equal(code, 1);
+    await endsWith(sizes.today);
+    assert.deepEqual(await seen(), starts);
+  });
+});

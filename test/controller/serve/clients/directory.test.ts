@@ -1,0 +1,143 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { after, before, test } from 'node:test';
+import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
+import type { StoredGroup } from '../../../../controller/ports/store.ts';
+import { Directory } from '../../../../controller/serve/clients/directory.ts';
+import { findWithPrimary } from '../../../../controller/serve/clients/find-with-primary.ts';
+import type { Status } from '../../../../crd/status.ts';
+import { freePort } from '../../../support/redis/free-port.ts';
+import { simSpec } from '../../../support/world/sim-group.ts';
+import { openFailover } from './open-failover.ts';
+
+/** Takes connections, as the Redis of each node does. */
+const redis = createServer((socket) => socket.destroy());
+before(async () => {
+  redis.listen(0, '127.0.0.1');
+  await once(redis, 'listening');
+});
+after(() => redis.close());
+
+const nodesAt = (ports: Readonly<Record<'a' | 'b', number>>) =>
+  (['a', 'b'] as const).map((name) => ({ name, redis: { host: '127.0.0.1', port: ports[name] } }));
+const ownPort = (): number => (redis.address() as AddressInfo).port;
+
+const spec = simSpec(['a', 'b']);
+const key = 'market/quantshift';
+/** Far longer than any test: nobody gives up. */
+const longestMs = 600_000;
+
+const ruledBy = (primary: string): Status => ({
+  epoch: 4,
+  currentPrimary: primary,
+  nodes: ['a', 'b'].map((name) => ({
+    name,
+    role: name === primary ? 'primary' : 'replica',
+    reachable: true,
+  })),
+});
+
+function directoryOf(
+  status: Status,
+  { isFresh = false, nodes = nodesAt({ a: ownPort(), b: ownPort() }) } = {},
+) {
+  const group = { metadata: { name: 'quantshift' }, spec: { ...spec, nodes } };
+  let stored = { key, group, status } as StoredGroup;
+  const directory = new Directory({
+    store: { keys: () => [key], get: () => stored },
+    isFresh: () => isFresh,
+  });
+  /** What another controller has written arrives. */
+  const written = (seen: Status) => {
+    stored = { ...stored, status: seen };
+    directory.refresh(key);
+  };
+  const decided = (seen: Status) =>
+    directory.note({
+      kind: 'decided',
+      key,
+      pass: 1,
+      situation: { spec },
+      decision: { status: seen },
+    } as unknown as ControllerEvent);
+  return { directory, decided, written };
+}
+
+test('who asks for the primary right after it has crashed is told of the next one', async () => {
+  const { directory, decided } = directoryOf(ruledBy('a'));
+  decided(ruledBy('a'));
+  assert.equal((await findWithPrimary(directory, 'quantshift', longestMs))?.primary, 'a');
+  directory.note({ kind: 'lost', key, node: 'a' });
+  const told = findWithPrimary(directory, 'quantshift', longestMs);
+  const dead = { type: 'PrimaryAvailable', status: 'False', reason: 'PrimaryProcessDead' } as const;
+  decided({
+    ...ruledBy('a'),
+    conditions: [{ ...dead, message: '', observedGeneration: 1, lastTransitionTime: '' }],
+  });
+  directory.note({ kind: 'promoted', key, pass: 2, node: 'b', epoch: 5 });
+  assert.equal((await told)?.primary, 'b');
+});
+
+test('a connection that was lost for nothing, or to a replica, changes nothing', async () => {
+  const { directory, decided } = directoryOf(ruledBy('a'));
+  decided(ruledBy('a'));
+  directory.note({ kind: 'lost', key, node: 'b' });
+  assert.equal((await findWithPrimary(directory, 'quantshift', longestMs))?.primary, 'a');
+  directory.note({ kind: 'lost', key, node: 'a' });
+  // A proxy goes on meanwhile: it would close every connection.
+  assert.equal(directory.find('quantshift')?.primary, 'a');
+  const told = findWithPrimary(directory, 'quantshift', longestMs);
+  decided(ruledBy('a'));
+  assert.equal((await told)?.primary, 'a');
+});
+
+test('nobody waits for a group that does not exist, or of which nothing is known', async () => {
+  const { directory } = directoryOf(ruledBy('a'));
+  assert.equal(await findWithPrimary(directory, 'birds', longestMs), undefined);
+  assert.equal((await findWithPrimary(directory, 'quantshift', longestMs))?.primary, undefined);
+});
+
+test('clients of a controller that does not lead hear of a new primary, too', () => {
+  const { directory, written } = directoryOf(ruledBy('a'), { isFresh: true });
+  const heard: string[] = [];
+  directory.onMove(({ from, to }) => heard.push(`${from} to ${to}`));
+  written(ruledBy('a'));
+  written({ ...ruledBy('a'), transition: openFailover });
+  written(ruledBy('b'));
+  assert.deepEqual(heard, ['a to b']);
+});
+
+test('nobody is named who takes no connections, though no controller has noticed yet', async () => {
+  const nodes = nodesAt({ a: await freePort(), b: ownPort() });
+  const { directory, written } = directoryOf(ruledBy('a'), { isFresh: true, nodes });
+  const told = findWithPrimary(directory, 'quantshift', longestMs);
+  written({ ...ruledBy('a'), transition: openFailover });
+  written(ruledBy('b'));
+  assert.equal((await told)?.primary, 'b');
+});
+
+test('a controller that no longer leads tells its clients of a move that another one made', () => {
+  const { directory, decided, written } = directoryOf(ruledBy('a'), { isFresh: true });
+  const heard: string[] = [];
+  directory.onMove(({ from, to }) => heard.push(`${from} to ${to}`));
+  decided(ruledBy('a'));
+  directory.clear();
+  written(ruledBy('b'));
+  written(ruledBy('b'));
+  assert.deepEqual(heard, ['a to b']);
+});
+
+test('groups of the same name in two namespaces are not taken for each other', () => {
+  const keys = ['live/quantshift', 'trial/quantshift', 'live/birds'];
+  const get = (key: string) =>
+    ({ key, group: { metadata: { name: key.split('/')[1] }, spec }, status: ruledBy('a') }) as StoredGroup;
+  const directory = new Directory({ store: { keys: () => keys, get }, isFresh: () => true });
+  assert.deepEqual(
+    directory.groups().map(({ name }) => name),
+    ['live/quantshift', 'trial/quantshift', 'birds'],
+  );
+  assert.equal(directory.find('quantshift'), undefined);
+  assert.equal(directory.find('trial/quantshift')?.key, 'trial/quantshift');
+  assert.equal(directory.find('live/birds')?.name, 'birds');
+});

@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, type TestContext, test } from 'node:test';
+import axeCore from 'axe-core';
+import type { Browser, Page } from 'playwright-core';
+import { freePort } from '../../../support/redis/free-port.ts';
+import { until } from '../../../support/redis/until.ts';
+import { GroupStage, type StageOptions } from '../../cli/group-stage.ts';
+import { allLooks, openPage, startBrowser } from './browser.ts';
+
+/** Where pictures of every state go, if somebody wants to look at them. */
+const album = process.env.UNDERSTUDY_PICTURES;
+
+const shared: { browser?: Browser } = {};
+before(async () => {
+  shared.browser = await startBrowser();
+});
+after(() => shared.browser?.close());
+
+function browser(): Browser {
+  assert.ok(shared.browser);
+  return shared.browser;
+}
+
+const token = 'a token that nobody guesses';
+
+interface Served {
+  readonly stage: GroupStage;
+  readonly url: string;
+}
+
+/** A real group with its page. `spoil` is done before the controller starts; then nobody waits until the group is ready. */
+async function served(
+  t: TestContext,
+  options: StageOptions = { unit: true },
+  spoil?: (stage: GroupStage) => Promise<void>,
+): Promise<Served> {
+  const stage = await GroupStage.start(options);
+  t.after(() => stage.stop());
+  await spoil?.(stage);
+  const port = await freePort();
+  const url = `http://127.0.0.1:${port}/`;
+  const file = join(stage.folder, 'token');
+  writeFileSync(file, `${token}\n`);
+  stage.startController('--http', String(port), '--http-token-from', file);
+  if (spoil === undefined)
+    await stage.untilStatus('a group that is ready', ({ conditions }) =>
+      conditions?.some(({ type, status }) => type === 'FailoverReady' && status === 'True'),
+    );
+  else await until('the page', async () => (await fetch(url).catch(() => undefined))?.ok);
+  return { stage, url };
+}
+
+/** What axe-core, the checker of the accessibility guidelines, finds wrong. */
+async function barriers(page: Page): Promise<string[]> {
+  await page.evaluate(axeCore.source);
+  return page.evaluate(async () => {
+    const checker = (
+      globalThis as unknown as {
+        axe: { run: () => Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> };
+      }
+    ).axe;
+    const { violations } = await checker.run();
+    return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
+  });
+}
+
+const headline = async (page: Page): Promise<string> => (await page.locator('#headline').textContent()) ?? '';
+
+/** In every size and colour: the words, no fault of the scripts, nothing cut off, nothing that shuts anybody out. */
+async function assertShown(url: string, state: string, words: RegExp): Promise<void> {
+  for (const looks of allLooks) {
+    const { page, faults } = await openPage(browser(), url, looks);
+    await page.locator('.headline', { hasText: words }).waitFor();
+    assert.deepEqual(await barriers(page), [], `${state} ${JSON.stringify(looks)}`);
+    assert.ok(
+      await page.evaluate('document.documentElement.scrollWidth <= innerWidth'),
+      `${state}: too wide`,
+    );
+    if (album !== undefined) {
+      mkdirSync(album, { recursive: true });
+      await page.screenshot({
+        path: join(album, `${state}-${looks.width}-${looks.colorScheme}.png`),
+        fullPage: true,
+      });
+    }
+    assert.deepEqual(faults, [], state);
+    await page.context().close();
+  }
+}
+
+test('a healthy group: the page begins with the words of status', async (t) => {
+  const { stage, url } = await served(t);
+  await stage.command('switchover', 'b');
+  const { out } = await stage.command('status');
+  const [, first = ''] = out.split('\n');
+  await assertShown(url, 'healthy', new RegExp(first.replaceAll(/[^\w ]/g, '.')));
+});
+
+test('a primary that is down and nobody to take over: what to do is on top', async (t) => {
+  const { stage, url } = await served(t);
+  await stage.pair.replica.kill();
+  await stage.pair.primary.kill();
+  await assertShown(url, 'no-primary', /a does not answer/);
+});
+
+test('two nodes with data of their own: the question is on top, and its answer can be copied', async (t) => {
+  const { url } = await served(t, { unit: true }, async ({ pair }) => {
+    const [one, other] = await Promise.all([pair.primary.admin(), pair.replica.admin()]);
+    await other.call('REPLICAOF', 'NO', 'ONE');
+    await Promise.all([one.set('only', 'here'), other.set('but', 'there')]);
+  });
+  await assertShown(url, 'waits-for-a-person', /accept-data-of/);
+  const { page } = await openPage(browser(), url, { width: 390, colorScheme: 'light' });
+  const command = await page.locator('#headline code').first().textContent();
+  assert.match(command ?? '', /^understudy accept-data-of [ab] --file/);
+  await page.context().close();
+});
+
+test('in the middle of a failover: what it waits for', async (t) => {
+  // The failover waits for a program that ends only once this file is gone.
+  const busy = join(tmpdir(), `understudy-busy-${process.pid}`);
+  writeFileSync(busy, '');
+  const program = `/bin/sh -c 'trap "" TERM; while [ -e ${busy} ]; do sleep 1; done'\nTimeoutStopSec=600`;
+  try {
+    const { stage, url } = await served(t, { unit: true, program });
+    await stage.pair.primary.kill();
+    await stage.untilStatus('a failover that has begun', ({ transition }) => transition?.kind === 'Failover');
+    await assertShown(url, 'failing-over', /Failover from a to b in progress|b is taking over/);
+  } finally {
+    rmSync(busy);
+  }
+});
+
+test('two primaries, in a group that is paused', async (t) => {
+  const { stage, url } = await served(t);
+  await stage.command('pause');
+  await (await stage.pair.replica.admin()).call('REPLICAOF', 'NO', 'ONE');
+  await assertShown(url, 'two-primaries-paused', /Two primaries/);
+});
+
+test('after a failover: how it went, and how to move back', async (t) => {
+  const { stage, url } = await served(t);
+  await stage.pair.primary.kill();
+  await stage.untilStatus('the failover', ({ lastTransition }) => lastTransition?.kind === 'Failover');
+  await assertShown(url, 'failed-over', /b is primary/);
+  const { page } = await openPage(browser(), url, { width: 1400, colorScheme: 'light' });
+  await page.locator('#change', { hasText: 'detected' }).waitFor();
+  await page.context().close();
+});
+
+test('somebody who knows the token switches over and pauses there, by keyboard alone', async (t) => {
+  const { stage, url } = await served(t);
+  const { page, faults } = await openPage(browser(), url, { width: 1400, colorScheme: 'light' });
+  await page.getByRole('button', { name: 'Log in' }).press('Enter');
+  await page.keyboard.type('wrong');
+  await page.keyboard.press('Enter');
+  await page.getByText('Invalid token.').waitFor();
+  await page.getByLabel('Token').fill(token);
+  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: 'Switch over to b' }).press('Enter');
+  await page.getByText('pause writes, wait for b to catch up').waitFor();
+  const go = page.getByRole('button', { name: 'Switch over to b', exact: true });
+  assert.ok(await go.isDisabled());
+  await page.keyboard.type('b');
+  await page.keyboard.press('Enter');
+  await page.locator('.headline', { hasText: 'b is primary' }).waitFor();
+  assert.match(readFileSync(stage.file, 'utf8'), /primary: b # who leads/);
+  await page.getByRole('button', { name: 'Pause' }).press('Enter');
+  await page.getByRole('dialog').getByRole('button', { name: 'Pause' }).press('Enter');
+  await page.locator('.headline', { hasText: 'The group is paused' }).waitFor();
+  assert.equal(faults.filter((fault) => !fault.includes('401')).length, 0, faults.join());
+  await page.context().close();
+});
+
+test('when the controller is gone, the page says so and how old it is', async (t) => {
+  const { stage, url } = await served(t, {});
+  const { page } = await openPage(browser(), url, { width: 390, colorScheme: 'dark' });
+  await page.locator('.headline', { hasText: 'Healthy' }).waitFor();
+  await stage.endController();
+  await page.locator('#age', { hasText: 'No connection to the controller' }).waitFor();
+  assert.match(await headline(page), /Healthy/);
+  await page.context().close();
+});

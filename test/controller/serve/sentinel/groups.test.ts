@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { moveNews } from '../../../../controller/serve/sentinel/groups.ts';
+import { simSpec } from '../../../support/world/sim-group.ts';
+
+const { nodes } = simSpec(['a', 'b']);
+const group = {
+  ...{ key: 'market/quantshift', name: 'quantshift', nodes, primary: 'b', seen: [] },
+  ...{ isInDoubt: false, isKnown: true },
+};
+
+test('+slave comes later than +switch-master: node-redis would begin again on its way', () => {
+  const [switched, replica] = moveNews({ group, from: 'a', to: 'b' });
+  assert.deepEqual(switched, { channel: '+switch-master', text: 'quantshift a 6379 b 6379', afterMs: 0 });
+  assert.equal(replica?.text, 'slave a:6379 a 6379 @ quantshift b 6379');
+  assert.ok((replica?.afterMs ?? 0) > 0);
+});

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { test } from 'node:test';
+
+const log = new URL('../../../controller/telemetry/log.ts', import.meta.url);
+
+/** Logs a line at the start, and more when it is told to end. */
+const program = `
+import { stderrLog } from '${log}';
+const log = stderrLog('info');
+log.write('info', 'started');
+process.stdin.once('data', () => {
+  log.write('info', 'stopping');
+  for (const message of ['stopped', 'ended']) log.write('info', message);
+  log.flush();
+  process.exit(7);
+});`;
+
+/** For what would otherwise wait for ever when it fails (ms). */
+const timeout = 20_000;
+
+test('the last lines are written before the process ends', { timeout }, async () => {
+  const child = spawn(process.execPath, ['--input-type=module', '-e', program]);
+  const lines: string[] = [];
+  child.stderr.on('data', (chunk: Buffer) => lines.push(chunk.toString()));
+  child.stdin.write('end');
+  const [code] = await once(child, 'close');
+  assert.equal(code, 7);
+  const said = lines.join('').match(/(?<="msg":")\w+/g);
+  // One that is on its way at the end may come after the next.
+  assert.deepEqual(said?.sort(), ['ended', 'started', 'stopped', 'stopping']);
+});
+
+test('a process whose log nobody reads any more ends all the same', { timeout }, async () => {
+  const child = spawn(process.execPath, ['--input-type=module', '-e', program]);
+  await once(child.stderr, 'data');
+  child.stderr.destroy();
+  await once(child.stderr, 'close');
+  child.stdin.write('end');
+  assert.deepEqual(await once(child, 'exit'), [7, null]);
+});

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { packagedUnit } from '../../../deploy/release/debian-package.ts';
+import { run, source, write } from '../../../deploy/release/project.ts';
+
+const unit = 'etc/systemd/system/understudy.service';
+const shipped = source('deploy/systemd/understudy.service');
+
+/** Migrates a machine with these files, twice, and returns a reader for the result. */
+function migrated(context: TestContext, files: Readonly<Record<string, string>>): (path: string) => string {
+  const root = mkdtempSync(join(tmpdir(), 'understudy-migration-'));
+  context.after(() => rmSync(root, { recursive: true }));
+  write(join(root, 'lib/systemd/system/understudy.service'), packagedUnit('understudy.service'));
+  write(join(root, 'usr/lib/understudy/deploy/systemd/understudy.service'), shipped);
+  for (const [path, text] of Object.entries(files)) write(join(root, path), text);
+  const migrate = (): string => run('sh', ['deploy/debian/migrate-checkout.sh'], { DPKG_ROOT: root });
+  migrate();
+  assert.equal(migrate(), '', 'a second run changes nothing');
+  return (path) => (existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : 'absent');
+}
+
+test('a copied unit is saved and removed, and its drop-in keeps its options and foreign credentials', (context) => {
+  const dropIn = `${unit}.d/http.conf`;
+  const read = migrated(context, {
+    [unit]: shipped,
+    [dropIn]: `LoadCredential=token:/etc/understudy/token
+LoadCredential=key:/srv/key
+ExecStart=/opt/understudy/deploy/understudy run --http-token-from \${CREDENTIALS_DIRECTORY}/token\n`,
+  });
+  assert.deepEqual([read(unit), read('var/backups/understudy/understudy.service')], ['absent', shipped]);
+  assert.equal(
+    read(dropIn),
+    `LoadCredential=key:/srv/key
+ExecStart=/usr/bin/understudy run --http-token-from /run/credentials/understudy.service/token\n`,
+  );
+});
+
+test('an edited unit keeps its edits, and gains the mirror and the options file', (context) => {
+  const read = migrated(context, {
+    [unit]: '[Service]\nExecStart=/opt/understudy/deploy/understudy run --file /srv\n',
+  });
+  assert.match(
+    read(unit),
+    /=\/usr\/bin\/understudy run --file \/srv\n.*\[Unit\]\nWants=.*\[Service\]\nEnvironmentFile=.*BindReadOnlyPaths=.*_MIRROR=/s,
+  );
+});

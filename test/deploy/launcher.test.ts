@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { execFileSync, type SpawnSyncReturns, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { shippedFile } from '../../controller/ports/shipped-files.ts';
+
+const installed = 'node_modules/understudy-redis';
+
+/** Starts the launcher of the package at `root`. Each of `files` is a fake Node that prints its value and arguments. */
+function launch(
+  context: TestContext,
+  root: string,
+  files: Readonly<Record<string, string>>,
+): SpawnSyncReturns<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'understudy launcher-'));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const bin = join(folder, 'bin');
+  const launcher = join(folder, root, 'deploy/understudy');
+  cpSync(shippedFile('deploy/understudy'), launcher);
+  mkdirSync(bin);
+  symlinkSync(launcher, join(bin, 'understudy'));
+  symlinkSync(
+    execFileSync('sh', ['-c', 'command -v readlink'], { encoding: 'utf8' }).trim(),
+    join(bin, 'readlink'),
+  );
+  for (const [path, version] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), `#!/bin/sh\nshift; echo ${version} "$@"\n`, { mode: 0o755 });
+  }
+  return spawnSync(join(bin, 'understudy'), ['status'], { env: { PATH: bin }, encoding: 'utf8' });
+}
+
+test('a checkout runs its sources even if a bundle was built', (context) => {
+  const files = { 'bin/node': 'v24.1.0', 'clone/controller/main.ts': '', 'clone/deploy/dist/main.js': '' };
+  assert.match(launch(context, 'clone', files).stdout, /clone\/controller\/main\.ts status\n$/);
+});
+
+test('a package runs its bundle on the Node that npm installed in it or beside it', (context) => {
+  for (const own of [`${installed}/node_modules/.bin/node`, 'node_modules/.bin/node']) {
+    const { stdout } = launch(context, installed, { 'bin/node': 'v20.20.2', [own]: 'v24.21.0' });
+    assert.match(stdout, /^v24\.21\.0 .*\/deploy\/dist\/main\.js status\n$/);
+  }
+});
+
+test('without its own Node, a package needs 22.19 or newer on PATH and says so', (context) => {
+  for (const version of ['v22.19.0', 'v26.0.0'])
+    assert.equal(launch(context, installed, { 'bin/node': version }).status, 0, version);
+  for (const files of [
+    {},
+    ...['v18.19.0', 'v20.20.2', 'v22.9.0', 'v22.18.0'].map((version) => ({ 'bin/node': version })),
+  ]) {
+    const { status, stderr } = launch(context, installed, files);
+    assert.equal(status, 1);
+    assert.match(stderr, /no Node 22\.19 or newer.*--include=optional/);
+  }
+});

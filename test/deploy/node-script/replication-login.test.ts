@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { RedisServer } from '../../support/redis/redis-server.ts';
+import { type Ended, group } from './node-stage.ts';
+import { onShells } from './on-shells.ts';
+
+const run = `root/run/understudy/${group}`;
+
+onShells('leaving the controller', (stage) => {
+  const atConsole =
+    (verb: string) =>
+    async ({ port, password }: RedisServer) => {
+      await stage().unit('bot.service');
+      await stage().put(`${run}/terms`, `ab 3 ${port} - bot.service\n`);
+      await stage().put(`${run}/login`, `\n${password}\n`);
+      return stage().run([verb, group], { stdin: 'yes\n' });
+    };
+  const uninstall = async ({ port, password }: Pick<RedisServer, 'port' | 'password'>) => {
+    await stage().command('id', '#!/bin/sh\nexit 1\n');
+    return stage().install(['--remove', group, 'understudy'], `redis ${port}`, `\n${password}\n`);
+  };
+  const ways: Record<string, (redis: RedisServer) => Promise<Ended>> = {
+    'take-over': atConsole('take-over'),
+    release: atConsole('release'),
+    uninstall,
+  };
+
+  for (const [name, leave] of Object.entries(ways))
+    it(`${name} restores ordinary replication, and admits peers that are away`, async (t) => {
+      const redis = await RedisServer.start();
+      t.after(() => redis.stop());
+      const admin = await redis.admin();
+      for (const node of ['a', 'b']) await admin.acl('SETUSER', `understudy-replica-${node}`, 'off');
+      await admin.config('SET', 'masteruser', 'understudy-replica-a');
+      await stage().useReal('redis-cli');
+      const { stdout, stderr } = await leave(redis);
+      assert.deepEqual(await admin.config('GET', 'masteruser'), ['masteruser', ''], stdout + stderr);
+      assert.match(String(await admin.acl('LIST')), /replica-a off .*replica-b on /);
+      assert.equal(await stage().get(`${run}/login`), undefined);
+    });
+
+  it('uninstall goes on when Redis is down, and says what is left to do', async () => {
+    const { code, stdout } = await uninstall({ port: 1, password: 'secret' });
+    assert.equal(code, 0);
+    assert.match(stdout, /^warning: .*CONFIG SET masteruser/m);
+  });
+});

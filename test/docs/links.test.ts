@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { existsSync, globSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { pages, proseOf, read, root } from './pages.ts';
+
+/** A heading's anchor, as GitHub makes it. */
+const anchorOf = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}\s_-]/gu, '')
+    .replaceAll(' ', '-');
+
+/** The local links of a page, as `path#anchor` from the repository's root. */
+const linksOf = (page: string): string[] =>
+  [
+    ...proseOf(page)
+      .replace(/`[^`\n]*`/g, '')
+      .matchAll(/\]\((?!https?:)([^)#\s]*)(#[^)\s]+)?\)/g),
+  ].map(([, path, anchor = '']) => (path ? join(dirname(page), path) : page) + anchor);
+
+function isBroken(link: string): boolean {
+  const [path = '', anchor] = link.split('#');
+  if (!existsSync(join(root, path))) return true;
+  if (anchor === undefined) return false;
+  return ![...proseOf(path).matchAll(/^#+ (.+)$/gm)].some(([, heading = '']) => anchorOf(heading) === anchor);
+}
+
+for (const page of pages)
+  test(`every link and anchor in ${page} resolves`, () => {
+    assert.deepEqual(linksOf(page).filter(isBroken), []);
+  });
+
+test('every page that a message, comment or manifest refers to exists', () => {
+  const sources = globSync('{controller,crd,deploy,reconcilers}/**/*.{ts,sh,yml,yaml,json,service}', {
+    cwd: root,
+  });
+  const links = sources.flatMap((file) => read(file).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
+  assert.ok(links.length > 0);
+  assert.deepEqual(links.filter(isBroken), []);
+});
+
+test('the README links to every guide and reference, and ARCHITECTURE.md to every design page', () => {
+  for (const page of pages.filter((path) => path.startsWith('docs/'))) {
+    const index = page.startsWith('docs/design/') ? 'ARCHITECTURE.md' : 'README.md';
+    assert.ok(linksOf(index).includes(page), `${index} does not link to ${page}`);
+  }
+});

@@ -1,0 +1,76 @@
+import { assertComplete } from '../complete.ts';
+import { annotationsOf } from '../extract/names.ts';
+import { code, table } from '../markdown.ts';
+
+interface Annotation {
+  readonly example: string;
+  readonly effect: string;
+}
+
+export const annotations: Readonly<Record<string, Annotation>> = {
+  'understudy.dev/failback': {
+    example: '7',
+    effect:
+      'Moves the primary back to `spec.primary`. The value is the current `status.epoch`. Set by `understudy failback`.',
+  },
+  'understudy.dev/confirm-fenced': {
+    example: 'a@7',
+    effect:
+      'Confirms that this node is powered off, for this epoch. If it is not, programs can run twice. Set by `understudy confirm-off`.',
+  },
+  'understudy.dev/accept-data-of': {
+    example: 'b@7',
+    effect:
+      "Continues with this node's data and gives up writes that only other nodes have, for this epoch. Set by `understudy accept-data-of`.",
+  },
+  'understudy.dev/hold': {
+    example: 'bot.service, report.service until 2030-01-01T18:00:00Z',
+    effect:
+      'Keeps these programs stopped, indefinitely or until the given time. Set by `understudy hold` and `release`.',
+  },
+  'understudy.dev/drain': {
+    example: 'a until 2030-01-01T18:00:00Z',
+    effect:
+      'Keeps the primary and the programs off these nodes; same format as hold. Set by `understudy drain` and `undrain`.',
+  },
+  'understudy.dev/drill': {
+    example: 'switchover 2030-01-01T18:00:00Z',
+    effect:
+      'Requests a drill of this kind. The time is that of the request, which soon [expires](limits.md). Set by `understudy drill`.',
+  },
+  'understudy.dev/restore': {
+    example: '{"time":"2030-01-01T18:00:00Z","backup":"latest"}',
+    effect:
+      'Requests a full restore within a minute of that time. Other keys: `undo: true` instead of `backup`, `node`, `directory` and `cancel: true`. Set by `understudy restore`.',
+  },
+  'understudy.dev/new-password': {
+    example: `sha256:${'0'.repeat(64)} 2030-01-01T18:00:00Z`,
+    effect:
+      'Makes every node also accept the password with this hash, within a minute of that time. Appending `cancel` removes it. Set by `understudy rotate-password`.',
+  },
+  'understudy.dev/end-former-password': {
+    example: '2030-01-01T18:00:00Z',
+    effect:
+      'Revokes the previous password now. The value is `status.passwordRotation.startTime`. Set by `understudy rotate-password --finish`.',
+  },
+  'understudy.dev/services': {
+    example: 'off',
+    effect: "In Kubernetes, `off` deletes the group's Services and creates none. The default is `on`.",
+  },
+};
+
+export async function annotationTable(root: string): Promise<string> {
+  assertComplete(
+    'test/docs/reference/pages/annotations.ts',
+    await annotationsOf(root),
+    Object.keys(annotations),
+  );
+  return table(
+    ['Annotation', 'Example', 'Effect'],
+    Object.entries(annotations).map(([name, { example, effect }]) => [
+      code(name),
+      code(`"${example}"`),
+      effect,
+    ]),
+  );
+}

@@ -1,0 +1,74 @@
+import type { Section } from './section.ts';
+
+export const changes: Section = {
+  title: 'Causes and events of a change of primary',
+  reasons: {
+    Requested: { meaning: 'Cause: `spec.primary` was changed.' },
+    FailbackRequested: { meaning: 'Cause: an operator requested a failback.' },
+    FailbackPolicy: {
+      meaning: 'Cause: `failback.policy` is `Automatic`, and the preferred node was in sync long enough.',
+    },
+    PromotedByHand: {
+      meaning: 'Cause: a node was promoted outside Understudy, and the controller adopted it.',
+      remedy: 'Set `spec.primary` to that node, or run `understudy failback`.',
+    },
+    PutBack: {
+      meaning:
+        'Cause: the primary returns to its previous node because a switchover failed after the promotion.',
+      remedy: 'Read `status.failedAttempt`.',
+    },
+    Restored: { meaning: 'Cause: a full restore loaded a backup into this node.' },
+    RestoreInProgress: {
+      meaning: 'A full restore keeps the programs stopped and Redis closed to writes.',
+      remedy: 'Wait until it ends. `status.restores.open` shows the step.',
+    },
+    Drill: { meaning: 'Cause: a drill moved the primary.' },
+    DrillInProgress: {
+      meaning: 'A drill was refused because another is running.',
+      remedy: 'Wait until it ends.',
+    },
+    SwitchoverStarted: { meaning: 'A planned change of primary began.' },
+    SwitchoverInProgress: {
+      meaning:
+        'A switchover is running, or its programs are in their `switchover.trialSeconds`. `Ready` uses it for any change of primary.',
+      remedy: 'Wait.',
+    },
+    SwitchoverCompleted: { meaning: 'A planned change of primary finished.' },
+    FailoverStarted: { meaning: 'The primary was lost, and a failover began.' },
+    FailoverInProgress: { meaning: 'A standby is taking over from a failed primary.', remedy: 'Wait.' },
+    FailoverCompleted: {
+      meaning: 'A standby has taken over.',
+      remedy: 'Check the lost writes in `understudy status`, and repair the old primary.',
+    },
+    FailbackStarted: { meaning: 'A switchover back to `spec.primary` began.' },
+    FailbackInProgress: { meaning: 'The primary is returning to `spec.primary`.', remedy: 'Wait.' },
+    FailbackCompleted: { meaning: 'The node in `spec.primary` is primary again.' },
+    AdoptionStarted: { meaning: 'The controller began to adopt a primary that it did not promote.' },
+    AdoptionInProgress: {
+      meaning: 'Replicas and programs are moving to an adopted primary.',
+      remedy: 'Wait.',
+    },
+    AdoptionCompleted: { meaning: 'The controller adopted a primary that it did not promote.' },
+    ChangeRolledBack: {
+      meaning: 'A switchover could not finish and was rolled back.',
+      remedy: 'Fix the cause in the message, which also says whether it is retried.',
+    },
+    ChangeCancelled: { meaning: 'A change of primary was dropped because it is no longer needed.' },
+    PrimaryRecorded: { meaning: "The controller recorded the group's first primary, as it found it." },
+    NodeFenced: { meaning: 'A node is proven to be stopped; the message names the proof.' },
+    LossRecounted: {
+      meaning: 'The count of writes lost in the last change was corrected.',
+      remedy: 'Check the new figure.',
+    },
+    DataPreserved: {
+      meaning: 'A snapshot of data that only one node had was preserved on its host.',
+      remedy:
+        'Inspect it with `understudy diff kept`; recover keys with `understudy restore kept --keys PATTERN`.',
+    },
+    StoppedByWatch: {
+      meaning:
+        "A node's watchdog stopped its programs after losing contact with the controller and every replica.",
+      remedy: 'Check the network and the controller for the time in the message.',
+    },
+  },
+};

@@ -1,0 +1,94 @@
+import type { Section } from './section.ts';
+
+export const setup: Section = {
+  title: 'Setup and maintenance',
+  reasons: {
+    UnitEnabledAtBoot: {
+      meaning: 'A program would start at boot even on a standby.',
+      remedy: 'Run `systemctl disable UNIT` on every node.',
+    },
+    RedisRestartsItself: {
+      meaning:
+        'systemd restarts Redis after a crash, possibly with an old snapshot and before a standby takes over.',
+      remedy: 'Set `Restart=no` on the Redis unit.',
+    },
+    RedisOutsideUnit: {
+      meaning: 'Redis runs outside `spec.redis.unit`, so its host can neither confirm a crash nor fence it.',
+      remedy: 'Correct `spec.redis.unit`, or pause the group and restart Redis through that unit.',
+    },
+    HostUnusable: {
+      meaning:
+        'The host responds but cannot be used: an unknown host key, rejected credentials, no sudo, or an incompatible node script.',
+      remedy: 'Follow the message; usually run `understudy node install --node NODE`.',
+    },
+    LoginWrong: {
+      meaning: "A node rejects the group's password, or has a wrong `masterauth` or `masteruser`.",
+      remedy: 'Make the node agree with `spec.redis.auth`, and allow the controller `CONFIG SET`.',
+    },
+    CommandDenied: {
+      meaning: "A command that a failover needs is renamed, or denied to the controller's Redis user.",
+      remedy: 'Run the `ACL SETUSER` command in the message, or remove the `rename-command` lines.',
+    },
+    ConfigFileNotWritten: {
+      meaning:
+        "The node's role is not saved in redis.conf, so it could restart in an old role. The rewrite failed, is overridden, or was skipped as unsafe.",
+      remedy:
+        'Make the file and its directory writable for Redis, or change the line that the message names.',
+    },
+    NoRoomForCopy: {
+      meaning:
+        'A node has less free disk than its data uses in memory, so a snapshot might not be preserved.',
+      remedy: 'Free disk space.',
+    },
+    AddressNotServed: {
+      meaning: 'Redis does not listen on the virtual IP, or a host does not know the current `spec.address`.',
+      remedy: 'Run the commands in the message, in their order.',
+    },
+    AddressTaken: {
+      meaning: 'Another machine responds on the virtual IP.',
+      remedy: 'Remove the address there, or change `spec.address`.',
+    },
+    ControllerBesidePrimary: {
+      meaning: "The controller runs on the primary's machine. If that fails, nothing fails over.",
+      remedy: 'Move the controller to a third machine.',
+    },
+    ControllerBesideStandby: {
+      meaning:
+        "The controller runs on the standby's machine. If that fails, the healthy primary refuses writes.",
+      remedy: 'Move the controller to a third machine.',
+    },
+    SettingsDiffer: {
+      meaning: 'The nodes differ in a way that matters after a failover, such as settings or ACL users.',
+      remedy: 'Align what the message lists. `spec.redis.config` applies a setting to every node.',
+    },
+    SettingsNotCompared: {
+      meaning: 'A node is unreachable or no primary is known, so settings cannot be compared.',
+      remedy: 'See `Ready`.',
+    },
+    DrillFailed: {
+      meaning: 'The last drill failed. Scheduled drills are suspended until one passes.',
+      remedy: 'Fix the cause, then run `understudy drill KIND`.',
+    },
+    DrillOverdue: {
+      meaning: 'No drill has passed for two scheduled runs. Drills begin only in a healthy group.',
+      remedy: 'Check `FailoverReady`, then run `understudy drill KIND`.',
+    },
+    BackupFailed: {
+      meaning: 'A backup could not be made, read or verified.',
+      remedy: 'Fix the cause in the message, then run `understudy backup`.',
+    },
+    BackupOverdue: {
+      meaning: 'There has been no verified backup for two scheduled runs.',
+      remedy: 'Run `understudy backup`, and check that the controller runs at the scheduled time.',
+    },
+    SinkFailing: {
+      meaning: 'A sink in `spec.notify` does not accept notifications.',
+      remedy: 'Fix its URL or credentials, then run `understudy notify test`.',
+    },
+    ResyncGuardUnavailable: {
+      meaning:
+        "The controller's Redis user cannot manage ACL users, so a primary that restarts empty can wipe its replicas before the controller reacts.",
+      remedy: 'Grant the permissions with the command in the message.',
+    },
+  },
+};

@@ -1,0 +1,92 @@
+import type { Section } from './section.ts';
+
+export const standby: Section = {
+  title: 'Replicas and standbys',
+  reasons: {
+    NoReplica: {
+      meaning: 'No replica is in sync.',
+      remedy: 'Follow the message, which gives the cause for each node.',
+    },
+    ReplicaLagging: {
+      meaning: 'At least one replica is not in sync.',
+      remedy: "Wait. If it lasts, check that replica's network, load and log.",
+    },
+    NoEligibleCandidate: {
+      meaning: 'The primary is down, and no standby can take over.',
+      remedy: 'Restart the old primary, or fix the cause that the message gives for each standby.',
+    },
+    CandidateUnreachable: {
+      meaning: "The standby's Redis is unreachable or unusable.",
+      remedy: 'Start it, or fix its address, password or network.',
+    },
+    CandidateNotReplica: {
+      meaning: 'The standby does not replicate from the primary.',
+      remedy: 'Wait for the controller to repoint it. If it lasts, run `understudy plan`.',
+    },
+    CandidateLinkDown: {
+      meaning: "The standby's replication link is down, which blocks a switchover.",
+      remedy:
+        "If it lasts, read its Redis log: `masterauth` or the address may be wrong, or its Redis older than the primary's.",
+    },
+    CandidateSyncing: { meaning: 'The standby is in a full resync.', remedy: 'Wait until it completes.' },
+    CandidateNeverInSync: {
+      meaning: 'The standby has not yet been in sync with this primary.',
+      remedy:
+        'Let it sync; start the primary if it is down. To accept the loss instead, run `understudy accept-data-of NODE`.',
+    },
+    CandidateHistoryUnknown: {
+      meaning: "The standby's replication ID does not show that it has the primary's data.",
+      remedy:
+        'Start the node that has the data. If the message offers `understudy accept-data-of NODE`, that accepts the loss.',
+    },
+    CandidateTooFarBehind: {
+      meaning:
+        'The standby lags by more than `failover.maxLagBytes`, or restarted without writes that it had.',
+      remedy:
+        'Let it catch up; start the primary if it is down. To accept the loss instead, run `understudy accept-data-of NODE`.',
+    },
+    CandidateStalenessUnknown: {
+      meaning: 'The standby lost its link long before the primary failed, so the possible loss is unknown.',
+      remedy: 'Start the old primary. To accept the loss instead, run `understudy accept-data-of NODE`.',
+    },
+    CandidateDiskFailing: {
+      meaning:
+        'The standby cannot write to its disk. It is refused for a switchover and loses a tie in a failover.',
+      remedy: 'Free disk space, then run `BGSAVE` there.',
+    },
+    CandidateTooSmall: {
+      meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes.",
+      remedy: 'Raise `maxmemory` there or in `spec.redis.config`.',
+    },
+    CandidatePriorityZero: {
+      meaning: 'The standby has `replica-priority 0`, so it is never promoted.',
+      remedy: 'To allow promotion, set `replica-priority 100` there.',
+    },
+    CandidateHostSilent: {
+      meaning: "The standby's host is unreachable, so programs cannot start there.",
+      remedy: 'Check sshd and the network; run `understudy doctor`.',
+    },
+    CandidateUnitMissing: {
+      meaning: 'A unit in `spec.units` is not installed on the standby.',
+      remedy: 'Install the unit file there.',
+    },
+    NodeDrained: {
+      meaning: 'The node is drained: the primary moves off it, and it does not take over.',
+      remedy: 'After maintenance, run `understudy undrain NODE`, or remove `drain: true` from the spec.',
+    },
+    NodeStopping: {
+      meaning:
+        'The host is shutting down or its Redis is about to stop. If it is the primary, a switchover begins.',
+    },
+    NodeSwitchedOff: {
+      meaning: 'The controller powered the node off to fence it.',
+      remedy: 'Power it on. With `fence.powerOn`, the controller does that.',
+    },
+    CandidateDataIncomplete: {
+      meaning:
+        'The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, or it has fewer keys at the same offset.',
+      remedy:
+        'Read its Redis log, align modules, version and `rename-command` with the primary, and resync it as the message says.',
+    },
+  },
+};

@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { annotationFaults } from '../../../crd/annotations.ts';
+import { assertComplete } from './complete.ts';
+import { commandsOf } from './extract/commands.ts';
+import { fieldsOf } from './extract/fields.ts';
+import { repository } from './extract/source-tree.ts';
+import { table } from './markdown.ts';
+import { annotations } from './pages/annotations.ts';
+
+const conditions = await readFile(join(repository, 'docs/reference/conditions.md'), 'utf8');
+const codeSpans = (pattern: RegExp): string[] =>
+  conditions.split('`').filter((span, index) => index % 2 === 1 && pattern.test(span));
+
+test('a missing, obsolete or repeated explanation is an error', () => {
+  assert.throws(
+    () => assertComplete('place', ['A', 'B'], ['A', 'A', 'C']),
+    /place: add B; remove C.*duplicate of A/,
+  );
+});
+
+test('pipes and angle brackets in a cell stay text', () => {
+  assert.equal(table(['A'], [['<node> `a|<b>`']]), '| A |\n|---|\n| \\<node> `a\\|<b>` |');
+});
+
+test('the example of every annotation is valid', () => {
+  const examples = Object.entries(annotations).map(([name, { example }]) => [name, example]);
+  assert.deepEqual(annotationFaults(Object.fromEntries(examples), ['a', 'b']), []);
+});
+
+test('every command and flag that a remedy names exists', async () => {
+  const commands = (await commandsOf(repository)).filter(({ command }) => command.commands.length === 0);
+  const exists = (line: string): boolean => {
+    const options = commands.find(({ name }) => `${line} `.startsWith(`${name} `))?.command.options;
+    return (
+      options !== undefined &&
+      [...(line.match(/--[\w-]+/g) ?? [])].every((flag) => options.some(({ long }) => long === flag))
+    );
+  };
+  assert.deepEqual(
+    codeSpans(/^understudy [a-z]/).filter((line) => !exists(line)),
+    [],
+  );
+});
+
+test('every field that an explanation names exists', async () => {
+  const paths = (await fieldsOf(repository)).map(({ path }) => `.${path}`);
+  const named = codeSpans(/^[a-z]+(\[\])?\.[\w.[\]]+$/);
+  assert.deepEqual(
+    named.filter((name) => !paths.some((path) => path.endsWith(`.${name}`))),
+    [],
+  );
+});

@@ -1,0 +1,121 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Command, Option } from 'commander';
+import { Lab } from '../lab/lab.ts';
+import { installPackages } from '../lab/lab-needs.ts';
+import { controllerAddress } from '../lab/lab-nodes.ts';
+import { LabPaths } from '../lab/lab-paths.ts';
+import { address } from '../scenarios/group-document.ts';
+import { Stage } from '../scenarios/stage.ts';
+import type { Way } from './client-run.ts';
+import { HaProxy } from './haproxy.ts';
+import { jobQueues, playQueues, type QueueRow } from './job-queues.ts';
+import { build, libraries, missingPackages } from './libraries.ts';
+import { events, playWay, type Row } from './play-way.ts';
+
+interface Flags {
+  readonly json?: boolean;
+  readonly keep?: boolean;
+  readonly only?: readonly string[];
+  readonly by?: readonly Way[];
+}
+
+const ways: readonly Way[] = ['address', 'sentinel', 'haproxy'];
+const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
+const flags = new Command('test:clients')
+  .description('Runs real client libraries, each as its README has it, and moves the primary under them.')
+  .option('--json', 'one JSON document as the last line of stdout')
+  .option('--keep', 'keep the logs')
+  .addOption(
+    new Option('--only <name...>', 'only these libraries').choices(
+      [...libraries, ...jobQueues].map(({ name }) => name),
+    ),
+  )
+  .addOption(new Option('--by <way...>', 'only these ways to the primary').choices(ways))
+  .showHelpAfterError()
+  .parse()
+  .opts<Flags>();
+
+/** Where a controller of this test answers. */
+const ports = { sentinel: 26_379, http: 8_080 } as const;
+
+/** Where the clients go. */
+const places = {
+  address: { host: address.ip.replace('/32', ''), port: 6_379 },
+  sentinel: { host: controllerAddress, port: ports.sentinel },
+  haproxy: { host: controllerAddress, port: 6_380 },
+} as const;
+
+async function playAll(lab: Lab, folder: string): Promise<readonly Row[]> {
+  const chosen = libraries.filter(({ name }) => flags.only?.includes(name) ?? true);
+  if (chosen.length === 0) return [];
+  const by = flags.by ?? ways;
+  const withProxy = by.includes('haproxy');
+  const packages = chosen.flatMap((library) => library.packages);
+  const missing = await missingPackages([...packages, ...(withProxy ? ['haproxy'] : [])]);
+  if (missing.length > 0) await installPackages(missing, say);
+  await build(chosen);
+  await lab.clean();
+  await lab.up({ hypervisor: true });
+  const stage = new Stage(lab, folder, { user: 'understudy', hasAddress: true });
+  const proxy = new HaProxy(lab, folder);
+  try {
+    await stage.keepRedisDown();
+    await stage.install();
+    const startController = () =>
+      stage.startController(
+        '--sentinel',
+        `${controllerAddress}:${ports.sentinel}`,
+        '--http',
+        `${controllerAddress}:${ports.http}`,
+      );
+    startController();
+    await stage.settled('ct100');
+    if (withProxy) proxy.start();
+    const rows: Row[] = [];
+    for (const way of by)
+      rows.push(
+        ...(await playWay(stage, { by: way, ...places[way], libraries: chosen, startController, say })),
+      );
+    return rows;
+  } finally {
+    proxy.end();
+    await stage.close();
+    await lab.clean();
+  }
+}
+
+async function playWorkers(): Promise<readonly QueueRow[]> {
+  const chosen = jobQueues.filter(({ name }) => flags.only?.includes(name) ?? true);
+  if (chosen.length === 0) return [];
+  const missing = await missingPackages(chosen.flatMap(({ packages }) => packages));
+  if (missing.length > 0) await installPackages(missing, say);
+  return playQueues(chosen, say);
+}
+
+const lab = new Lab({ folder: join(LabPaths.shared, process.env.UNDERSTUDY_LAB ?? 'clients'), say });
+const folder = await mkdtemp(join(tmpdir(), 'understudy-clients-'));
+for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  process.once(signal, () => void lab.clean().finally(() => process.exit(1)));
+let clients: readonly Row[] = [];
+let workers: readonly QueueRow[] = [];
+let problem: string | undefined;
+try {
+  clients = await playAll(lab, folder);
+  workers = await playWorkers();
+  const bad = clients.filter(
+    (row) => events.some((event) => row[event] === undefined) || (row.planned?.lost ?? 1) > 0,
+  );
+  if (bad.length > 0)
+    problem = `these did not follow, or lost writes: ${bad.map(({ name, by }) => `${name} by ${by}`).join(', ')}`;
+  if (flags.keep !== true) await rm(folder, { recursive: true });
+} catch (cause) {
+  problem = `${cause instanceof Error ? cause.message : cause}; logs: ${folder}`;
+}
+if (problem !== undefined) say(problem);
+const ok = problem === undefined;
+if (flags.json === true)
+  process.stdout.write(`${JSON.stringify({ ok, clients, workers, ...(ok ? {} : { problem }) })}\n`);
+process.exitCode = ok ? 0 : 1;

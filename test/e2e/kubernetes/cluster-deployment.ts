@@ -1,0 +1,44 @@
+import { KubeAccess, PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { type Deploy, manifest } from '../../controller/access/deployment.ts';
+import type { ApiServer } from './api-server.ts';
+import { ControllerProcess } from './controller-process.ts';
+
+/** A namespace whose groups are applied as Flux does: server-side, with force. */
+export const inCluster =
+  (server: () => ApiServer): Deploy =>
+  async (t) => {
+    const { kubeconfig } = server();
+    const api = KubeAccess.from(kubeconfig);
+    const namespace = await server().createNamespace();
+    return {
+      choice: { file: '', namespace, kubeconfig },
+      options: ['--namespace', namespace, '--kubeconfig', kubeconfig],
+      tool: 'Flux',
+      secret: async (name, value) => {
+        const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData: { value } };
+        await api.call({ method: 'POST', path: `/api/v1/namespaces/${namespace}/secrets`, body });
+        return { secret: { name, key: 'value' } };
+      },
+      apply: async (spec, name = 'pair') => {
+        await api.call({
+          method: 'PATCH',
+          path: `/apis/understudy.dev/v1alpha1/namespaces/${namespace}/failovergroups/${name}`,
+          query: { fieldManager: 'kustomize-controller', force: true },
+          patch: PatchType.Apply,
+          body: manifest(name, spec),
+          timeoutMs: 60_000,
+        });
+      },
+      run: () => {
+        const controller = ControllerProcess.start({
+          kubeconfig,
+          namespace,
+          leaseNamespace: namespace,
+          identity: 'only',
+          folderHosts: true,
+        });
+        t.after(() => controller.stop());
+        return async () => (await controller.stop()).code;
+      },
+    };
+  };

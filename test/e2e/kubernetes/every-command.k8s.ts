@@ -1,0 +1,23 @@
+import { after, before, test } from 'node:test';
+import { commandTable } from '../../controller/access/command-table.ts';
+import { inCheckout } from '../../controller/access/deployment.ts';
+import { syncedGroup } from '../../controller/access/synced-group.ts';
+import { ApiServer } from './api-server.ts';
+import { inCluster } from './cluster-deployment.ts';
+
+let server: ApiServer;
+before(async () => {
+  server = await ApiServer.start();
+  await server.applyCrd();
+});
+after(() => server.stop());
+
+for (const [where, deploy] of [
+  ['a file', inCheckout],
+  ['a cluster', inCluster(() => server)],
+] as const)
+  test(`every command works on a group in ${where} that is synced every second`, async (t) => {
+    const group = await syncedGroup(t, deploy);
+    for (const [name, row] of Object.entries(commandTable))
+      await t.test(`${name} works`, (sub) => row(group, sub));
+  });

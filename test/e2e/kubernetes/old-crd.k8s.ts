@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, before, test } from 'node:test';
+import { parse } from 'yaml';
+import { deployedCrdFile } from '../../../crd/generate.ts';
+import { ApiServer } from './api-server.ts';
+import { acted } from './controller-process.ts';
+import { FailoverStage } from './failover-stage.ts';
+
+let server: ApiServer;
+before(async () => {
+  server = await ApiServer.start();
+  await server.applyCrd();
+});
+after(() => server.stop());
+
+test('a controller that is newer than the CRD says so with the command that helps, and writes status no more than otherwise', async () => {
+  const crd = parse(readFileSync(deployedCrdFile, 'utf8'));
+  for (const { schema } of crd.spec.versions)
+    delete schema.openAPIV3Schema.properties.status.properties.replicaLagBytes;
+  await server.kubectl(['apply', '--validate=false', '-f', '-'], JSON.stringify(crd));
+  const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig });
+  try {
+    const controller = stage.controller('new');
+    const { conditions = [] } = await stage.untilStatus('the old CRD to be told', (status) =>
+      (status.conditions ?? []).some(({ reason }) => reason === 'CrdTooOld'),
+    );
+    assert.match(
+      conditions[0]?.message ?? '',
+      /drops status\.replicaLagBytes\. To update it, .*kubectl apply -f/,
+    );
+    await stage.untilCalm(controller);
+    const { mark } = controller;
+    // Every look finds the field missing.
+    await stage.looked(controller, 5, 'a');
+    assert.deepEqual(controller.since(mark).filter(acted('record')), []);
+  } finally {
+    await stage.dispose();
+  }
+});

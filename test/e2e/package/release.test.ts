@@ -1,0 +1,162 @@
+/** The artifacts of `npm run release`. `npm run test:shipped` installs them, and `npm run check:release` runs lintian. */
+import assert from 'node:assert/strict';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import type { V1DeploymentSpec } from '@kubernetes/client-node';
+import { manifest, run, source } from '../../../deploy/release/project.ts';
+import { built, type Manifest, manifestsOf } from '../../deploy/manifests.ts';
+import { assetsFolder } from '../kubernetes/assets.ts';
+
+const { version } = manifest;
+const out = mkdtempSync(join(tmpdir(), 'understudy-artifacts-'));
+const home = join(out, 'usr/lib/understudy');
+const chart = join(out, `understudy-${version}.tgz`);
+const image = 'registry.example:5000/ops/understudy';
+const helm = (...args: string[]): string =>
+  run('.cache/conda/helm/bin/helm', args, { KUBECONFIG: '/dev/null' });
+const rendered = (namespace: string, values: string): Manifest[] =>
+  manifestsOf(helm('template', 'understudy', chart, '-n', namespace, '--set', values));
+const byName = (objects: readonly Manifest[]): Record<string, Manifest> =>
+  Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
+const overlay = (name: string): Manifest[] =>
+  JSON.parse(
+    JSON.stringify(built(join(assetsFolder(), 'kubectl'), `overlays/${name}`)).replace(
+      'registry.invalid/understudy',
+      image,
+    ),
+  );
+const kept = { annotations: { 'helm.sh/resource-policy': 'keep' } };
+
+before(() => {
+  const only = ['deb-amd64', 'manifest', 'chart', 'sbom'];
+  const [deb = ''] = run(process.execPath, [
+    'deploy/release/main.ts',
+    '--fast',
+    '--out',
+    out,
+    '--image',
+    image,
+    '--only',
+    ...only,
+  ]).split('\n');
+  run('dpkg-deb', ['-x', deb, out]);
+});
+after(() => rmSync(out, { recursive: true }));
+
+test('the checksums cover every artifact', () => {
+  assert.equal(
+    run('env', ['-C', out, 'LC_ALL=C', 'sha256sum', '-c', 'SHA256SUMS']).match(/: OK$/gm)?.length,
+    4,
+  );
+});
+
+test('every dependency loads from the Debian package, on its own Node', () => {
+  const names = Object.keys(JSON.parse(source('package.json')).dependencies);
+  const script = 'for (const name of process.argv.slice(1)) await import(name); console.log("loaded")';
+  assert.equal(
+    run('env', ['-C', home, 'node_modules/.bin/node', '--input-type=module', '-e', script, ...names]),
+    'loaded\n',
+  );
+  assert.ok(existsSync(join(out, 'usr/bin/kubectl-understudy')));
+});
+
+test('the SBOM lists exactly the libraries in the package, each with a license', () => {
+  const components: { type: string; name: string; version: string; licenses: unknown[] }[] = JSON.parse(
+    readFileSync(join(out, `understudy-${version}.sbom.cdx.json`), 'utf8'),
+  ).components;
+  const shipped = globSync(`${home}/**/node_modules/{*,@*/*}/package.json`).map((file) =>
+    JSON.parse(readFileSync(file, 'utf8')),
+  );
+  const ids = (list: typeof components): string[] => list.map((one) => `${one.name}@${one.version}`).sort();
+  assert.deepEqual(ids(components.filter(({ type }) => type === 'library')), ids(shipped));
+  assert.deepEqual(
+    components.filter(({ licenses }) => licenses.length === 0),
+    [],
+  );
+});
+
+test('bash completes commands, subcommands, options and choices', () => {
+  const script = '. "$0"; COMP_WORDS=(understudy "$@"); COMP_CWORD=$#; _understudy; IFS=; echo -n $COMPREPLY';
+  for (const [line, expected] of Object.entries({
+    swi: 'switchover',
+    '-f x.yaml node uni': 'uninstall',
+    'node install --ident': '--identity',
+    'run --log-level de': 'debug',
+    '--file sta': '',
+  }))
+    assert.equal(
+      run('bash', [
+        '-c',
+        script,
+        join(out, 'usr/share/bash-completion/completions/understudy'),
+        ...line.split(' '),
+      ]),
+      expected,
+    );
+});
+
+test('the man page has subcommands, their options and the exit codes', () => {
+  const page = gunzipSync(readFileSync(join(out, 'usr/share/man/man1/understudy.1.gz'))).toString();
+  assert.match(page, /\.SS "understudy node install.*\\-\\-identity.*EXIT STATUS.*\nrefused/s);
+});
+
+test('install.yaml is the cluster overlay, with its namespace first', () => {
+  const objects = manifestsOf(readFileSync(join(out, 'install.yaml'), 'utf8'));
+  assert.equal(objects[0]?.kind, 'Namespace');
+  assert.deepEqual(byName(objects), byName(overlay('cluster')));
+});
+
+for (const [scope, namespace] of Object.entries({ cluster: 'understudy-system', namespace: 'quantshift' }))
+  test(`the chart with scope=${scope} is that overlay, and keeps the CRD`, () => {
+    const expected = overlay(scope)
+      .filter(({ kind }) => kind !== 'Namespace')
+      .map((one) =>
+        one.kind === 'CustomResourceDefinition' ? { ...one, metadata: { ...one.metadata, ...kept } } : one,
+      );
+    assert.deepEqual(byName(rendered(namespace, `scope=${scope}`)), byName(expected));
+  });
+
+test('values add the Sentinel Service, the backup volume and the ServiceMonitor', () => {
+  const values = [
+    'sentinel.enabled=true,sentinel.passwordSecret=clients',
+    'backups.enabled=true,backups.accessMode=ReadWriteOnce',
+    'serviceMonitor.enabled=true,serviceMonitor.labels.release=prometheus',
+    'crds.enabled=false,image.tag=next,resources.limits.memory=2Gi',
+  ];
+  const objects = byName(rendered('ops', values.join()));
+  const pod = (objects['Deployment/understudy-controller']?.spec as V1DeploymentSpec | undefined)?.template;
+  assert.partialDeepStrictEqual(pod?.spec, {
+    containers: [
+      {
+        image: `${image}:next`,
+        resources: { limits: { memory: '2Gi' } },
+        ports: [{ name: 'sentinel', containerPort: 26379 }],
+      },
+    ],
+    volumes: [
+      { secret: { secretName: 'clients' } },
+      { persistentVolumeClaim: { claimName: 'understudy-backups' } },
+    ],
+    affinity: { podAffinity: {} },
+  });
+  assert.partialDeepStrictEqual(objects, {
+    'Service/understudy-sentinel': {
+      spec: { selector: pod?.metadata?.labels, ports: [{ port: 26379, targetPort: 'sentinel' }] },
+    },
+    'PersistentVolumeClaim/understudy-backups': { metadata: kept },
+    'ServiceMonitor/understudy': {
+      metadata: { labels: { release: 'prometheus' } },
+      spec: { selector: { matchLabels: objects['Service/understudy-metrics']?.metadata.labels } },
+    },
+  });
+  assert.doesNotMatch(Object.keys(objects).join(), /CustomResourceDefinition|understudy-view/);
+});
+
+test('the chart has the version of the package, passes lint and rejects a misspelled value', () => {
+  assert.ok(helm('show', 'chart', chart).includes(`\nversion: ${version}\n`));
+  helm('lint', '--strict', chart);
+  assert.throws(() => rendered('ops', 'sentinel.enable=true'), /'enable' not allowed/);
+});

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { test } from 'node:test';
+import { Secret } from '../../../controller/ports/secret.ts';
+import { RedisNode } from '../../../controller/redis/redis-node.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
+
+test('the server accepts every ACL rule in the guide, and that user can read a heartbeat', async (t) => {
+  const guide = await readFile(new URL('../../../docs/redis-acl.md', import.meta.url), 'utf8');
+  const server = await RedisServer.start();
+  const admin = await server.admin();
+  const { host, port } = server;
+  const login = {
+    username: 'understudy',
+    password: new Secret('PASSWORD'),
+    connectionName: 'understudy:acl',
+  };
+  const node = new RedisNode({
+    host,
+    port,
+    ...login,
+    managedSettings: [],
+    connectTimeoutMs: 10_000,
+    commandTimeoutMs: 10_000,
+  });
+  t.after(async () => {
+    node.close();
+    admin.disconnect();
+    await server.stop();
+  });
+  const isSix = (await admin.info('server')).includes('redis_version:6.');
+  const rules = [...guide.matchAll(/^ACL SETUSER understudy (.*)|^\| ([^|]*) \| `(\+[^`]*)`/gm)];
+  assert.ok(rules.length >= 7);
+  for (const [, required, feature = '', optional = ''] of rules)
+    if (!(isSix && feature.includes('Redis 7')))
+      await admin.acl('SETUSER', 'understudy', ...(required ?? optional).replaceAll('\\|', '|').split(' '));
+  await admin.set('KEY', Math.floor(Date.now() / 1000));
+  assert.equal((await node.signOfLife('KEY')).kind, 'done');
+});

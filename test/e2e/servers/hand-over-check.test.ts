@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
+import { RealGroup } from './real-group.ts';
+
+putRedisOnPath();
+
+/** Writes that reach the standby's offset but not its data. */
+const lastWrites: Readonly<Record<string, string>> = {
+  'rejects the last write': 'APPEND key:0 +',
+  'lacks the last key': `EVAL "redis.set_repl(redis.REPL_NONE) redis.call('SET', 'last', 1)" 0`,
+};
+
+for (const [what, write] of Object.entries(lastWrites))
+  test(`a switchover is rolled back when the standby ${what} of a program that stops`, async (t) => {
+    const spec = { units: [{ name: 'bot.service' }] };
+    const config = { b: ['rename-command APPEND ""'] };
+    const group = await RealGroup.withoutController(t, { hosts: true, config, spec });
+    const script = join(group.folder, 'bot.sh');
+    // Programs outlive their controller, so this one exits when the folder is removed.
+    const lines = [
+      `save() { redis-cli -p ${group.a.port} ${write}; exit 0; }`,
+      'trap save TERM',
+      'while [ -f "$0" ]; do sleep 0.2; done',
+    ];
+    await writeFile(script, lines.join('\n'));
+    const unit = `[Service]\nEnvironment=PATH=${process.env.PATH}\nExecStart=/bin/sh ${script}\n`;
+    for (const name of ['a', 'b']) await writeFile(join(group.folder, 'hosts', name, 'bot.service'), unit);
+    group.startController();
+    await group.untilReady();
+    await group.a.fill(1);
+    const { code } = await group.command('switchover', 'b');
+    assert.notEqual(code, 0);
+    assert.equal(await group.a.info('role'), 'master');
+    await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
+  });

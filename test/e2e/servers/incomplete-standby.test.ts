@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { test } from 'node:test';
+import { FaultProxy } from '../../support/network/fault-proxy.ts';
+import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
+import { RealGroup } from './real-group.ts';
+
+putRedisOnPath();
+
+const withoutAppend = 'rename-command APPEND ""';
+const spec = { failover: { stoppedGraceSeconds: 1 } };
+
+test('a standby that rejected a write is refused, also after its restart, until the printed command resyncs it', async (t) => {
+  const group = await RealGroup.start(t, { config: { b: [withoutAppend, 'save 3600 1'] } });
+  const { a, b } = group;
+  await a.fill(10);
+  await a.call('APPEND', 'key:0', '+');
+  await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
+
+  await group.killController();
+  await b.kill('SIGTERM');
+  await writeFile(b.configFile, (await readFile(b.configFile, 'utf8')).replace(withoutAppend, ''));
+  await b.start();
+  const runId = await b.info('run_id');
+  group.startController();
+  await group.until(
+    'a probe of the new process',
+    ({ nodes }) => nodes?.[1]?.integrity?.link?.runId === runId,
+  );
+  assert.equal(await b.call('GET', 'key:0'), 'value');
+
+  const { message } = await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
+  execSync(message.slice(message.indexOf('sh -c')));
+  await group.untilReady();
+  const { code, err } = await group.command('switchover', 'b');
+  assert.equal(code, 0, err);
+  assert.equal(await b.call('GET', 'key:0'), 'value+');
+});
+
+test('after a crash, a standby that rejected a write takes over only once its data is accepted', async (t) => {
+  const group = await RealGroup.start(t, { config: { b: [withoutAppend] }, spec });
+  await group.a.call('APPEND', 'log', '+');
+  await group.a.fill(10);
+  await group.a.kill();
+  const { message } = await group.untilCondition('Ready', 'NoEligibleCandidate');
+  assert.match(message, /b rejected writes.*accept-data-of b/);
+  const { code, err } = await group.command('accept-data-of', 'b');
+  assert.equal(code, 0, err);
+  await group.untilPrimary(group.b);
+});
+
+test('expiring keys raise no alarm, but a missing key does', async (t) => {
+  const group = await RealGroup.start(t);
+  await group.a.call('EVAL', "for i = 1, 2000 do redis.call('SET', i, 1, 'PX', i) end", 0);
+  await group.until('the keys to expire', async () => (await group.a.keys()) === 0);
+  assert.equal((await group.status()).nodes?.[1]?.integrity, undefined);
+  await group.a.call('EVAL', "redis.set_repl(redis.REPL_NONE) redis.call('SET', 'local', 1)", 0);
+  const { message } = await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
+  assert.match(message, /b has fewer keys/);
+});
+
+test('a standby that could not read a snapshot takes over only if it kept its data', async (t) => {
+  const group = await RealGroup.withoutController(t, { spec });
+  const { a, b } = group;
+  // Makes snapshots claim an RDB version that no server can read.
+  let isRaised = false;
+  const raised = (data: Buffer) =>
+    Buffer.from(data.toString('latin1').replace(/(?<=REDIS0|VALKEY)0/, '9'), 'latin1');
+  const relay = await FaultProxy.start(a.port, {
+    onConnection: (connection) => {
+      connection.onReply = (data) => (isRaised ? raised(data) : data);
+    },
+  });
+  t.after(() => relay.stop());
+  await writeFile(
+    group.file,
+    (await readFile(group.file, 'utf8')).replace(`port: ${a.port}`, `port: ${relay.port}`),
+  );
+  await b.call('REPLICAOF', '127.0.0.1', relay.port);
+  group.startController();
+  await group.untilReady();
+  await a.fill(100);
+
+  isRaised = true;
+  await a.withClient((client) => {
+    const overflow = client
+      .pipeline()
+      .config('SET', 'repl-backlog-size', 16384)
+      .call('CLIENT', 'KILL', 'TYPE', 'replica');
+    const script = "for i = 1, 100 do redis.call('SET', 'key:0', string.rep('x', 1000)) end";
+    return overflow.eval(script, 0).exec();
+  });
+  await group.until('the resync to fail', () => b.log.includes('RDB format version'));
+  await a.kill();
+  relay.stopListening();
+
+  // Valkey checks the version before it flushes.
+  if ((await b.keys()) === 100) return group.untilPrimary(b);
+  await group.until('the refusal', ({ conditions }) =>
+    conditions?.some(({ reason, message }) => reason === 'NoEligibleCandidate' && /b is empty/.test(message)),
+  );
+  assert.equal(await b.info('role'), 'slave');
+});

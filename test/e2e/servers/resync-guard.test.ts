@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { redisBinary } from '../../support/redis/redis-binary.ts';
+import { type GroupOptions, RealGroup } from './real-group.ts';
+import type { RealNode } from './real-node.ts';
+
+const configOf = (node: RealNode) => readFile(node.configFile, 'utf8');
+const enabledUser = /^user understudy-replica-\S+ on /m;
+
+const skip =
+  / v=6\./.test(String(execFileSync(redisBinary(), ['--version']))) && 'Redis 6.2 does not count subcommands';
+
+const untilGuard = (group: RealGroup, on: boolean) =>
+  group.until(`the guard to be ${on ? 'on' : 'off'}`, async () =>
+    (await Promise.all(group.nodes.map(configOf))).every(
+      (text) => /^(master|primary)user "?understudy-replica-/m.test(text) === on,
+    ),
+  );
+
+async function guardedGroup(t: TestContext, options: GroupOptions = {}) {
+  const group = await RealGroup.start(t, options);
+  await untilGuard(group, true);
+  await group.a.fill(200, { replicas: group.nodes.length - 1 });
+  return group;
+}
+
+async function restartEmpty(node: RealNode, args: string[] = []) {
+  await node.kill();
+  await rm(join(node.directory, 'dump.rdb'), { force: true });
+  await node.start(args);
+}
+
+async function assertRefused(group: RealGroup, replica: RealNode) {
+  replica.log = '';
+  await group.until('the replica to be refused', () => replica.log.includes('WRONGPASS'));
+  assert.equal(await replica.keys(), 200);
+}
+
+async function assertPreserved(group: RealGroup, { name }: RealNode) {
+  const copy = await group.until('a snapshot', ({ preserved }) =>
+    preserved?.find(({ node }) => node === name),
+  );
+  assert.match(await readFile(copy.path, 'latin1'), /key:199/);
+}
+
+async function assertOrdinaryReplication(group: RealGroup) {
+  await group.killController();
+  await restartEmpty(group.a);
+  await group.until('the replica to resync', async () => (await group.b.keys()) === 0);
+  await group.a.fill(3);
+  assert.equal(await group.b.keys(), 3);
+}
+
+describe('the resync guard', { concurrency: 3 }, () => {
+  test('a primary that restarts empty while no controller runs does not wipe its replica', async (t) => {
+    const group = await guardedGroup(t, { config: { all: ['repl-diskless-sync no'] } });
+    await group.killController();
+    await restartEmpty(group.a);
+    await assertRefused(group, group.b);
+    const { out } = await group.command('doctor', '--json');
+    assert.match(out, /PrimaryRestartedStale/);
+    assert.match(out, /resync guard keeps b from connecting/);
+    group.startController();
+    await group.untilPrimary(group.b);
+    await group.untilReady();
+    assert.deepEqual([await group.a.keys(), await group.b.keys()], [200, 200]);
+  });
+
+  test('a standby that returns from maintenance with the only data is preserved before it resyncs', async (t) => {
+    const group = await guardedGroup(t, { hosts: true, config: { b: ['save 3600 1'] } });
+    await group.b.kill('SIGTERM');
+    await restartEmpty(group.a);
+    await group.untilPrimary(group.a);
+    await group.b.start();
+    await assertPreserved(group, group.b);
+    await group.untilReady();
+  });
+
+  test('a drained standby with the only data is preserved before it resyncs', async (t) => {
+    const group = await guardedGroup(t, { hosts: true });
+    await group.command('drain', 'b');
+    await restartEmpty(group.a);
+    await assertPreserved(group, group.b);
+    await group.untilPrimary(group.a);
+  });
+
+  test('a replica that can neither take over nor be preserved waits for the operator, even through a pause', async (t) => {
+    const group = await guardedGroup(t, { config: { b: ['replica-priority 0'] } });
+    await restartEmpty(group.a);
+    assert.match((await group.untilCondition('Ready', 'PreserveImpossible')).message, /accept-data-of a/);
+    await group.command('pause');
+    await assertRefused(group, group.b);
+    await group.command('resume');
+    await group.untilCondition('Ready', 'PreserveImpossible');
+    const accepted = await group.command('accept-data-of', 'a');
+    assert.equal(accepted.code, 0);
+    await group.untilReady();
+    assert.equal(await group.b.keys(), 0);
+  });
+
+  test("an operator's CONFIG REWRITE does not leave the admission on disk", { skip }, async (t) => {
+    const group = await guardedGroup(t);
+    await group.killController();
+    await group.a.call('CONFIG', 'REWRITE');
+    assert.match(await configOf(group.a), enabledUser);
+    group.startController();
+    await group.until('the rewrite', async () => !enabledUser.test(await configOf(group.a)));
+  });
+
+  test('an ACL file is overwritten only after ACL SAVE, and ACL LOAD does not end replication', {
+    skip,
+  }, async (t) => {
+    const group = await RealGroup.withoutController(t);
+    const file = join(group.folder, 'users.acl');
+    const users = 'user default on nopass allkeys allchannels allcommands\n';
+    await writeFile(file, users);
+    await restartEmpty(group.a, ['--aclfile', file]);
+    group.startController();
+    await untilGuard(group, true);
+    await group.a.call('ACL', 'LOAD').catch(() => undefined);
+    await group.a.call('CLIENT', 'KILL', 'TYPE', 'replica');
+    await group.a.fill(200);
+    assert.equal(await readFile(file, 'utf8'), users);
+    await group.a.call('ACL', 'SAVE');
+    await group.until('the save', async () => !enabledUser.test(await readFile(file, 'utf8')));
+  });
+
+  test('a renamed node replicates under its new name', async (t) => {
+    const group = await guardedGroup(t);
+    await writeFile(group.file, (await readFile(group.file, 'utf8')).replace('name: b', 'name: spare'));
+    await group.until('the new login', async () =>
+      /(master|primary)user "?understudy-replica-spare/.test(await configOf(group.b)),
+    );
+    await group.a.call('CLIENT', 'KILL', 'TYPE', 'replica');
+    await group.a.fill(201);
+    assert.equal(await group.b.keys(), 201);
+  });
+
+  test('a paused group replicates without a controller', async (t) => {
+    const group = await guardedGroup(t);
+    await group.command('pause');
+    await assertOrdinaryReplication(group);
+  });
+
+  test('a deleted group replicates without a controller', async (t) => {
+    const group = await guardedGroup(t);
+    await rm(group.file);
+    await untilGuard(group, false);
+    await assertOrdinaryReplication(group);
+  });
+
+  test('without permission for ACL SETUSER the group works unguarded, and a condition says so', async (t) => {
+    const group = await RealGroup.start(t, {
+      hosts: true,
+      config: { b: ['user default on nopass ~* &* +@all -acl +acl|list'] },
+    });
+    const { message } = await group.untilCondition('ResyncGuarded', 'ResyncGuardUnavailable');
+    assert.match(message, /run on b: .*acl\|setuser/);
+    await group.command('switchover', 'b');
+    await group.untilPrimary(group.b);
+    await group.b.fill(3);
+    await group.untilCondition('FailoverReady', 'WouldSucceed');
+  });
+});

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { copyFile, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { RealGroup } from './real-group.ts';
+
+const main = join(import.meta.dirname, '../../../controller/main.ts');
+
+test('a second controller changes nothing until the first one freezes', async (t) => {
+  const group = await RealGroup.withoutController(t);
+  const spec = await readFile(group.file, 'utf8');
+  const copy = join(group.folder, 'copy.yaml');
+  await writeFile(copy, spec);
+  const first = spawn(process.execPath, [main, 'run', '--file', copy], { stdio: 'ignore' });
+  const firstSays = (text: string) =>
+    group.until(text, async () =>
+      (await readFile(join(group.folder, 'copy.status.json'), 'utf8').catch(() => '')).includes(text),
+    );
+  try {
+    await firstSays('Converged');
+    await copyFile(join(group.folder, 'copy.status.json'), join(group.folder, 'group.status.json'));
+    await writeFile(group.file, spec.replace('primary: a', 'primary: b'));
+    group.startController();
+    await group.untilCondition('Ready', 'OtherController');
+    const { code, out } = await group.command('status');
+    assert.equal(code, 1);
+    assert.match(out, /Another controller, at 127.0.0.1/);
+    assert.equal(await group.a.info('role'), 'master');
+
+    first.kill('SIGSTOP');
+    await group.untilPrimary(group.b);
+    first.kill('SIGCONT');
+    await firstSays('OtherController');
+    assert.equal(await group.b.info('role'), 'master');
+  } finally {
+    first.kill('SIGKILL');
+  }
+});

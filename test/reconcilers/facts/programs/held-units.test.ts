@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { heldUnits } from '../../../../reconcilers/facts/programs/held-units.ts';
+import { simSpec, units } from '../../../support/world/sim-group.ts';
+
+const [first = '', second = ''] = units;
+const spec = simSpec(['a', 'b']);
+
+test('a unit is held by the spec, or by an operator until the time is over or it is released', () => {
+  const held = (now: number, hold?: boolean) =>
+    heldUnits({
+      spec: { ...spec, units: [{ name: first, hold }, { name: second }] },
+      overrides: { holds: [{ unit: second, until: 1_000 }, { unit: 'taken-out.service' }] },
+      now,
+    });
+  assert.deepEqual(held(999), [{ name: second, until: 1_000, bySpec: false }]);
+  assert.deepEqual(held(1_000), []);
+  assert.deepEqual(held(1_000, true), [{ name: first, bySpec: true }]);
+});

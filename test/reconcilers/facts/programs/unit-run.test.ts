@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
+import {
+  isLoop,
+  provedAt,
+  runAfter,
+  runBegun,
+  type UnitRun,
+} from '../../../../reconcilers/facts/programs/unit-run.ts';
+
+const running: UnitView = {
+  name: 'bot.service',
+  state: 'running',
+  result: 'success',
+  restarts: 0,
+  enabledAtBoot: false,
+  restartsItself: true,
+};
+const waiting: UnitView = { ...running, state: 'starting', result: 'exit-code' };
+
+/** A look each second at a program that ends after `lifeMs` and is restarted 10 s later. */
+function watch(lifeMs: number, forMs: number): UnitRun {
+  let run = runBegun(undefined, 0);
+  const cycleMs = lifeMs + 10_000;
+  for (let now = 0; now <= forMs; now += 1000) {
+    const restarts = Math.floor(now / cycleMs);
+    const unit = now % cycleMs < lifeMs ? running : waiting;
+    run = runAfter(run, { ...unit, restarts }, now);
+  }
+  return run;
+}
+
+for (const seconds of [1, 15, 40, 120, 600])
+  test(`a program that ends ${seconds} s after each start is in a crash loop`, () => {
+    assert.equal(isLoop(watch(seconds * 1000, 4 * (seconds + 10) * 1000)), true);
+  });
+
+test('one that crashes once in some hours is not', () => {
+  const hours = 3 * 3_600_000;
+  assert.equal(isLoop(watch(hours, 5 * hours)), false);
+});
+
+test('a crash loop is over when the program has outlived its last crash', () => {
+  const looping = watch(15_000, 100_000);
+  const { restarts } = { restarts: looping.ends };
+  let run = looping;
+  for (let now = 101_000; now <= 130_000; now += 1000) run = runAfter(run, { ...running, restarts }, now);
+  assert.equal(isLoop(run), false);
+});
+
+test('a planned change waits until a program has lived for longer than before its last crash', () => {
+  const first = runAfter(runBegun(undefined, 0), running, 1000);
+  assert.equal(provedAt(first, running, 20), 20_000);
+  const crashed = runAfter(first, waiting, 40_000);
+  const again = runBegun(crashed, 100_000);
+  assert.equal(provedAt(again, running, 20), 150_000);
+  assert.equal(provedAt(again, { ...running, tellsReady: true }, 20), 0);
+});

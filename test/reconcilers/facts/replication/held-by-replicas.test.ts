@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
+import { heldByReplicas } from '../../../../reconcilers/facts/replication/held-by-replicas.ts';
+import type { GroupTerms } from '../../group-of.ts';
+import { ago, crashed, groupOf, primaryView, replicaOf } from '../../group-of.ts';
+
+const down = { ct100: crashed };
+const behind = { redis: replicaOf('ct100', { offset: 4_000 }) };
+const remembered = (seconds: number) => ({
+  ct100: {
+    memory: { heldByReplicas: [{ replicationId: 'id-1', offset: 7_000, keys: 10, time: ago(seconds) }] },
+  },
+});
+const recordedAgo = (seconds: number) => ({
+  primaryLastSeen: { replicationId: 'id-1', offset: 1, time: ago(seconds) },
+});
+
+/** Up to which offset the replicas of ct100 hold data that it was not seen to hold itself. */
+const cases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
+  ['ct100 answers with all of it', {}, undefined],
+  ['ct100 is down', { nodes: down }, 5_000],
+  ['ct100 is down, and ct102 holds less', { nodes: { ...down, ct102: behind } }, 5_000],
+  [
+    'ct100 came back empty',
+    { nodes: { ct100: { redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 0 }) } } },
+    5_000,
+  ],
+  [
+    'ct100 is down, and its replica is empty',
+    { nodes: { ...down, ct101: { redis: replicaOf('ct100', { keys: 0 }) } } },
+    undefined,
+  ],
+  [
+    'more was seen a minute ago, and no later record of ct100 exists',
+    { nodes: remembered(60), status: recordedAgo(90) },
+    7_000,
+  ],
+  [
+    'more was seen a minute ago, and ct100 is on record since',
+    { nodes: remembered(60), status: recordedAgo(30) },
+    undefined,
+  ],
+];
+
+for (const [what, terms, offset] of cases)
+  test(`replicas hold ${offset === undefined ? 'nothing more' : `data up to ${offset}`} when ${what}`, () => {
+    const group = groupOf(terms);
+    assert.equal(heldByReplicas(group, nodeOf(group, 'ct100'))?.[0]?.offset, offset);
+  });
+
+test('of a node that restarted again and again out of sight, the last histories that its replicas held are remembered (seed 140160)', () => {
+  const held = (replicationId: string, seconds: number) =>
+    ({ replicationId, offset: 7_000, keys: 10, time: ago(seconds) }) as const;
+  const group = groupOf({
+    status: recordedAgo(90),
+    nodes: {
+      ct100: {
+        ...crashed,
+        memory: { heldByReplicas: [held('id-7', 60), held('id-8', 50), held('id-9', 40)] },
+      },
+    },
+  });
+  const histories = heldByReplicas(group, nodeOf(group, 'ct100'))?.map(({ replicationId }) => replicationId);
+  assert.deepEqual(histories, ['id-8', 'id-9', 'id-1']);
+});

@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { removeGuards } from '../../support/world/sim-guard.ts';
+import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
+import { seconds } from '../alone.ts';
+
+async function written(names = ['a', 'b']) {
+  const group = new SimGroup(names);
+  assert.ok(await group.settle());
+  await seconds(group, 3, 10);
+  await seconds(group, 1);
+  return { group, world: group.world, a: group.world.get('a'), b: group.world.get('b') };
+}
+
+test('a restarted primary admits the replicas that were compared with it, and not one that is away', async () => {
+  const { group, world, a, b } = await written(['a', 'b', 'c']);
+  endProcess(world.get('c'), 'stopped', world.now);
+  endProcess(a, 'stopped', world.now);
+  startProcess(a, world.now);
+  await seconds(group, 3);
+  assert.deepEqual([a.guard?.admitted, b.guard?.admitted, b.link], [['b'], ['a'], 'up']);
+  assert.deepEqual(group.preserved, []);
+});
+
+test('an old primary that restarts as a replica of the new one is preserved before it resyncs', async () => {
+  const { group, world, a } = await written();
+  world.write();
+  const { log } = a.data;
+  a.snapshot = a.data;
+  a.savedRole = { role: 'replica', of: 'b' };
+  endProcess(a, 'crashed', world.now);
+  await seconds(group, 3);
+  startProcess(a, world.now);
+  assert.ok(await group.settle());
+  assert.deepEqual(group.preserved, [log]);
+});
+
+test('without host access, a replica keeps the writes that a regrown AOF has lost', async () => {
+  const group = new SimGroup(['a', 'b']);
+  const { world } = group;
+  const [a, b] = [world.get('a'), world.get('b')];
+  a.appendOnly = true;
+  assert.ok(await group.settle());
+  await seconds(group, 3, 10);
+  await seconds(group, 1);
+  endProcess(a, 'crashed', world.now);
+  a.snapshot = { ...a.snapshot, log: [...b.data.log.slice(0, -1), -1, -2] };
+  startProcess(a, world.now);
+  world.advance(1);
+  const situation = await group.situation();
+  const nodes = situation.observation.nodes.map((node) => ({ ...node, host: { state: 'none' as const } }));
+  const { plan } = reconcile({ ...situation, observation: { nodes } });
+  assert.equal(plan.blocked?.reason, 'PreserveImpossible');
+  assert.ok(plan.actions.every(({ kind }) => kind !== 'admitReplicas'));
+});
+
+test('a pause while the primary is down does not let it wipe its replica', async () => {
+  const { group, world, a, b } = await written();
+  const { log } = b.data;
+  endProcess(a, 'crashed', world.now);
+  world.advance(1);
+  group.edit({ paused: true });
+  await seconds(group, 3);
+  a.snapshot = freshData('a-empty');
+  startProcess(a, world.now);
+  await seconds(group, 10);
+  assert.deepEqual(b.data.log, log);
+});
+
+test('a standby that was away during a pause replicates again without a controller', async () => {
+  const { group, world, a, b } = await written();
+  endProcess(b, 'stopped', world.now);
+  group.edit({ paused: true });
+  await seconds(group, 2);
+  endProcess(a, 'stopped', world.now);
+  for (const server of [a, b]) startProcess(server, world.now);
+  world.advance(1);
+  assert.equal(b.link, 'up');
+});
+
+test('a pause does not admit an absent standby that was never compared with the restarted primary', async () => {
+  const { group, world, a, b } = await written();
+  const { log } = b.data;
+  endProcess(b, 'stopped', world.now);
+  endProcess(a, 'crashed', world.now);
+  startProcess(a, world.now);
+  await seconds(group, 2);
+  group.edit({ paused: true });
+  await seconds(group, 2);
+  startProcess(b, world.now);
+  await seconds(group, 10);
+  assert.deepEqual(b.data.log, log);
+});
+
+test('a standby that was promoted by hand loses its admission until its writes are preserved', async () => {
+  const { group, world, a, b } = await written();
+  b.savesForMs = 60_000;
+  world.promote(b);
+  world.write();
+  await seconds(group, 2);
+  assert.deepEqual(a.guard?.admitted, []);
+});
+
+test('when one node cannot admit replicas, the others use the ordinary login again', async () => {
+  const { group, a, b } = await written();
+  removeGuards([b]);
+  await seconds(group, 2);
+  assert.equal(a.savedGuard?.isOn, false);
+});

@@ -1,0 +1,134 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
+import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
+import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
+import { reconcile } from '../../../../reconcilers/reconcile.ts';
+import { SimGroup } from '../../../support/world/sim-group.ts';
+import { withRedis } from '../../with-redis.ts';
+
+const writable = (config: object) => ({ config: { ...config, 'replica-read-only': 'no' } });
+
+test('a switchover waits until the old primary shows that it will refuse writes as a replica', async () => {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  group.edit({ primary: 'b' });
+  const { config } = group.world.get('a');
+  const seen = withRedis(await group.situation(), { a: writable(config) });
+  const first = reconcile(seen);
+  const set = first.actions.find((action) => action.kind === 'applyConfig');
+  assert.deepEqual(set?.settings, { 'replica-read-only': 'yes' });
+  assert.equal(
+    first.actions.some(({ kind }) => kind === 'handOver'),
+    false,
+  );
+  const waits = first.status.conditions?.find(({ type }) => type === 'PrimaryAsRequested');
+  assert.equal(waits?.reason, 'ReplicaWritable');
+  // Redis took it, and the next look shows it.
+  let { memory } = first;
+  for (const action of first.actions)
+    memory = noteOutcome(memory, action, { kind: 'done' }, { endedAt: seen.now, epoch: 1 });
+  const shown = { config: { ...config, 'replica-read-only': 'yes' } };
+  const next = reconcile(withRedis({ ...seen, status: first.status, memory }, { a: shown }));
+  assert.ok(next.actions.some(({ kind }) => kind === 'handOver'));
+});
+
+test('a handover that is tried again waits for that as well (seed 10113)', async () => {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  const { world, meddling } = group;
+  const { config } = world.get('a');
+  const shown: (string | undefined)[] = [];
+  let isFirst = true;
+  meddling.between = (command, node) => {
+    if (node === 'a' && command === 'follow') shown.push(world.get('a').config['replica-read-only']);
+    if (node !== 'a' || command !== 'pause' || !isFirst) return;
+    isFirst = false;
+    // The answer to the pause is lost, and somebody changes the setting just then.
+    meddling.unknowns.push({ node, applied: false });
+    world.get('a').config = { ...config, 'replica-read-only': 'no' };
+  };
+  group.edit({ primary: 'b' });
+  assert.ok(await group.settle());
+  assert.equal(group.status.currentPrimary, 'b');
+  assert.deepEqual(shown, ['yes']);
+});
+
+test('what spec.redis.config says of a setting that is the controller’s own is not followed', async () => {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  const situation = withRedis(await group.situation(), { b: writable(group.world.get('b').config) });
+  const redis = { unit: 'redis-server.service', config: { 'replica-read-only': 'no' } };
+  const decision = reconcile({ ...situation, spec: { ...situation.spec, redis } });
+  const set = decision.actions.find((action) => action.kind === 'applyConfig');
+  assert.deepEqual([set?.node, set?.settings], ['b', { 'replica-read-only': 'yes' }]);
+});
+
+test('a primary lets its replicas wait before a full sync, unless the group asks for something else', async () => {
+  // Killed, and back at once without its data, a primary that syncs immediately wipes the only copy within a second.
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  const config = { ...group.world.get('a').config, 'repl-diskless-sync-delay': '0' };
+  const situation = withRedis(await group.situation(), { a: { config } });
+  const set = (seen: typeof situation) =>
+    reconcile(seen).actions.flatMap((action) => (action.kind === 'applyConfig' ? [action.settings] : []));
+  assert.deepEqual(set(situation), [{ 'repl-diskless-sync-delay': '5' }]);
+  const redis = { unit: 'redis-server.service', config: { 'repl-diskless-sync-delay': '0' } };
+  assert.deepEqual(set({ ...situation, spec: { ...situation.spec, redis } }), []);
+});
+
+/** What the controller sets on the nodes a and b of a group at rest that show `settings`. */
+async function setOver(
+  settings: Readonly<Record<string, string>>,
+  redis: Partial<FailoverGroupSpec['redis']> = {},
+): Promise<unknown> {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  const shown = (node: 'a' | 'b') => ({ config: { ...group.world.get(node).config, ...settings } });
+  const seen = withRedis(await group.situation(), { a: shown('a'), b: shown('b') });
+  const spec = { ...seen.spec, redis: { ...seen.spec.redis, ...redis } };
+  return reconcile({ ...seen, spec }).actions.flatMap((action) =>
+    action.kind === 'applyConfig' ? [[action.node, action.settings]] : [],
+  );
+}
+const onBoth = (settings: Readonly<Record<string, string>>) => [
+  ['a', settings],
+  ['b', settings],
+];
+
+test('every node soon closes the connection of a controller that is gone, and with it the orders still on their way', async () => {
+  assert.deepEqual(await setOver({ 'tcp-keepalive': '300' }), onBoth({ 'tcp-keepalive': '3' }));
+});
+
+test('a primary keeps its history however long it has no replica: with another one it seems to have lost its data', async () => {
+  assert.deepEqual(await setOver({ 'repl-backlog-ttl': '3600' }), onBoth({ 'repl-backlog-ttl': '0' }));
+});
+
+test('where the ports speak TLS, the replicas do, too', async () => {
+  const plain = { 'tls-replication': 'no' };
+  assert.deepEqual(await setOver(plain, { tls: {} }), onBoth({ 'tls-replication': 'yes' }));
+  assert.deepEqual(await setOver(plain), []);
+});
+
+test('a refused setting is reported by who has not tried it, too, until the spec is edited', async () => {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  group.edit({ redis: { ...group.spec.redis, config: { maxmemory: '1gb' } } });
+  const seen = await group.situation();
+  const lacks = { config: { ...group.world.get('a').config, maxmemory: '0' } };
+  const told = {
+    type: 'Ready',
+    status: 'False',
+    reason: 'SettingRefused',
+    message: 'a refuses maxmemory',
+  } as const;
+  const time = { observedGeneration: seen.generation, lastTransitionTime: '' };
+  const status = { ...seen.status, conditions: [{ ...told, ...time }], observedGeneration: seen.generation };
+  const ready = (generation: number) => {
+    const fresh = { ...seen, generation, status, memory: emptyMemory };
+    const found = reconcile(withRedis(fresh, { a: lacks, b: lacks })).status.conditions;
+    return found?.find(({ type }) => type === 'Ready')?.reason;
+  };
+  assert.equal(ready(seen.generation), 'SettingRefused');
+  assert.notEqual(ready(seen.generation + 1), 'SettingRefused');
+});

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { pingBytes } from '../../../reconcilers/facts/replication/replication-history.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { seconds } from '../alone.ts';
+
+test('a PING that the old primary sends just before its demotion does not undo the switchover', async () => {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  await seconds(group, 3, 10);
+  const a = group.world.get('a');
+  group.meddling.between = (what) => {
+    if (what === 'follow') a.data = { ...a.data, offset: a.data.offset + pingBytes };
+  };
+  group.edit({ primary: 'b' });
+  await group.pass();
+  group.meddling.between = () => undefined;
+  assert.ok(await group.settle());
+  assert.deepEqual(
+    group.status.history?.map(({ kind, to }) => [kind, to]),
+    [['Switchover', 'b']],
+  );
+});

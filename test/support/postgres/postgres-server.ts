@@ -1,0 +1,97 @@
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync } from 'node:fs';
+import { chown, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import pg from 'pg';
+import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { freePort } from '../redis/free-port.ts';
+import { until } from '../redis/until.ts';
+
+/** PostgreSQL does not run as root: then it runs as nobody. */
+const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+
+/** Debian keeps the server's programs in a folder for each version. */
+function program(name: string): string {
+  const root = '/usr/lib/postgresql';
+  const versions = existsSync(root) ? readdirSync(root).sort((a, b) => Number(b) - Number(a)) : [];
+  const found = versions.map((version) => join(root, version, 'bin', name)).find(existsSync);
+  return found ?? name;
+}
+
+/** A real PostgreSQL with a database of its own, which goes away with the test. */
+export class PostgresServer {
+  readonly #folder: string;
+  readonly port: number;
+  #process: ChildProcess | undefined;
+
+  private constructor(folder: string, port: number) {
+    this.#folder = folder;
+    this.port = port;
+  }
+
+  static async start(): Promise<PostgresServer> {
+    const folder = await mkdtemp(join(tmpdir(), 'understudy-postgres-'));
+    if (nobody.uid !== undefined) await chown(folder, nobody.uid, nobody.gid);
+    const words = ['-D', join(folder, 'data'), '-U', 'postgres', '-A', 'trust', '--no-sync', '-E', 'UTF8'];
+    await promisify(execFile)(program('initdb'), words, { cwd: folder, ...nobody });
+    const server = new PostgresServer(folder, await freePort());
+    await server.launch();
+    return server;
+  }
+
+  get url(): string {
+    return `postgres://postgres:secret-of-the-reader@127.0.0.1:${this.port}/postgres`;
+  }
+
+  /** The same by its socket: reached from every network namespace of this machine. */
+  get socketUrl(): string {
+    return `postgres://postgres@${encodeURIComponent(this.#folder)}:${this.port}/postgres`;
+  }
+
+  async launch(): Promise<void> {
+    const words = ['-D', join(this.#folder, 'data'), '-h', '127.0.0.1', '-p', String(this.port)];
+    const child = spawn(program('postgres'), [...words, '-k', this.#folder, '-F'], {
+      cwd: this.#folder,
+      stdio: 'ignore',
+      ...nobody,
+    });
+    reapOnExit(child);
+    this.#process = child;
+    await until('PostgreSQL to answer', () =>
+      this.query('SELECT 1').then(
+        () => true,
+        () => false,
+      ),
+    );
+  }
+
+  /** One statement over a connection of its own. */
+  async query(text: string): Promise<readonly unknown[]> {
+    const client = new pg.Client({ connectionString: this.socketUrl });
+    try {
+      await client.connect();
+      return (await client.query(text)).rows;
+    } finally {
+      await client.end();
+    }
+  }
+
+  /** Ends it at once; `launch` starts it again with its data. */
+  async halt(): Promise<void> {
+    const child = this.#process;
+    if (child === undefined) return;
+    this.#process = undefined;
+    const ended = once(child, 'exit');
+    // An immediate shutdown: its children end with it.
+    child.kill('SIGQUIT');
+    await ended;
+  }
+
+  async stop(): Promise<void> {
+    await this.halt();
+    await rm(this.#folder, { recursive: true, force: true });
+  }
+}

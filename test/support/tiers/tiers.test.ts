@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { filesOf, parts, repository, tiers } from './tiers.ts';
+
+const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
+
+test('every test file is in exactly one tier', () => {
+  const all = readdirSync(join(repository, 'test'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.test.ts'))
+    .map((path) => `test/${path}`);
+  assert.deepEqual(tiers.flatMap(filesOf).sort(), all.sort());
+});
+
+test('npm test keeps the convergence property and the commands on real Redis', () => {
+  const files = filesOf('test');
+  for (const name of ['properties/convergence', 'controller/cli/commands'])
+    assert.ok(files.includes(`test/${name}.test.ts`), name);
+});
+
+test('every tier has its npm script, which CI runs once', () => {
+  const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
+  const called = [
+    ...read('.ci/run')
+      .replaceAll(/^\s*#.*/gm, '')
+      .matchAll(/npm (?:run )?([\w:]+)(?: -- --part (\w+))?/g),
+  ];
+  for (const tier of tiers) {
+    assert.ok(scripts[tier]?.endsWith(`test/support/tiers/main.ts ${tier}`), tier);
+    const covered = called.flatMap(([, name, part]) => (name === tier ? (part ?? parts) : []));
+    assert.deepEqual(covered.sort(), [...parts].sort(), tier);
+  }
+});
