@@ -39,22 +39,21 @@ export async function stopProcesses(place: UnitPlace, terms: StopTerms): Promise
   const killed = asked + terms.stopSeconds * 1_000;
   const givenUp = killed + killedMs;
   let timedOut = false;
-  const signalled = new Set<string>();
+  let signalled: readonly ProcessId[] = [];
   for (;;) {
     const left = othersLeft(place, record);
     if (left.length === 0) break;
     const now = performance.now();
     if (now >= givenUp) throw doesNotStop(place, left);
     if (now >= killed) timedOut = true;
-    for (const process of left) {
-      const key = `${process.pid} ${process.startTicks} ${timedOut}`;
-      // Once each: a second SIGTERM makes some programs drop what they were finishing.
-      if (!signalled.has(key)) {
+    // As under systemd, a program that is shutting down gets no second signal, and nor do the commands that it runs.
+    if (timedOut || signalled.every((process) => livingProcess(process) === undefined)) {
+      signalled = left;
+      for (const process of left) {
         signal(process, timedOut ? 'SIGKILL' : terms.killSignal);
-        // As systemd does: a suspended process could not end.
+        // A suspended process could not exit.
         signal(process, 'SIGCONT');
       }
-      signalled.add(key);
     }
     await untilOneIsGone(left, timedOut ? givenUp : killed);
   }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -23,6 +24,7 @@ for (const [what, write] of Object.entries(lastWrites))
     const lines = [
       `save() { redis-cli -p ${group.a.port} ${write}; exit 0; }`,
       'trap save TERM',
+      ': >"$0.ready"',
       'while [ -f "$0" ]; do sleep 0.2; done',
     ];
     await writeFile(script, lines.join('\n'));
@@ -30,6 +32,7 @@ for (const [what, write] of Object.entries(lastWrites))
     for (const name of ['a', 'b']) await writeFile(join(group.folder, 'hosts', name, 'bot.service'), unit);
     group.startController();
     await group.untilReady();
+    await group.until('the program to handle SIGTERM', () => existsSync(`${script}.ready`) || undefined);
     await group.a.fill(1);
     const { code } = await group.command('switchover', 'b');
     assert.notEqual(code, 0);

@@ -152,6 +152,22 @@ test('KillSignal= is what a unit gets first', async (context) => {
   assert.equal((await bot(host))?.result, 'success');
 });
 
+test('a command that a program runs in order to shut down is left to finish', async (context) => {
+  const stage = await set(context);
+  const out = join(stage.directory, '..', 'saved');
+  // The child that exits after 0.2 s makes the stop list the unit's processes again, while the command runs.
+  const lingering = `(trap 'sleep 0.2; exit 0' TERM; NOTE; while :; do sleep 0.05; done) &`;
+  await stage.writeShell(
+    'bot.service',
+    `trap 'sleep 1 && echo saved >${out}; exit 0' TERM; ${lingering} while :; do sleep 0.05; done`,
+  );
+  const host = stage.host();
+  await host.startUnits(['bot.service'], 1);
+  await until('it noted its run', async () => (await stage.runs('bot.service')).length === 1);
+  await host.stopUnits(['bot.service'], 1);
+  assert.equal(await readFile(out, 'utf8'), 'saved\n');
+});
+
 test('a program that cannot be run is refused, and a spoilt file is told', async (context) => {
   const stage = await set(context);
   const host = stage.host();
