@@ -24,7 +24,8 @@ export function installManifest({ out, image }: Build): string {
 export function helmChart({ out, scratch, image }: Build): string {
   const chart = 'deploy/helm/understudy';
   const file = join(out, `understudy-${manifest.version}.tgz`);
-  run('cp', ['-RL', chart, scratch]);
+  run('cp', ['-R', chart, scratch]);
+  run('cp', ['-R', 'deploy/kubernetes', join(scratch, 'understudy/manifests')]);
   write(
     join(scratch, 'understudy/values.yaml'),
     source(`${chart}/values.yaml`).replace(placeholderImage, image),

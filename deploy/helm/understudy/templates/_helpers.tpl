@@ -1,7 +1,7 @@
 {{/* A file of deploy/kubernetes, moved to the release's namespace. The chart and the overlays share one source. */}}
 {{- define "understudy.manifest" -}}
 {{- $root := first . -}}
-{{- $text := $root.Files.Get (print "manifests/" (last .)) | required (print "the chart lacks manifests/" (last .)) -}}
+{{- $text := $root.Files.Get (print "manifests/" (last .)) | required (print "the chart lacks manifests/" (last .) ". Build it with: npm run release -- --only chart") -}}
 {{- $text | replace "understudy-system" (quote $root.Release.Namespace) -}}
 {{- end -}}
 
