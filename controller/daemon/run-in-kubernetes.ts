@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
+import { logElection } from '../leadership/election-log.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { performTask } from '../operations/tasks/perform-task.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -7,7 +8,7 @@ import { clusterAdvice } from '../render/controller-advice.ts';
 import { Directory, type ListedGroup } from '../serve/clients/directory.ts';
 import type { FindDocument } from '../serve/page/group-feed.ts';
 import { KubeAccess } from '../stores/kubernetes/kube-access.ts';
-import { type ElectionEvent, LeaderElection } from '../stores/kubernetes/leader-election.ts';
+import { LeaderElection } from '../stores/kubernetes/leader-election.ts';
 import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
 import { mayNamePrimary, whyNotReady } from '../stores/kubernetes/readiness.ts';
 import { Replica, type ReplicaTerms } from '../stores/kubernetes/replica.ts';
@@ -110,7 +111,8 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     name: leaseName,
     identity,
     tell: (event) => {
-      noteElection(event, log, metrics);
+      logElection(log, event);
+      if (event.kind === 'leading' || event.kind === 'lost') metrics.leading = event.kind === 'leading';
       if (event.kind === 'leading') standbyPage.stop();
       lease.note(event);
       if (event.kind === 'following') alarm.forgetWrites();
@@ -160,21 +162,3 @@ const documentIn =
     const { group, commandOptions } = stored;
     return { location: key, group, commandOptions, controllerAdvice: clusterAdvice() };
   };
-
-function noteElection(event: ElectionEvent, log: Log, metrics: Metrics): void {
-  switch (event.kind) {
-    case 'leading':
-      metrics.leading = true;
-      log.write('info', 'leading');
-      break;
-    case 'lost':
-      metrics.leading = false;
-      log.write('warn', 'no longer leading', { detail: event.why });
-      break;
-    case 'following':
-      log.write('info', 'following', { detail: event.leader });
-      break;
-    case 'fault':
-      break;
-  }
-}

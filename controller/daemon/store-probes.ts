@@ -1,6 +1,7 @@
 import { accessSync, constants } from 'node:fs';
+import type { ElectionEvent } from '../leadership/election.ts';
 import { codeOf } from '../ports/error-code.ts';
-import type { ElectionEvent } from '../stores/kubernetes/leader-election.ts';
+import type { ApiFault } from '../stores/kubernetes/api-fault.ts';
 
 /** Notices a disk that the kernel has remounted read-only, and lost permissions. */
 export function whyNotWritable(stateDir: string): string | undefined {
@@ -25,7 +26,7 @@ export class LeaseProbe {
     this.#replica = replica;
   }
 
-  note(event: ElectionEvent): void {
+  note(event: ElectionEvent<ApiFault>): void {
     if (event.kind === 'leading' || event.kind === 'following') this.#problem = undefined;
     if (event.kind !== 'fault') return;
     // A single failed request is not an outage.

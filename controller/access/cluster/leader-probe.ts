@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { SeenLease } from '../../leadership/lease-port.ts';
 import { ApiFault } from '../../stores/kubernetes/api-fault.ts';
 import type { KubeAccess, KubeObject } from '../../stores/kubernetes/kube-access.ts';
-import { type SeenLease, seen } from '../../stores/kubernetes/leader-lease.ts';
+import { seen } from '../../stores/kubernetes/leader-lease.ts';
 
 /** Longer than the interval (ms) at which a leader renews its Lease and a standby tries to take it. */
 const renewalMs = 3_000;

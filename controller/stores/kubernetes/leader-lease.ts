@@ -1,41 +1,25 @@
+import type { LeasePort, LeaseRecord, SeenLease } from '../../leadership/lease-port.ts';
 import { ApiFault } from './api-fault.ts';
 import type { KubeAccess, KubeObject } from './kube-access.ts';
+import { Reflector } from './reflector.ts';
 
-/** coordination.k8s.io/v1 Lease, the part that an election is about. */
-export interface LeaseRecord {
-  readonly holderIdentity: string;
-  readonly leaseDurationSeconds: number;
-  readonly renewTime: string;
-  readonly acquireTime: string;
-  readonly leaseTransitions: number;
-}
-
-export interface SeenLease {
-  readonly record: LeaseRecord;
-  readonly version: string;
+export interface LeaseName {
+  readonly namespace: string;
+  readonly name: string;
 }
 
 /** The one Lease that the replicas of a controller contend for. Rejects with ApiFault. */
-export class LeaderLease {
+export class LeaderLease implements LeasePort<ApiFault> {
   readonly #access: KubeAccess;
   readonly #name: string;
   readonly #namespace: string;
 
-  constructor(access: KubeAccess, { namespace, name }: { namespace: string; name: string }) {
+  constructor(access: KubeAccess, { namespace, name }: LeaseName) {
     this.#access = access;
     this.#name = name;
     this.#namespace = namespace;
   }
 
-  get collection(): string {
-    return `/apis/coordination.k8s.io/v1/namespaces/${this.#namespace}/leases`;
-  }
-
-  get name(): string {
-    return this.#name;
-  }
-
-  /** undefined: there is none yet. */
   async read(timeoutMs: number): Promise<SeenLease | undefined> {
     try {
       return seen(await this.#access.call({ method: 'GET', path: this.#path, timeoutMs }));
@@ -45,8 +29,11 @@ export class LeaderLease {
     }
   }
 
-  /** Replaces the version in `before`, or creates the Lease without one. Rejects with Conflict if it has changed. */
-  async write(record: LeaseRecord, before: SeenLease | undefined, timeoutMs: number): Promise<SeenLease> {
+  async write(
+    record: LeaseRecord,
+    before: SeenLease | undefined,
+    timeoutMs: number,
+  ): Promise<SeenLease | 'conflict'> {
     const metadata = { name: this.#name, namespace: this.#namespace };
     const { acquireTime, renewTime, ...rest } = record;
     const spec = { ...rest, acquireTime, renewTime };
@@ -56,15 +43,41 @@ export class LeaderLease {
       metadata: before === undefined ? metadata : { ...metadata, resourceVersion: before.version },
       spec,
     };
-    return seen(
-      before === undefined
-        ? await this.#access.call({ method: 'POST', path: this.collection, body, timeoutMs })
-        : await this.#access.call({ method: 'PUT', path: this.#path, body, timeoutMs }),
-    );
+    try {
+      return seen(
+        before === undefined
+          ? await this.#access.call({ method: 'POST', path: this.#collection, body, timeoutMs })
+          : await this.#access.call({ method: 'PUT', path: this.#path, body, timeoutMs }),
+      );
+    } catch (cause) {
+      if (cause instanceof ApiFault && cause.code === 'Conflict') return 'conflict';
+      throw cause;
+    }
+  }
+
+  watch(onChange: (lease: SeenLease | undefined) => void): () => Promise<void> {
+    const reflector = new Reflector(this.#access, {
+      path: this.#collection,
+      query: { fieldSelector: `metadata.name=${this.#name}` },
+      onChange: (_key, object) => onChange(object && seen(object)),
+    });
+    const watching = reflector.start();
+    return async () => {
+      await reflector.stop();
+      await watching;
+    };
+  }
+
+  isFault(cause: unknown): cause is ApiFault {
+    return cause instanceof ApiFault;
+  }
+
+  get #collection(): string {
+    return `/apis/coordination.k8s.io/v1/namespaces/${this.#namespace}/leases`;
   }
 
   get #path(): string {
-    return `${this.collection}/${this.#name}`;
+    return `${this.#collection}/${this.#name}`;
   }
 }
 
@@ -82,6 +95,3 @@ export function seen(object: KubeObject): SeenLease {
     },
   };
 }
-
-/** metav1.MicroTime: six digits. */
-export const microTime = (at: Date): string => at.toISOString().replace('Z', '000Z');

@@ -1,18 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { connectGroups, controllerPrefix } from '../../connect-group.ts';
-import { heartbeatsFrom } from '../../heartbeats/read-heartbeat.ts';
-import { guarded } from '../../leadership/guarded-nodes.ts';
+import type { Term } from '../../leadership/election.ts';
 import { GuardedStore } from '../../leadership/guarded-store.ts';
+import { runTerm } from '../../leadership/run-term.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
-import { Controller, type ControllerEvent } from '../../loop/controller.ts';
-import { Notifier } from '../../notify/notifier.ts';
+import type { ControllerEvent } from '../../loop/controller.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
 import type { PerformTask } from '../../ports/task.ts';
-import { passwordFindings } from '../../secrets/password-findings.ts';
 import { EventLog } from '../../telemetry/event-log.ts';
 import type { Log } from '../../telemetry/log.ts';
 import type { Metrics } from '../../telemetry/metrics.ts';
-import { monotonicClock } from '../../time/monotonic-clock.ts';
 import { EndpointPublisher } from './endpoints/endpoint-publisher.ts';
 import { EventRecorder } from './events/event-recorder.ts';
 import { GroupEvents } from './events/group-events.ts';
@@ -20,7 +17,6 @@ import { FaultLog } from './fault-log.ts';
 import type { KubeAccess } from './kube-access.ts';
 import { KubernetesSecrets } from './kubernetes-secrets.ts';
 import { KubernetesStore } from './kubernetes-store.ts';
-import type { Term } from './leader-election.ts';
 import { withoutLocalHosts } from './no-local-hosts.ts';
 import { PasswordStore } from './password-store.ts';
 
@@ -42,8 +38,6 @@ export interface ReplicaTerms {
 }
 
 const commandTimeoutMs = 500;
-/** Work still running when a term ends must finish within this (ms), or the process exits. */
-const longestEndMs = 30_000;
 /** How long (ms) to wait at the end for unsent Events. */
 const flushMs = 1_000;
 
@@ -106,33 +100,15 @@ export class Replica {
     };
     const secrets = this.secrets;
     const connect = over(connectGroups({ secrets, commandTimeoutMs, connectionPrefix: controllerPrefix }));
-    const heartbeats = heartbeatsFrom(secrets);
-    const clock = monotonicClock();
-    const controller = new Controller({
-      performTask: this.#terms.performTask,
-      findingSources: [
-        ({ group }) => passwordFindings(group, secrets),
-        ...(this.#terms.findingSources ?? []),
-      ],
-      readHeartbeat: heartbeats.read,
-      store: new GuardedStore(this.store, term),
-      connect: guarded(connect, term),
-      clock,
-      notifier: new Notifier(clock, secrets),
-      commandTimeoutMs,
-      probeMs,
-      secrets,
-      tell,
-    });
-    const ended = aborted(term.signal);
     this.#publisher.lead(term);
     const passwords = this.#passwordStore();
     secrets.refresh(passwords);
-    await Promise.race([controller.start(), ended]);
-    await ended;
-    passwords?.stop();
-    await endInTime(controller.stop(), log);
-    await heartbeats.close();
+    const { performTask, findingSources = [] } = this.#terms;
+    const store = new GuardedStore(this.store, term);
+    await runTerm(term, {
+      ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
+      onEnd: () => passwords?.stop(),
+    });
     this.#publisher.resign();
   }
 
@@ -156,22 +132,4 @@ export class Replica {
     this.secrets.close();
     await this.store.close();
   }
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
-}
-
-/** Exits the process if the pass does not end in time: a replica with a hanging pass could never lead again. */
-async function endInTime(ended: Promise<void>, log: Log): Promise<void> {
-  const timer = setTimeout(() => {
-    log.write('fatal', 'could not stop in time', { reason: 'Unexpected' });
-    log.flush();
-    process.exit(1);
-  }, longestEndMs);
-  await ended;
-  clearTimeout(timer);
 }

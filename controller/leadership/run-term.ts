@@ -1,0 +1,52 @@
+import { once } from 'node:events';
+import { heartbeatsFrom } from '../heartbeats/read-heartbeat.ts';
+import { Controller, type ControllerOptions } from '../loop/controller.ts';
+import { Notifier } from '../notify/notifier.ts';
+import type { SecretsPort } from '../ports/secrets.ts';
+import { passwordFindings } from '../secrets/password-findings.ts';
+import type { Log } from '../telemetry/log.ts';
+import { monotonicClock } from '../time/monotonic-clock.ts';
+import type { Term } from './election.ts';
+import { guarded } from './guarded-nodes.ts';
+
+interface TermOptions extends Omit<ControllerOptions, 'clock' | 'notifier' | 'readHeartbeat'> {
+  readonly secrets: SecretsPort;
+  readonly log: Log;
+  /** Called when the term ends, before the running passes have. */
+  readonly onEnd?: () => void;
+}
+
+/** Work still running when a term ends must finish within this (ms), or the process exits. */
+const longestEndMs = 30_000;
+
+/** Runs the loop for one term. Everything that acts is created here and ends with the term. */
+export async function runTerm(term: Term, { log, onEnd, ...options }: TermOptions): Promise<void> {
+  const { secrets, connect, findingSources = [] } = options;
+  const heartbeats = heartbeatsFrom(secrets);
+  const clock = monotonicClock();
+  const controller = new Controller({
+    ...options,
+    findingSources: [({ group }) => passwordFindings(group, secrets), ...findingSources],
+    readHeartbeat: heartbeats.read,
+    connect: guarded(connect, term),
+    clock,
+    notifier: new Notifier(clock, secrets),
+  });
+  const ended = term.signal.aborted ? Promise.resolve() : once(term.signal, 'abort');
+  await Promise.race([controller.start(), ended]);
+  await ended;
+  onEnd?.();
+  await endInTime(controller.stop(), log);
+  await heartbeats.close();
+}
+
+/** Exits the process if the pass does not end in time: a controller with a hanging pass could never lead again. */
+async function endInTime(ended: Promise<void>, log: Log): Promise<void> {
+  const timer = setTimeout(() => {
+    log.write('fatal', 'could not stop in time', { reason: 'Unexpected' });
+    log.flush();
+    process.exit(1);
+  }, longestEndMs);
+  await ended;
+  clearTimeout(timer);
+}
