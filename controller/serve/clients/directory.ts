@@ -46,7 +46,7 @@ interface Known {
 interface DirectoryTerms {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
   /** Whether the store is new enough to speak for a controller that does not lead. Absent: only what this one sees counts. */
-  readonly isFresh?: () => boolean;
+  readonly isFresh?: (key: string) => boolean;
 }
 
 export const hasPrimary = ({ primary, isInDoubt }: ListedGroup): boolean =>
@@ -126,7 +126,7 @@ export class Directory {
     await once(this.#found, key, { signal }).catch(() => undefined);
   }
 
-  #listed(key: string, isFresh = this.#terms.isFresh?.() === true): ListedGroup | undefined {
+  #listed(key: string, isFresh = this.#terms.isFresh?.(key) === true): ListedGroup | undefined {
     const stored = this.#terms.store.get(key);
     if (stored === undefined) return undefined;
     const { group, status } = stored;
@@ -217,9 +217,10 @@ function asSeen(endpoints: Endpoints, seen: readonly NodeStatus[]): Pick<Known, 
   return { endpoints: { ...endpoints, primary: second === undefined ? other?.name : undefined } };
 }
 
-/** What a status says that another controller has written. In the midst of a change nobody knows who is primary. */
+/** What a status says that another controller has written. During a change nobody knows who is primary until the promotion is recorded. */
 const recorded = (spec: FailoverGroupSpec, status: Status): Known => ({
   ...asSeen(endpointsOf(spec, status, undefined), status.nodes ?? []),
   seen: status.nodes ?? [],
-  isAvailable: status.transition === undefined && isAvailable(status),
+  isAvailable:
+    (status.transition?.to ?? status.currentPrimary) === status.currentPrimary && isAvailable(status),
 });

@@ -108,6 +108,14 @@ test('clients of a controller that does not lead hear of a new primary, too', ()
   assert.deepEqual(heard, ['a to b']);
 });
 
+test('a controller that does not lead names the new primary while the change still waits for the programs', () => {
+  const { directory, written } = directoryOf(ruledBy('a'), { isFresh: true });
+  written({ ...ruledBy('a'), transition: openFailover });
+  assert.equal(directory.find('quantshift')?.primary, undefined);
+  written({ ...ruledBy('b'), transition: openFailover });
+  assert.equal(directory.find('quantshift')?.primary, 'b');
+});
+
 test('nobody is named who takes no connections, though no controller has noticed yet', async () => {
   const nodes = nodesAt({ a: await freePort(), b: ownPort() });
   const { directory, written } = directoryOf(ruledBy('a'), { isFresh: true, nodes });
