@@ -121,6 +121,11 @@ main() {
       under "$epoch"
       run_checks "$@"
       ;;
+    save-password)
+      [ $# = 2 ] || bad 'save-password needs the name of a file and the port of Redis'
+      need number "$2" 'the port of Redis'
+      save_password "$1" "$2"
+      ;;
     rehearsal) rehearsal "$@" ;;
     # Of a program that hangs, its page takes as long as it may: so this is never asked over the held channel.
     sign-of-life)

@@ -12,6 +12,7 @@ import type {
   RoleAtStart,
 } from '../../ports/host.ts';
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
+import type { Secret } from '../../ports/secret.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
@@ -29,6 +30,13 @@ import type { SshLogin } from './transport/ssh-login.ts';
 
 export interface SshHostOptions extends WitnessOptions {
   readonly login: SshLogin;
+}
+
+interface SavedPassword {
+  readonly name: string;
+  readonly port: number;
+  readonly user?: string | undefined;
+  readonly password?: Secret | undefined;
 }
 
 /** How long (s) the host may take; units have their own time to stop, and another order may have to end before. */
@@ -182,6 +190,12 @@ export class SshHost implements HostPort {
     return { kind: 'done', value: age === undefined ? {} : { ageSeconds: Number(age) } };
   }
 
+  /** Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it could. */
+  async savePassword({ name, port, user = '', password }: SavedPassword): Promise<Reply<readonly string[]>> {
+    const input = `${user}\n${password?.reveal() ?? ''}\n`;
+    return this.#ask('save-password', [name, String(port)], limits.order, input);
+  }
+
   /** Called when the held connection ends: what the host does by itself it tells only when it is asked. */
   onChange(listener: () => void): void {
     this.#connection.onLost(listener);
@@ -199,13 +213,14 @@ export class SshHost implements HostPort {
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
-  /** A question that changes nothing, and may take a while. */
+  /** A command that needs no epoch, and may take a while. */
   async #ask(
     verb: string,
     words: readonly string[],
     limitSeconds: number,
+    input = '',
   ): Promise<Reply<readonly string[]>> {
-    const call: ScriptCall = { verb, words: [this.#options.group, ...words], limitSeconds };
+    const call: ScriptCall = { verb, words: [this.#options.group, ...words], limitSeconds, input };
     const asked = await this.#commands.ask(call, new Deadline(limitSeconds * 1000 + wayMs));
     if ('state' in asked) return { kind: 'unknown', reason: 'OutcomeUnknown', message: asked.detail };
     const { reply } = asked;

@@ -1,0 +1,18 @@
+# Keeps the Redis password of this node's own controller current, when another node's command rotates it.
+
+# Replaces only an existing password file, only on a node whose controller uses a database, and only with a password
+# that this Redis accepts. Without one on stdin, it checks the first two.
+save_password() { # FILE_NAME REDIS_PORT; stdin: user and password
+  local file="$root/etc/understudy/$1" redis_port="$2" redis_host user='' password=''
+  case $1 in *[!A-Za-z0-9_.-]* | .*) bad 'the name of the file is not valid' ;; *password) ;; *) bad 'that is no password file' ;; esac
+  [ -e "$root/etc/understudy/store-url" ] || refuse NotAllowed 'no controller with a database is set up here'
+  { [ -f "$file" ] && [ ! -L "$file" ]; } || refuse NotAllowed "/etc/understudy/$1 is not a regular file"
+  IFS= read -r user || :
+  IFS= read -r password || :
+  [ -n "$password" ] || return 0
+  find_redis
+  [ "$(REDISCLI_AUTH=$password && export REDISCLI_AUTH && $redis_client "$user" ping 2>/dev/null)" = PONG ] ||
+    refuse NotAllowed 'Redis on this node does not accept that password'
+  { cp -p "$file" "$file.new" && printf '%s\n' "$password" >"$file.new" && sync "$file.new" && mv "$file.new" "$file" &&
+    sync "${file%/*}"; } || refuse NotAllowed "/etc/understudy/$1 cannot be written"
+}
