@@ -2,8 +2,8 @@ import type { FailoverGroup, NodeSpec } from '../crd/failover-group.ts';
 import { managedSettings } from '../reconcilers/plan/settings/redis-config.ts';
 import { LocalHost } from './hosts/local/local-host.ts';
 import type { SshReach } from './hosts/ssh/transport/connect-ssh.ts';
+import { isOwnNode } from './leadership/own-node.ts';
 import type { ConnectGroup } from './loop/connected-groups.ts';
-import { isOwnMachine } from './loop/own-machine.ts';
 import type { GroupNode } from './ports/group-nodes.ts';
 import type { SecretsPort } from './ports/secrets.ts';
 import { acceptedSpelling } from './redis/accepted-spelling.ts';
@@ -30,6 +30,8 @@ export interface ConnectOptions {
   readonly commandTimeoutMs: number;
   /** The prefix of connection names; a colon and the group's name follow. */
   readonly connectionPrefix: string;
+  /** Another controller can take over, so it does not matter on which node's machine this one runs. */
+  readonly hasPeers?: boolean | undefined;
 }
 
 /**
@@ -44,7 +46,8 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
       addedHash: status.newPassword?.step === 'Added' ? status.newPassword.hash : undefined,
     };
     const bySsh = await sshReach(group, common, options);
-    return Promise.all(group.spec.nodes.map((node) => connectNode(group, node, common, bySsh)));
+    const nodes = await Promise.all(group.spec.nodes.map((node) => connectNode(group, node, common, bySsh)));
+    return options.hasPeers === true ? nodes.map(({ hasController: _, ...node }) => node) : nodes;
   };
 }
 
@@ -110,8 +113,7 @@ async function connectNode(
       ? bySsh?.host(node)
       : new LocalHost({ directory: local.directory, units, redisUnit: spec.redis.unit });
   const fence = bySsh?.fence(node);
-  const hasController =
-    (await isOwnMachine(host)) || (node.ssh !== undefined && (await isOwnMachine(node.ssh.host)));
+  const hasController = await isOwnNode(node);
   const peers = spec.nodes.map((peer) => peer.name).filter((peer) => peer !== name);
   const redis = new RedisNode({ ...common, member: { node: name, peers }, host, port });
   const isVouchedFor = spec.redis.configRewrite === 'Always';

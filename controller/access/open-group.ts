@@ -1,10 +1,14 @@
 import type { GroupAccess, GroupChoice, Listing } from '../ports/group-access.ts';
+import { databaseFileOf } from './database/choose-database.ts';
 import { openFileGroup } from './file/file-access.ts';
 import { listFiles } from './file/file-listing.ts';
 
 /** Only this file chooses an adapter. The caller closes the result. Throws UnderstudyError. */
 export async function openGroup(choice: GroupChoice): Promise<GroupAccess> {
   const { namespace } = choice;
+  const databaseFrom = namespace === undefined ? databaseFileOf(choice) : undefined;
+  if (databaseFrom !== undefined)
+    return (await import('./database/database-access.ts')).openDatabaseGroup({ ...choice, databaseFrom });
   if (namespace === undefined) return openFileGroup(choice);
   // The Kubernetes client is slow to load.
   const { openClusterGroup } = await import('./cluster/cluster-access.ts');
@@ -27,6 +31,9 @@ export async function withGroup<T>(
 /** Lists documents without requiring them to be valid. Throws UnderstudyError. */
 export async function listDocuments(choice: GroupChoice): Promise<Listing> {
   const { namespace } = choice;
+  const databaseFrom = namespace === undefined ? databaseFileOf(choice) : undefined;
+  if (databaseFrom !== undefined)
+    return (await import('./database/database-access.ts')).listDatabase({ ...choice, databaseFrom });
   if (namespace === undefined) return listFiles(choice);
   const { listCluster } = await import('./cluster/cluster-access.ts');
   return listCluster({ ...choice, namespace });

@@ -11,6 +11,7 @@ const codes: Readonly<Record<UnderstudyErrorCode, ExitCode>> = {
   NotSupported: ExitCode.badInput,
   AlreadyRunning: ExitCode.refused,
   EditFailed: ExitCode.refused,
+  StoreUnavailable: ExitCode.failed,
   BackupFailed: ExitCode.failed,
   TaskFailed: ExitCode.failed,
   Interrupted: ExitCode.failed,

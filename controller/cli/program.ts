@@ -4,6 +4,7 @@ import { UnderstudyError } from '../ports/understudy-error.ts';
 import { describeFault } from '../telemetry/event-log.ts';
 import { addAdoptCommand } from './adopt/adopt-flags.ts';
 import { addAnswerCommands } from './answer/answer-flags.ts';
+import { addApplyCommands } from './apply/apply-flags.ts';
 import { addBackupCommands } from './backup/backup-flags.ts';
 import { addDemoCommand } from './demo/demo-flags.ts';
 import { addDoctorCommand } from './doctor/doctor-flags.ts';
@@ -30,6 +31,7 @@ interface CommonOptions {
   readonly file?: string;
   readonly group?: string;
   readonly stateDir?: string;
+  readonly databaseFrom?: string;
 }
 
 /** In the order of --help. Each declares its flags, and loads its implementation only when it runs. */
@@ -40,6 +42,7 @@ const commands: readonly ((program: Command, frame: Frame) => void)[] = [
   addDoctorCommand,
   addRehearseCommand,
   addValidateCommand,
+  addApplyCommands,
   addMoveCommands,
   addPauseCommands,
   addHoldCommands,
@@ -64,7 +67,8 @@ Exit codes:
   4  still running when --timeout expired or you pressed Ctrl-C
 
 Without --file, the file is $UNDERSTUDY_FILE, or else ./failovergroup.yaml, or else
-the groups of the service in /var/lib/understudy-controller.
+the groups of the service: in /var/lib/understudy-controller, or in the database that
+/etc/understudy/store-url names.
 If the file is applied from Git, edit spec.primary in Git instead of running switchover.`;
 
 /** Runs one command line and resolves with its exit code. All output goes to the terminal. */
@@ -113,6 +117,10 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
       '--state-dir <folder>',
       'where the controller keeps status and requests (or $UNDERSTUDY_STATE_DIR)',
     )
+    .option(
+      '--database-from <file>',
+      'use the groups in the PostgreSQL database whose connection string is in this file (or $UNDERSTUDY_DATABASE_FROM)',
+    )
     .addHelpText('after', exitCodeHelp)
     .configureOutput({
       writeOut: (text) => terminal.out(text),
@@ -124,9 +132,11 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
     .showHelpAfterError('(for help, run: understudy --help)')
     .exitOverride();
   const choice = () => {
-    const { file, group, stateDir } = program.opts<CommonOptions>();
+    const { file, group, stateDir, databaseFrom } = program.opts<CommonOptions>();
     return {
       file: file ?? defaultFile(process.env),
+      databaseFrom:
+        databaseFrom ?? (file === undefined ? process.env.UNDERSTUDY_DATABASE_FROM || undefined : undefined),
       group,
       stateDir: stateDir ?? (process.env.UNDERSTUDY_STATE_DIR || undefined),
     };

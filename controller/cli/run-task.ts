@@ -37,7 +37,7 @@ export async function runTask<Kind extends Task['kind']>(
     const { group, secrets, commandOptions } = access;
     const { status } = await access.record();
     const context = { group, secrets, commandOptions, status, runBy: 'command', ...control } as const;
-    const result = await performTask(task, context, { to, isControllerRunning });
+    const result = await performTask(task, context, { to, isControllerRunning, hasPeers: access.hasPeers });
     return { result: result as TaskResults[Kind], runBy: 'command' };
   } finally {
     release();

@@ -11,30 +11,16 @@ import {
 import type { GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { actionText } from '../render/action-text.ts';
-import { fileAdvice } from '../render/controller-advice.ts';
-import type { Look } from '../render/look.ts';
+import type { GroupDocument, Look } from '../render/look.ts';
 import { partsOf } from '../render/wrap.ts';
-import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
+import type { GroupFeed } from '../serve/page/group-feed.ts';
 import type { PageRequests } from '../serve/page/page-requests.ts';
-import type { FileStore } from '../stores/file/file-store.ts';
-
-/** The groups of a folder, as the page names them. */
-export const documentsIn =
-  (store: FileStore): FindDocument =>
-  (key) => {
-    const [stored, file] = [store.get(key), store.fileOf(key)];
-    if (stored === undefined || file === undefined) return undefined;
-    const { group, commandOptions } = stored;
-    return { location: file, group, commandOptions, controllerAdvice: fileAdvice(file) };
-  };
-
-const choiceOf = ({ document }: Look): GroupChoice => ({
-  file: document.location,
-  group: document.group.metadata.name,
-});
 
 /** The web UI submits its requests through the same interface as the commands. */
-export function requestsByFile(feed: GroupFeed): PageRequests {
+export function pageRequests(
+  feed: GroupFeed,
+  choiceOf: (document: GroupDocument) => GroupChoice,
+): PageRequests {
   const lookAt = (key: string): Look => {
     const look = feed.look(key);
     if (look === undefined)
@@ -61,10 +47,10 @@ export function requestsByFile(feed: GroupFeed): PageRequests {
         ? whyRefused(look, request)
         : { message: `The group has no node ${shellWord(to)}.` };
       if (refusal !== undefined) throw new UnderstudyError('EditFailed', refusal.message);
-      await withGroup(choiceOf(look), (access) => submitMove(access, request));
+      await withGroup(choiceOf(look.document), (access) => submitMove(access, request));
     },
     pause: async (key, isPaused) => {
-      await withGroup(choiceOf(lookAt(key)), (access) => access.editSpec({ paused: isPaused }));
+      await withGroup(choiceOf(lookAt(key).document), (access) => access.editSpec({ paused: isPaused }));
     },
   };
 }

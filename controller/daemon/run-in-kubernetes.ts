@@ -7,6 +7,7 @@ import { UnderstudyError } from '../ports/understudy-error.ts';
 import { clusterAdvice } from '../render/controller-advice.ts';
 import { Directory, type ListedGroup } from '../serve/clients/directory.ts';
 import type { FindDocument } from '../serve/page/group-feed.ts';
+import type { ApiFault } from '../stores/kubernetes/api-fault.ts';
 import { KubeAccess } from '../stores/kubernetes/kube-access.ts';
 import { LeaderElection } from '../stores/kubernetes/leader-election.ts';
 import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
@@ -74,7 +75,10 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     note,
   });
   const { store, secrets } = replica;
-  const lease = new LeaseProbe(options.identity ?? hostname());
+  const lease = new LeaseProbe<ApiFault>(
+    ({ message }) =>
+      `The controller ${options.identity ?? hostname()} cannot use the Kubernetes API server: ${message}. Unless another replica can, there is no failover. Check the control plane, the network and RBAC.`,
+  );
   const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => lease.problem });
   // A standby answers, too, as long as the cluster tells it what the leader writes.
   const directory = new Directory({ store, isFresh: () => mayNamePrimary(store.staleMs) });

@@ -1,7 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import type { ElectionEvent } from '../leadership/election.ts';
 import { codeOf } from '../ports/error-code.ts';
-import type { ApiFault } from '../stores/kubernetes/api-fault.ts';
 
 /** Notices a disk that the kernel has remounted read-only, and lost permissions. */
 export function whyNotWritable(stateDir: string): string | undefined {
@@ -16,23 +15,21 @@ export function whyNotWritable(stateDir: string): string | undefined {
 /** A failing election tries again within 6 s. */
 const quietMs = 8_000;
 
-/** Uses the leader election, which needs the API server and etcd all the time, as their probe. */
-export class LeaseProbe {
-  readonly #replica: string;
+/** Uses the leader election, which needs the store all the time, as its probe. */
+export class LeaseProbe<Fault> {
+  readonly #describe: (fault: Fault) => string;
   #failedAt = Number.NEGATIVE_INFINITY;
   #problem: string | undefined;
 
-  constructor(replica: string) {
-    this.#replica = replica;
+  constructor(describe: (fault: Fault) => string) {
+    this.#describe = describe;
   }
 
-  note(event: ElectionEvent<ApiFault>): void {
+  note(event: ElectionEvent<Fault>): void {
     if (event.kind === 'leading' || event.kind === 'following') this.#problem = undefined;
     if (event.kind !== 'fault') return;
     // A single failed request is not an outage.
-    this.#problem = this.#isRecent
-      ? `The controller ${this.#replica} cannot use the Kubernetes API server: ${event.fault.message}. Unless another replica can, there is no failover. Check the control plane, the network and RBAC.`
-      : undefined;
+    this.#problem = this.#isRecent ? this.#describe(event.fault) : undefined;
     this.#failedAt = performance.now();
   }
 

@@ -3,7 +3,7 @@ import { connectGroups } from '../connect-group.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 
-type Source = Pick<GroupAccess, 'group' | 'secrets'>;
+type Source = Pick<GroupAccess, 'group' | 'secrets' | 'hasPeers'>;
 
 interface ConnectOptions {
   readonly status?: Status;
@@ -12,10 +12,13 @@ interface ConnectOptions {
 
 /** Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws UnderstudyError. */
 export function connectNodes(
-  { group, secrets }: Source,
+  { group, secrets, hasPeers }: Source,
   { status = {}, commandTimeoutMs = 2_000 }: ConnectOptions = {},
 ): Promise<readonly GroupNode[]> {
-  return connectGroups({ secrets, commandTimeoutMs, connectionPrefix: 'understudy-look' })(group, status);
+  return connectGroups({ secrets, commandTimeoutMs, hasPeers, connectionPrefix: 'understudy-look' })(
+    group,
+    status,
+  );
 }
 
 export function closeNodes(nodes: readonly GroupNode[]): void {

@@ -18,6 +18,7 @@ export type LookSource = Pick<
   GroupAccess,
   | 'group'
   | 'specProblem'
+  | 'hasPeers'
   | 'location'
   | 'commandOptions'
   | 'controllerAdvice'
@@ -123,6 +124,7 @@ export class Looker {
       controllerRunning,
       controllers,
       recorded: record.status,
+      leader: record.leader,
       ...(record.problem === undefined ? {} : { recordProblem: record.problem }),
       situation,
       decision: reconcile(situation),

@@ -11,6 +11,8 @@ export interface GroupChoice {
   /** --group: required when there are several. */
   readonly group?: string | undefined;
   readonly stateDir?: string | undefined;
+  /** --database-from: a file with a PostgreSQL connection string. */
+  readonly databaseFrom?: string | undefined;
   readonly namespace?: string | undefined;
   readonly kubeconfig?: string | undefined;
 }
@@ -19,6 +21,8 @@ export interface GroupChoice {
 export interface RecordedStatus {
   readonly generation: number;
   readonly status: Status;
+  /** The elected controller, where the store names it. */
+  readonly leader?: string | undefined;
   /** Why the record could not be read or understood. */
   readonly problem?: string;
 }
@@ -37,6 +41,8 @@ export interface ControllerAdvice {
 export interface WritableSecret {
   /** For messages: a path, or a key of a Secret. */
   readonly location: string;
+  /** Rejects if `write` is known to fail. Changes nothing. */
+  check?(): Promise<void>;
   /** Replaces the value atomically, and makes sure that the controller gets it. */
   write(value: string): Promise<void>;
 }
@@ -55,6 +61,8 @@ export interface GroupAccess {
    * absent controller is expected back.
    */
   readonly isRemote?: boolean;
+  /** Several controllers elect a leader, so one may run beside a node. */
+  readonly hasPeers?: boolean;
   /** The stored spec is invalid, and `group` has the last valid one. */
   readonly specProblem?: string;
   /** Resolves secrets with the caller's rights. */

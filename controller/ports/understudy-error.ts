@@ -12,6 +12,8 @@ export type UnderstudyErrorCode =
   | 'AlreadyRunning'
   /** A group's file could not be changed. */
   | 'EditFailed'
+  /** The database is unreachable, or refuses the statement. */
+  | 'StoreUnavailable'
   /** A backup could not be made, read or loaded. */
   | 'BackupFailed'
   /** The controller accepted a task, but gave no result. */

@@ -15,3 +15,8 @@ export const clusterAdvice = (kubeconfig?: string): ControllerAdvice => ({
   absent: 'No controller is running in this cluster',
   start: say`To see why, run: ${runOn(theController, 'kubectl', ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]), ...listPods)}`,
 });
+
+export const databaseAdvice = (group: string): ControllerAdvice => ({
+  absent: 'No controller leads this group',
+  start: say`A leader needs the database. Check it, and on each node: ${runOn(theController, 'journalctl', '-n', '20', '-u', 'understudy')}\nIf a node is down too and you cannot wait, power that node off, then run on the other: ${runOn(theController, '/usr/local/lib/understudy/understudy-node', 'take-over', group)}`,
+});

@@ -54,9 +54,12 @@ function controllerTrouble({
   controllers,
   document,
   situation,
+  recordProblem,
 }: Look): Advice | undefined {
   if (situation.problem?.reason === Reason.OtherController) return situation.problem;
   if (controllers.length > 1) return severalControllers(controllers);
+  if (!controllerRunning && controllers.length === 1 && recordProblem !== undefined)
+    return say`A controller is connected, but its record cannot be read from here, so a failover may not be possible.`;
   if (controllerRunning || controllers.length > 0) return undefined;
   // A controller on another machine is seen by its connections to Redis.
   if (situation.observation.nodes.every(({ redis }) => redis.state !== 'answers'))

@@ -15,6 +15,8 @@ export interface Look {
   readonly controllers: readonly string[];
   /** What the controller wrote last. */
   readonly recorded: Status;
+  /** The elected controller, where the store names it. */
+  readonly leader?: string | undefined;
   readonly recordProblem?: string;
   readonly situation: Situation;
   /** The planner's decision. A command makes it with no more memory than the record gives. */

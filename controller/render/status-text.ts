@@ -20,7 +20,8 @@ const indent = '  ';
 export function statusText(look: Look, page: Page): string {
   const { group } = look.document;
   const epoch = look.recorded.epoch === undefined ? '' : `, epoch ${look.recorded.epoch}`;
-  const title = `${page.paint.bold(group.metadata.name)}${page.paint.dim(`  ${look.document.location}${epoch}`)}`;
+  const leader = look.leader === undefined ? '' : `, leader ${look.leader}`;
+  const title = `${page.paint.bold(group.metadata.name)}${page.paint.dim(`  ${look.document.location}${epoch}${leader}`)}`;
   const programs = programSections(look.recorded);
   const blocks = [
     [title, ...headlineLines(look, page)],
@@ -56,8 +57,8 @@ function coloured({ level }: Headline, line: string, paint: Paint): string {
 }
 
 /** The warning when the controller is elsewhere. */
-function controllerWarnings({ controllerRunning, controllers }: Look): string[] {
-  const isElsewhere = !controllerRunning && controllers.length === 1;
+function controllerWarnings({ controllerRunning, controllers, recordProblem }: Look): string[] {
+  const isElsewhere = !controllerRunning && controllers.length === 1 && recordProblem === undefined;
   return isElsewhere ? [`${notByThisFile(controllers)} Run commands on that machine, with that file.`] : [];
 }
 

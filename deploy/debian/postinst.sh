@@ -15,6 +15,7 @@ else
 fi
 
 groups=$(find /var/lib/understudy-controller/ -maxdepth 1 -name '[!.]*.y*ml' 2>/dev/null) || true
+[ ! -e /etc/understudy/store-url ] || groups=database
 if [ -d /run/systemd/system ]; then
   systemctl --system daemon-reload || true
   if [ -n "$groups" ]; then action=restart; else action=try-restart; fi

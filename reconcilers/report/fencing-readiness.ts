@@ -52,7 +52,7 @@ function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
 /** A controller on the primary's machine dies with it. That does not matter if the whole group is on one machine. */
 function besidePrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding | undefined {
   if (!primary.hasController || nodes.every(({ hasController }) => hasController)) return undefined;
-  const message = `The controller runs on ${primary.name}'s own machine: it can switch over and handle a crash of Redis, but when that machine dies, nothing fails over. Run it on a third machine.`;
+  const message = `The controller runs on ${primary.name}'s own machine: it can switch over and handle a crash of Redis, but when that machine dies, nothing fails over. Run it on a third machine, or one on each node with a database.`;
   return { reason: Reason.ControllerBesidePrimary, message };
 }
 
@@ -68,6 +68,6 @@ export const besideStandby: Check<Place> = ({ group, node }) => {
     return undefined;
   const units = isWatched(node) ? ` and its programs stop after ${group.spec.failover.leaseSeconds} s` : '';
   const names = standbys.map((standby) => standby.name).join(', ');
-  const message = `The controller runs on the machine of the standby ${names}. When that machine dies, ${name} refuses writes${units}, though ${name} is healthy. Run the controller on a third machine.`;
+  const message = `The controller runs on the machine of the standby ${names}. When that machine dies, ${name} refuses writes${units}, though ${name} is healthy. Run the controller on a third machine, or one on each node with a database.`;
   return { reason: Reason.ControllerBesideStandby, message };
 };

@@ -74,6 +74,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'leadership',
     'connect-group.ts',
     'stores/kubernetes',
+    'stores/postgres',
     'render',
     'access',
     'operations',

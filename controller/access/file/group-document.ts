@@ -29,7 +29,7 @@ interface ReadDocument {
 
 const localFile = './failovergroup.yaml';
 /** Where the controller runs as a service, its groups are here (docs/two-hosts.md). */
-const serviceFolder = '/var/lib/understudy-controller';
+export const serviceFolder = '/var/lib/understudy-controller';
 
 /** The file to use when --file is not given. Whoever is woken at night should not have to know it. */
 export function defaultFile(env: NodeJS.ProcessEnv): string {

@@ -23,6 +23,7 @@ export async function passwordSecret(access: GroupAccess): Promise<WritableSecre
  */
 export async function renewPassword(terminal: Terminal, access: GroupAccess, seconds: number): Promise<void> {
   const secret = await passwordSecret(access);
+  await secret.check?.();
   const password = randomBytes(32).toString('hex');
   const hash = createHash('sha256').update(password).digest('hex');
   const at = Date.now();

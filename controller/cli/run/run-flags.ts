@@ -27,7 +27,10 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
       'with --kubernetes: kubeconfig file (default: same as kubectl, or the in-cluster service account)',
     )
     .option('--lease-namespace <name>', 'with --kubernetes: namespace of the leader election Lease')
-    .option('--identity <name>', 'with --kubernetes: name of this replica in the Lease')
+    .option(
+      '--identity <name>',
+      'with --kubernetes or a database: name of this controller in the leader election',
+    )
     .option(
       '--http <host:port>',
       'serve the web UI, /metrics, /healthz and /readyz on this address; a port alone means 127.0.0.1 (default: [::]:8080 with --kubernetes, otherwise off)',
@@ -60,8 +63,8 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
         await runInKubernetes(flags);
         return;
       }
-      const { runWithFiles } = await import('../../daemon/run-with-files.ts');
-      await runWithFiles({ ...flags, file: choice().file, stateDir: choice().stateDir });
+      const { runService } = await import('../../daemon/run-service.ts');
+      await runService({ ...flags, ...choice() });
     });
   bindEnvironment(command, terminal);
 }

@@ -71,7 +71,7 @@ export async function newGroup(
   }
   if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
   await checkFree(groupsFolder, hosts);
-  return drafted(groupName(flags.name ?? flags.group, hosts), hosts, terms);
+  return drafted(groupName(flags.name ?? flags.group, hosts), hosts, terms, await serviceGroups(flags));
 }
 
 function argumentsOf({ places }: SurveyTerms, { name, identity, port, passwordFrom }: SetupFlags): string[] {
@@ -86,13 +86,13 @@ async function drafted(
   name: string,
   hosts: readonly SurveyedHost[],
   terms: SurveyTerms,
+  others: readonly ServiceGroup[],
 ): Promise<DraftedGroup> {
   const file = `${groupsFolder}/${name}.yaml`;
-  const others = await serviceGroups();
   if (existsSync(file) || others.some(({ group }) => group.metadata.name === name))
     throw new UnderstudyError(
       'BadUsage',
-      `${groupsFolder} already has a group ${name} on other hosts. Choose another name with --name.`,
+      `The service already has a group ${name} on other hosts. Choose another name with --name.`,
     );
   // Groups do not share a password file: a rotation of one would rotate the other.
   const stored = (await textOf(`${secretsFolder}/redis-password`)).trim();

@@ -4,11 +4,12 @@ import { withGroup } from '../../access/open-group.ts';
 import { installNode, installTried } from '../../hosts/ssh/node-installation.ts';
 import { sshLogins } from '../../hosts/ssh/transport/connect-ssh.ts';
 import type { SshTarget } from '../../hosts/ssh/transport/ssh-login.ts';
+import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { installationOf } from '../node/installation.ts';
 import { type AdminLogin, asRoot } from './admin-logins.ts';
 import type { Change } from './changes.ts';
-import type { ServiceGroup } from './service-group.ts';
+import { choiceOf, type ServiceGroup } from './service-group.ts';
 
 /** A node as setup or teardown finds it. */
 export interface NodeState {
@@ -92,11 +93,11 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
 
 /** Runs `node install`, or with `resets` (Redis settings) removes the node. Returns the installer's changes. */
 export function runInstaller(
-  file: string,
+  choice: GroupChoice,
   { name, ssh, user, login }: NodeState,
   resets?: Readonly<Record<string, string>>,
 ): Promise<string[]> {
-  return withGroup({ file }, async (access) => {
+  return withGroup(choice, async (access) => {
     const controller = sshLogins(access.group, access.secrets)(ssh);
     const installation = await installationOf(access, resets === undefined ? 'install' : 'remove', {
       node: name,
@@ -112,12 +113,13 @@ export function runInstaller(
 }
 
 /** Restart=no is optional, so only the first setup adds it. */
-export function nodeChanges({ file, group }: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
+export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
+  const { file, group, database } = found;
   const { name: on, login, enabledUnits, missingUnits } = node;
   if (missingUnits.length > 0)
     throw new UnderstudyError(
       'BadUsage',
-      `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${file}. Nothing was changed.`,
+      `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
     );
   const changes: Change[] = [];
   if (needsInstallation(node))
@@ -127,7 +129,8 @@ export function nodeChanges({ file, group }: ServiceGroup, node: NodeState, isFi
         ? 'Update the node script and guards where they differ'
         : 'Install the node script and guards',
       details: installedParts(group, node),
-      apply: async (report) => report((await runInstaller(file, node)).join('\n      ') || 'up to date'),
+      apply: async (report) =>
+        report((await runInstaller(choiceOf(found), node)).join('\n      ') || 'up to date'),
     });
   if (enabledUnits.length > 0)
     changes.push({

@@ -2,8 +2,11 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../crd/failover-group.ts';
 import { formatProblem } from '../../../crd/parse.ts';
+import { databaseFileOf } from '../../access/database/choose-database.ts';
+import { listFiles } from '../../access/file/file-listing.ts';
 import { listDocuments, withGroup } from '../../access/open-group.ts';
 import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-config.ts';
+import type { GroupChoice, ListedDocument } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { originOf, serviceOf, unitText } from '../../secrets/service-credentials.ts';
 import { type AdminLogin, type Destination, destinationOf, logIn, type Session } from './admin-logins.ts';
@@ -11,11 +14,21 @@ import { groupsFolder, secretsFolder } from './local-files.ts';
 import type { ChangeFlags, SetupFlags } from './setup-options.ts';
 import { readRecord } from './setup-record.ts';
 
-/** A group in the folder of understudy.service. */
+/** A group of understudy.service. */
 export interface ServiceGroup {
+  /** Its file, or the one that it would have. */
   readonly file: string;
   readonly group: FailoverGroup;
+  /** The file with the connection string, if the group is in a database. */
+  readonly database?: string | undefined;
 }
+
+export const choiceOf = ({ file, group, database }: ServiceGroup): GroupChoice =>
+  database === undefined ? { file } : { file, databaseFrom: database, group: group.metadata.name };
+
+/** The database that --database-from names, or that this machine's service uses. */
+export const databaseOf = ({ databaseFrom }: ChangeFlags): string | undefined =>
+  databaseFileOf({ databaseFrom, file: groupsFolder });
 
 /** Teardown appends this to the name of the group's file, so that no controller picks it up. */
 export const removingSuffix = '.removing';
@@ -28,17 +41,38 @@ export function unfinishedTeardown(): string | undefined {
 }
 
 /** Throws if a file is invalid, since it may describe the same hosts or use the same secrets. */
-export async function serviceGroups(): Promise<ServiceGroup[]> {
-  if (!existsSync(groupsFolder)) return [];
-  const { documents } = await listDocuments({ file: groupsFolder });
-  return documents.map(({ location, parsed }) => {
-    if (parsed.ok) return { file: location, group: parsed.group };
+export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> {
+  const valid = ({ parsed }: ListedDocument): FailoverGroup => {
+    if (parsed.ok) return parsed.group;
     throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
-  });
+  };
+  const database = databaseOf(flags);
+  const files = existsSync(groupsFolder) ? (await listFiles({ file: groupsFolder })).documents : [];
+  const rows =
+    database === undefined ? [] : (await listDocuments({ file: '', databaseFrom: database })).documents;
+  const inFiles = files.map((one) => ({ file: one.location, group: valid(one) }));
+  const stored = rows
+    .map(valid)
+    .map((group) => ({ file: `${groupsFolder}/${group.metadata.name}.yaml`, group, database }));
+  // After an interrupted move a group is in both places, and its origin counts.
+  const all = flags.fileMode === true ? [...stored, ...inFiles] : [...inFiles, ...stored];
+  return all.filter(
+    (one) => all.find(({ group }) => group.metadata.name === one.group.metadata.name) === one,
+  );
 }
 
 /** The group that --file and --group select. */
-export async function chosenGroup({ file = groupsFolder, group }: ChangeFlags): Promise<ServiceGroup> {
+export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
+  const { file = groupsFolder, group } = flags;
+  if (flags.file === undefined && databaseOf(flags) !== undefined) {
+    const all = await serviceGroups(flags);
+    const [only, second] = all.filter(
+      (one) => one.group.metadata.name === (group ?? one.group.metadata.name),
+    );
+    if (only !== undefined && second === undefined) return only;
+    const names = all.map((one) => one.group.metadata.name).join(', ');
+    throw new UnderstudyError('GroupInvalid', `Choose one of the groups with --group: ${names}.`);
+  }
   const found = await withGroup({ file, group }, async (access) => ({
     file: access.location,
     group: access.group,
@@ -59,7 +93,7 @@ export async function groupOfHosts(
   destinations: readonly Destination[],
   flags: SetupFlags,
 ): Promise<ServiceGroup | undefined> {
-  const all = await serviceGroups();
+  const all = await serviceGroups(flags);
   const name = flags.group ?? flags.name;
   const hasHost = ({ group }: ServiceGroup, { config }: Destination): boolean =>
     group.spec.nodes.some(

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { SecretSource } from '../../../crd/failover-group.ts';
 import { implicitSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { type SurveyTerms, settingsAt } from '../../operations/survey/survey.ts';
@@ -10,12 +11,13 @@ import type { Terminal } from '../terminal.ts';
 import { awaitController, awaitProtection, resumeAfterPlan } from './activation.ts';
 import { type AdminLogin, destinationOf, logIn, type Session, withSession } from './admin-logins.ts';
 import { applyChanges, type Change, changeDocuments, review, textTerminal, thisMachine } from './changes.ts';
-import { putFile, secretsFolder } from './local-files.ts';
+import { type StorePlan, storePlan } from './database/store-plan.ts';
+import { secretsFolder } from './local-files.ts';
 import { type DraftedGroup, newGroup, surveyTerms } from './new-group.ts';
 import { inspectNodes, type NodeState, needsInstallation, nodeChanges } from './node-changes.ts';
 import { hostKeyChanges, keyChanges, passwordChanges } from './secret-changes.ts';
-import { checkMachine, serviceChanges } from './service.ts';
-import { groupOfHosts, logInToNodes, unfinishedTeardown } from './service-group.ts';
+import { checkMachine } from './service.ts';
+import { choiceOf, groupOfHosts, logInToNodes, secretFile, unfinishedTeardown } from './service-group.ts';
 import type { SetupFlags } from './setup-options.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
@@ -58,30 +60,38 @@ async function setUp(
   const { metadata, spec } = found.group;
   const terms = await surveyTerms(logins, flags);
   const nodes = await inspectNodes(found.group, logins);
-  const record = await nextRecord(found, nodes, terms);
+  const store = await storePlan(found, logins, flags);
+  const record = await nextRecord(found, nodes, terms, store.fetched);
+  const unlessFetched = async (source: SecretSource | undefined, changes: () => Promise<Change[]>) =>
+    store.fetched.has((await secretFile(source)) ?? '') ? [] : changes();
   const secrets = [
-    ...(await keyChanges(session, spec)),
-    ...(await hostKeyChanges(spec, logins)),
-    ...(await passwordChanges(spec, terms)),
+    ...(await unlessFetched(spec.ssh?.privateKeyFrom, () => keyChanges(session, spec))),
+    ...(await unlessFetched(spec.ssh?.knownHostsFrom, () => hostKeyChanges(spec, logins))),
+    ...(await unlessFetched(spec.redis.auth?.passwordFrom, () => passwordChanges(spec, terms))),
   ];
+  const recording = await recordChanges(metadata.name, record);
   // The service comes last: logins that fail before its user exists could get this machine banned.
   const changes = [
-    ...(await recordChanges(metadata.name, record)),
+    ...store.fetch,
+    ...recording,
     ...secrets,
-    ...draftChanges(found),
-    ...nodes.flatMap((node) => nodeChanges(found, node, record.isUnfinished)),
-    ...(await serviceChanges(secrets.length > 0)),
+    ...store.draft,
+    ...nodes.flatMap((node) => nodeChanges(store.during, node, record.isUnfinished)),
+    ...(await store.services({
+      hasNewSecrets: secrets.length + store.fetch.length > 0,
+      hasNewRecord: recording.length > 0,
+    })),
   ];
   const listed = record.isUnfinished && flags.paused !== true ? [...changes, resumption] : changes;
   const outcome =
     (await review(terminal, listed, flags)) ??
     (await applyChanges(terminal, changes)) ??
-    (await activate(session, found, record));
+    (await activate(session, store, record));
   return {
     ...outcome,
     document: {
       group: metadata.name,
-      file: found.file,
+      ...(store.after.database === undefined ? { file: found.file } : {}),
       changes: changeDocuments(listed),
       ...outcome.document,
     },
@@ -102,8 +112,10 @@ async function nextRecord(
   { group, draft }: DraftedGroup,
   nodes: readonly NodeState[],
   terms: SurveyTerms,
+  fetched: ReadonlyMap<string, string>,
 ): Promise<SetupRecord> {
-  const previous = await readRecord(group.metadata.name);
+  const copy = fetched.get(recordFile(group.metadata.name));
+  const previous = await readRecord(group.metadata.name, copy && Buffer.from(copy, 'base64').toString());
   const { enabled, settings } = previous ?? emptyRecord;
   const isNew = (node: NodeState | undefined): boolean =>
     node !== undefined && needsInstallation(node) && !node.isInstalled;
@@ -131,19 +143,15 @@ async function recordChanges(group: string, record: SetupRecord): Promise<Change
   ];
 }
 
-function draftChanges({ file, draft }: DraftedGroup): Change[] {
-  if (draft === undefined) return [];
-  const details = draft.split('\n').filter((line) => /^ *[^ #]/.test(line));
-  return [{ on: thisMachine, summary: `Write ${file}`, details, apply: () => putFile(file, draft, 0o644) }];
-}
-
 function activate(
   session: Session,
-  { file, group }: DraftedGroup,
+  { after: found, settle }: StorePlan,
   record: SetupRecord,
 ): Promise<CommandOutcome> {
-  const choice = { file, stateDir: session.flags.stateDir };
+  const { group } = found;
+  const choice = { ...choiceOf(found), stateDir: session.flags.stateDir };
   return withGroup(choice, async (access) => {
+    await settle();
     await awaitController(access);
     if (record.isUnfinished) {
       const paused = session.flags.paused === true ? undefined : await resumeAfterPlan(session, access);

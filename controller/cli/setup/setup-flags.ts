@@ -14,9 +14,12 @@ export function addSetupCommands(program: Command, { terminal, ended, choice }: 
   // These commands are about the service, so ./failovergroup.yaml is no default for them.
   const chosen = (): ChangeFlags => ({ ...choice(), file: program.opts<ChangeFlags>().file });
   withChangeFlags(program.command('setup'))
-    .description('protect running hosts with the service on this machine; repeat it after an edit or upgrade')
+    .description(
+      'protect running hosts with the service on this machine, or with --database-from on each node; repeat it after an edit or upgrade',
+    )
     .argument('[host...]', 'SSH hosts (default: the nodes of the existing group)')
     .option('--name <name>', 'name of a new group (default: the common prefix of its program names)')
+    .option('--file-mode', 'move the group out of the database, to the service on this machine')
     .option('--paused', 'leave a new group paused')
     .option('--port <n>', 'Redis port, if a host runs several instances', portNumber)
     .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)')

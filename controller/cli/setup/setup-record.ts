@@ -22,9 +22,9 @@ export const emptyRecord: SetupRecord = { isUnfinished: false, logins: {}, setti
 
 export const recordFile = (group: string): string => `${secretsFolder}/${group}.setup.json`;
 
-/** Undefined for a group that was installed by hand. */
-export async function readRecord(group: string): Promise<SetupRecord | undefined> {
-  const text = await textOf(recordFile(group));
+/** Undefined for a group that was installed by hand. `copy`: the text of another machine's record. */
+export async function readRecord(group: string, copy?: string): Promise<SetupRecord | undefined> {
+  const text = copy ?? (await textOf(recordFile(group)));
   try {
     return text === '' ? undefined : schema.parse(JSON.parse(text));
   } catch (cause) {

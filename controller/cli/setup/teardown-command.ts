@@ -2,18 +2,21 @@ import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { usesDatabase } from '../../access/database/choose-database.ts';
 import { forgetState } from '../../access/file/forget-state.ts';
-import { withGroup } from '../../access/open-group.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ExitCode } from '../exit-code.ts';
 import { printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
-import { asRoot, withSession } from './admin-logins.ts';
+import { type AdminLogin, asRoot, withSession } from './admin-logins.ts';
 import { applyChanges, type Change, changeDocuments, review, textTerminal, thisMachine } from './changes.ts';
+import { machinesOf } from './database/machines.ts';
+import { forgetDatabaseHere, moveOut } from './database/move-out.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes, installedParts, type NodeState, restartDropIn, runInstaller } from './node-changes.ts';
 import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
 import {
+  choiceOf,
   chosenGroup,
   logInToNodes,
   removingSuffix,
@@ -22,6 +25,7 @@ import {
   serviceGroups,
   unfinishedTeardown,
 } from './service-group.ts';
+import { checkSettled, settledPrimary } from './settled.ts';
 import type { ChangeFlags } from './setup-options.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
@@ -45,10 +49,12 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     });
   const { group, primary, others } = removal;
   const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
-    const nodes = await inspectNodes(group, await logInToNodes(session, removal, []));
+    const logins = await logInToNodes(session, removal, []);
+    const nodes = await inspectNodes(group, logins);
     // The primary's watchdog has to go before its lease expires.
     nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
     const changes = [
+      ...(await leaveDatabase(removal, logins)),
       release(removal),
       ...nodes.flatMap((node) => nodeRemoval(removal, node)),
       ...(others.length === 0 ? [serviceRemoval()] : []),
@@ -66,39 +72,42 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
   return printOutcome(terminal, flags, outcome);
 }
 
-async function findRemoval(flags: ChangeFlags): Promise<Removal | undefined> {
+/** A group in a database first becomes a group in a file on this machine. */
+async function leaveDatabase(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
+  const { group, database, others } = removal;
+  if (database === undefined && (others.length > 0 || !usesDatabase())) return [];
+  const machines = await machinesOf(group, logins);
+  if (database === undefined) return [forgetDatabaseHere(machines.own)];
+  if (machines.nodes.includes(machines.own))
+    return moveOut({ ...removal, database, hasOthers: others.length > 0 }, machines);
+  throw new UnderstudyError(
+    'BadUsage',
+    "The group's controllers run on its nodes. Run this command on one of them.",
+  );
+}
+
+async function findRemoval(given: ChangeFlags): Promise<Removal | undefined> {
+  const flags = { ...given, fileMode: true };
   const { stateDir } = flags;
-  const all = await serviceGroups();
+  const all = await serviceGroups(flags);
   const begun = unfinishedTeardown();
   if (begun === undefined && all.length === 0 && flags.file === undefined) return undefined;
   const found = await chosenGroup({ ...flags, file: begun ?? flags.file });
   const file = begun?.slice(0, -removingSuffix.length) ?? found.file;
   const record = (await readRecord(found.group.metadata.name)) ?? emptyRecord;
-  const primary = existsSync(file)
-    ? await settledPrimary(file, stateDir)
-    : (record.lastPrimary ?? found.group.spec.primary);
-  if (primary === undefined)
-    throw new UnderstudyError(
-      'EditFailed',
-      'A change of primary, drill or restore is in progress. Nothing was changed. Check: understudy status',
-    );
+  const primary =
+    begun === undefined
+      ? await checkSettled({ ...choiceOf(found), stateDir })
+      : (record.lastPrimary ?? found.group.spec.primary);
   return {
     file,
     group: found.group,
+    database: found.database,
     stateDir,
     record,
     primary,
     others: all.filter((one) => one.file !== file),
   };
-}
-
-/** Undefined while the controller is in the middle of something. */
-function settledPrimary(file: string, stateDir: string | undefined): Promise<string | undefined> {
-  return withGroup({ file, stateDir }, async (access) => {
-    const { status } = await access.record();
-    const isBusy = (status.transition ?? status.drills?.open ?? status.restores?.open) !== undefined;
-    return isBusy ? undefined : (status.currentPrimary ?? access.group.spec.primary);
-  });
 }
 
 /** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */
@@ -107,7 +116,7 @@ function release({ file, group, stateDir, record, primary, others }: Removal): C
     await stopService();
     try {
       if (existsSync(file)) {
-        if ((await settledPrimary(file, stateDir)) !== primary)
+        if ((await settledPrimary({ file, stateDir })) !== primary)
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
         await writeRecord(group.metadata.name, { ...record, lastPrimary: primary });
         await rename(file, file + removingSuffix);
@@ -145,7 +154,7 @@ function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState)
         ...Object.entries(resets).map(([name, value]) => `CONFIG SET ${name} ${value}`),
       ],
       apply: async (report) => {
-        for (const line of await runInstaller(file + removingSuffix, node, resets)) report(line);
+        for (const line of await runInstaller({ file: file + removingSuffix }, node, resets)) report(line);
       },
     },
   ];

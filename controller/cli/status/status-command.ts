@@ -75,6 +75,7 @@ function statusDocument(look: Look): object {
     headline: headlineText(look),
     findings: findingsOf(look),
     recordProblem,
+    leader: look.leader,
     observation: {
       currentPrimary: decision.verdict.current,
       analysis: decision.verdict.analysis,

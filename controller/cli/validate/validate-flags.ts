@@ -9,6 +9,7 @@ export function addValidateCommand(program: Command, { terminal, ended, choice }
       if (path !== undefined && flags.namespace !== undefined)
         program.error('error: give a path or --namespace, not both');
       const { validateCommand } = await import('./validate-command.ts');
-      ended(await validateCommand(terminal, { ...choice(), file: path ?? choice().file, ...flags }));
+      const named = path === undefined ? {} : { file: path, databaseFrom: undefined };
+      ended(await validateCommand(terminal, { ...choice(), ...named, ...flags }));
     });
 }

@@ -18,6 +18,7 @@ export interface LocalOptions {
   /** A directory of the caller's for the backup. */
   readonly to?: string | undefined;
   readonly isControllerRunning?: boolean;
+  readonly hasPeers?: boolean | undefined;
   /** Restricts the hosts that may be connected to. */
   readonly over?: (connect: ConnectGroup) => ConnectGroup;
 }
@@ -29,8 +30,8 @@ export async function performTask(
   options: LocalOptions = {},
 ): Promise<TaskResults[Task['kind']]> {
   const { secrets, signal } = base;
-  const { over = (connect) => connect } = options;
-  const open = over((group, status) => connectNodes({ group, secrets }, { status }));
+  const { over = (connect) => connect, hasPeers = false } = options;
+  const open = over((group, status) => connectNodes({ group, secrets, hasPeers }, { status }));
   let nodes: Promise<readonly GroupNode[]> | undefined;
   const connect: TaskContext['connect'] = () => {
     nodes ??= open(base.group, base.status);

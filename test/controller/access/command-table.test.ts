@@ -8,6 +8,9 @@ import { commandTable } from './command-table.ts';
 /** These create or remove a whole installation on this machine, so neither adapter applies. */
 const withoutGroup = ['demo', 'setup', 'teardown'];
 
+/** postgres-commands.test.ts has these. */
+const databaseOnly = ['apply', 'export'];
+
 const namesOf = ({ commands }: Command): string[] =>
   commands.flatMap((command) =>
     command.commands.length === 0
@@ -17,5 +20,5 @@ const namesOf = ({ commands }: Command): string[] =>
 
 test('every command has a row in the table that every-command.k8s.ts runs', () => {
   const names = namesOf(describeProgram({} as Terminal, () => undefined));
-  assert.deepEqual([...Object.keys(commandTable), ...withoutGroup].sort(), names.sort());
+  assert.deepEqual([...Object.keys(commandTable), ...withoutGroup, ...databaseOnly].sort(), names.sort());
 });

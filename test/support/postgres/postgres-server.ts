@@ -79,6 +79,14 @@ export class PostgresServer {
     }
   }
 
+  /** Dumps a schema with pg_dump. Returns a function that replaces the schema with that backup. */
+  async dump(schema: string): Promise<() => Promise<unknown>> {
+    const file = join(this.#folder, `${schema}.dump`);
+    await promisify(execFile)(program('pg_dump'), ['-Fc', '-n', schema, '-f', file, this.socketUrl]);
+    return () =>
+      promisify(execFile)(program('pg_restore'), ['--clean', '--exit-on-error', '-d', this.socketUrl, file]);
+  }
+
   /** Ends it at once; `launch` starts it again with its data. */
   async halt(): Promise<void> {
     const child = this.#process;

@@ -16,6 +16,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'controller/serve/sentinel/listener'],
   ['test:all', 'controller/stores/file/full-disk'],
   ['test:all', 'controller/stores/kubernetes/{http-version,rotated-authority}'],
+  ['test:all', 'controller/stores/postgres/**'],
   ['test:all', 'controller/telemetry/metrics'],
   // `npm test` needs only Redis, no root, and about three minutes on two cores.
   ['test', '{architecture,crd,reconcilers}/**'],

@@ -50,7 +50,23 @@ export const setup: Section = {
     },
     ControllerBesidePrimary: {
       meaning: "The controller runs on the primary's machine. If that fails, nothing fails over.",
-      remedy: 'Move the controller to a third machine.',
+      remedy: 'Move the controller to a third machine, or run one on each node with a database.',
+    },
+    PeerControllerMissing: {
+      meaning: 'With a database, no second controller has reported for 15 s although its node is up.',
+      remedy: 'Start `understudy.service` there, and check that it uses the same database.',
+    },
+    PeerControllerImpaired: {
+      meaning: 'The second controller runs, but cannot reach a Redis or host that the leader reaches.',
+      remedy: 'Run `understudy setup` to copy missing secrets, or compare `/etc/understudy` on both nodes.',
+    },
+    DatabaseOnNode: {
+      meaning: "The controllers' database runs on a node, so no controller can lead when that node dies.",
+      remedy: 'Move the database to a third machine.',
+    },
+    BackupsOnLeader: {
+      meaning: 'With a database, a backup directory is on whichever machine leads.',
+      remedy: 'Back up over SSH or to S3. For a shared mount, add the reason to `spec.acknowledge`.',
     },
     ControllerBesideStandby: {
       meaning:

@@ -1,0 +1,27 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { GroupChoice } from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { readablePath, serviceDatabaseFile } from '../../secrets/secret-path.ts';
+import { serviceFolder } from '../file/group-document.ts';
+
+export const usesDatabase = (): boolean => existsSync(readablePath(serviceDatabaseFile));
+
+/** The file with the connection string, if the choice means a database. */
+export function databaseFileOf({
+  databaseFrom,
+  file,
+}: Pick<GroupChoice, 'databaseFrom' | 'file'>): string | undefined {
+  if (databaseFrom !== undefined) return resolve(databaseFrom);
+  return resolve(file) === serviceFolder && usesDatabase() ? serviceDatabaseFile : undefined;
+}
+
+/** For a command that works only with a database. Throws UnderstudyError. */
+export function requiredDatabase(databaseFrom: string | undefined): string {
+  const file = databaseFileOf({ databaseFrom, file: serviceFolder });
+  if (file !== undefined) return file;
+  throw new UnderstudyError(
+    'BadUsage',
+    `This command needs a database, and ${serviceDatabaseFile} is missing or not readable. Run it as root on a node, or add --database-from FILE. A group in a file is edited there.`,
+  );
+}

@@ -1,0 +1,194 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { didYouMean } from '../../../crd/nearest-name.ts';
+import { formatProblem } from '../../../crd/parse.ts';
+import { EditError, setPaused, setSpecPrimary } from '../../../crd/yaml/edit.ts';
+import type {
+  GroupAccess,
+  GroupChoice,
+  ListedDocument,
+  Listing,
+  SpecEdit,
+} from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { databaseAdvice } from '../../render/controller-advice.ts';
+import { FileSecrets } from '../../secrets/file-secrets.ts';
+import { applyOverlay, withValue } from '../../stores/file/request-overlay.ts';
+import {
+  type GroupRows,
+  groupNamesIn,
+  locationOf,
+  optionsForDatabase,
+  type SpecValue,
+} from '../../stores/postgres/group-rows.ts';
+import { changeSpec, validGroup, withDocument } from '../../stores/postgres/stored-groups.ts';
+import { DatabaseView } from './database-view.ts';
+import { sharedSecret } from './shared-secret.ts';
+
+type DatabaseChoice = Pick<GroupChoice, 'group' | 'stateDir'> & { readonly databaseFrom: string };
+
+const pollMs = 100;
+const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';
+
+/** A group in PostgreSQL. While that is unreachable, the local controller's copy can still be read. Throws UnderstudyError. */
+export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
+  const view = await DatabaseView.open(choice.databaseFrom, choice.stateDir);
+  try {
+    return accessTo(view, chosenName(view, choice));
+  } catch (cause) {
+    view.close();
+    throw cause;
+  }
+}
+
+/** The records are those of the moment of the listing. */
+export async function listDatabase(choice: DatabaseChoice): Promise<Listing> {
+  const view = await DatabaseView.open(choice.databaseFrom, choice.stateDir);
+  view.close();
+  if (view.fault !== undefined) throw view.fault;
+  const names = choice.group === undefined ? groupNamesIn(view.rows) : [chosenName(view, choice)];
+  const documents = names.map((name) => ({
+    ...stored(view, name, async () => undefined),
+    parsed: rowsOf(view, name).parsed,
+  }));
+  return { location: 'the database', documents, whenEmpty: noGroup };
+}
+
+export function chosenName(view: DatabaseView, { group }: Pick<GroupChoice, 'group'>): string {
+  const names = groupNamesIn(view.rows);
+  const [name, second] = names.filter((one) => one === (group ?? one));
+  if (name !== undefined && second === undefined) return name;
+  if (names.length === 0) throw new UnderstudyError('GroupInvalid', noGroup);
+  const message =
+    group === undefined
+      ? `The database has several groups. Choose one with --group: ${names.join(', ')}.`
+      : `The database has no group ${group}, only ${names.join(', ')}.${didYouMean(group, names)}`;
+  throw new UnderstudyError('GroupInvalid', message);
+}
+
+function rowsOf(view: DatabaseView, name: string): GroupRows {
+  const rows = view.group(name);
+  if (rows !== undefined) return rows;
+  throw new UnderstudyError('GroupInvalid', `The group ${name} was deleted from the database.`);
+}
+
+const problemOf = ({ parsed }: GroupRows): string =>
+  parsed.ok ? '' : parsed.problems.map(formatProblem).join('\n');
+
+function groupOf(rows: GroupRows): FailoverGroup {
+  if (rows.parsed.ok) return rows.parsed.group;
+  throw new UnderstudyError('GroupInvalid', problemOf(rows));
+}
+
+/** The part of the interface that needs no valid spec. */
+function stored(
+  view: DatabaseView,
+  name: string,
+  refresh: () => Promise<unknown>,
+): Omit<ListedDocument, 'parsed'> {
+  const { fault } = view;
+  return {
+    location: locationOf(name),
+    commandOptions: optionsForDatabase(view.table.database.file, name, groupNamesIn(view.rows)),
+    controllerAdvice: databaseAdvice(name),
+    record: async () => {
+      if (fault === undefined) await refresh();
+      const { spec, status } = rowsOf(view, name);
+      const problem = fault && `${fault.message} Spec and history are this machine's copy.`;
+      return { generation: spec.generation, status, leader: view.leader(name), ...(problem && { problem }) };
+    },
+    isControllerRunning: async () => {
+      if (fault === undefined) await refresh();
+      return view.leader(name) !== undefined;
+    },
+  };
+}
+
+function accessTo(view: DatabaseView, name: string): GroupAccess {
+  const rows = rowsOf(view, name);
+  const group = rows.inForce?.group ?? groupOf(rows);
+  const secrets = new FileSecrets({ folder: '/', env: process.env });
+  const current = async (): Promise<GroupRows> => view.refresh().then(() => rowsOf(view, name));
+  const change = async (edit: (value: SpecValue, document: string) => SpecValue): Promise<boolean> => {
+    if (view.fault !== undefined) throw view.fault;
+    return changeSpec(view.table, name, (value) => {
+      if (value.document !== undefined) return edit(value, value.document);
+      throw new UnderstudyError('GroupInvalid', `The group ${name} was deleted from the database.`);
+    });
+  };
+  return {
+    ...stored(view, name, () => view.refresh()),
+    ...(rows.parsed.ok ? {} : { specProblem: problemOf(rows) }),
+    group,
+    hasPeers: true,
+    secrets,
+    read: async () => groupOf(await current()),
+    watch: (onChange) => poll(view, onChange),
+    editSpec: (edit) => change((value, document) => withEdit(value, document, edit, locationOf(name))),
+    request: async (annotation, edit) => {
+      await change((value, document) => {
+        const plain = validGroup(
+          rows.parsed.ok ? document : (rows.inForce?.document ?? ''),
+          locationOf(name),
+        );
+        const before = applyOverlay(value.requests, plain).metadata.annotations?.[annotation] ?? '';
+        const after = edit(before);
+        if (after === before) return value;
+        // A row has no older copy that a withdrawal would have to outrank.
+        const requests = Object.entries(withValue(value.requests, plain, [annotation, after]));
+        return {
+          ...value,
+          requests: Object.fromEntries(
+            requests.filter(([, one]) => one.added.length + one.hidden.length > 0),
+          ),
+        };
+      });
+    },
+    writableSecret: (source) => sharedSecret(source, { group, secrets, nodes: view.controllerNodes(name) }),
+    revertedBy: async (edit) => {
+      const { applied } = (await current()).spec;
+      const differs = (field: keyof SpecEdit): boolean =>
+        (edit[field] ?? applied?.[field]) !== applied?.[field];
+      return applied !== undefined && (differs('primary') || differs('paused'))
+        ? 'understudy apply'
+        : undefined;
+    },
+    close: () => {
+      secrets.close();
+      view.close();
+    },
+  };
+}
+
+/** A field that already has the value, if only by default, is left alone. */
+function withEdit(
+  value: SpecValue,
+  document: string,
+  { primary, paused }: SpecEdit,
+  location: string,
+): SpecValue {
+  try {
+    const { spec } = validGroup(document, location);
+    const moved =
+      primary === undefined || primary === spec.primary ? document : setSpecPrimary(document, primary);
+    const edited = paused === undefined || paused === spec.paused ? moved : setPaused(moved, paused);
+    return withDocument(value, edited, validGroup(edited, location));
+  } catch (cause) {
+    if (!(cause instanceof UnderstudyError || cause instanceof EditError)) throw cause;
+    throw new UnderstudyError('EditFailed', `${location} was not changed: ${cause.message}`, { cause });
+  }
+}
+
+function poll(view: DatabaseView, onChange: () => void): () => void {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  void (async () => {
+    for (let seen = view.stamp; !signal.aborted; ) {
+      await view.refresh().catch(() => undefined);
+      if (view.stamp !== seen && !signal.aborted) onChange();
+      seen = view.stamp;
+      await delay(pollMs, undefined, { signal }).catch(() => undefined);
+    }
+  })();
+  return () => stopping.abort();
+}

@@ -1,0 +1,54 @@
+import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
+import { hasSameRedis } from '../../loop/retire.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { groupNamesIn, readGroupRows } from '../../stores/postgres/group-rows.ts';
+import { rowOf } from '../../stores/postgres/stored-groups.ts';
+import type { ListedRow } from '../../stores/postgres/table.ts';
+
+/** Every secret source below a value, by field: their names end in From. */
+export function secretSourcesIn(value: unknown, path = 'spec'): (readonly [string, SecretSource])[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([name, part]) => {
+    const field = Array.isArray(value) ? `${path}[${name}]` : `${path}.${name}`;
+    return name.endsWith('From') && typeof part === 'object'
+      ? [[field, part] as const]
+      : secretSourcesIn(part, field);
+  });
+}
+
+/** A spec in a database must mean the same on every machine. Throws UnderstudyError. */
+export function checkPortable({ spec }: FailoverGroup, location: string): void {
+  const problems = [
+    ...spec.nodes.flatMap(({ local }, index) =>
+      local === undefined
+        ? []
+        : `spec.nodes[${index}].local would be another host for each controller. Use ssh.`,
+    ),
+    ...secretSourcesIn(spec).flatMap(([field, { secret }]) =>
+      secret === undefined ? [] : `${field}.secret needs Kubernetes. Use a file in /etc/understudy.`,
+    ),
+  ];
+  if (problems.length > 0)
+    throw new UnderstudyError(
+      'GroupInvalid',
+      problems.map((problem) => `${location}: ${problem}`).join('\n'),
+    );
+}
+
+/** A changed name would otherwise add a second group on the same servers. Throws UnderstudyError. */
+export function checkServersFree(rows: readonly ListedRow[], groups: readonly FailoverGroup[]): void {
+  const names = groups.map(({ metadata }) => metadata.name);
+  const stored = groupNamesIn(rows)
+    .filter((name) => !names.includes(name))
+    .flatMap(
+      (name) => readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.inForce?.group ?? [],
+    );
+  for (const group of groups) {
+    const other = [...stored, ...groups].find((one) => one !== group && hasSameRedis(one, group));
+    if (other !== undefined)
+      throw new UnderstudyError(
+        'GroupInvalid',
+        `The groups ${group.metadata.name} and ${other.metadata.name} have a Redis in common, so nothing was stored. To rename a group, remove it first: understudy teardown`,
+      );
+  }
+}

@@ -1,0 +1,76 @@
+import { resolve } from 'node:path';
+import type { GroupChoice } from '../ports/group-access.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import { readGroupText, unreadablePath } from '../stores/file/group-text.ts';
+import { specValueOf } from '../stores/postgres/group-rows.ts';
+import { applyDocument, rowOf, rowsIfAny, validGroup } from '../stores/postgres/stored-groups.ts';
+import { requiredDatabase } from './database/choose-database.ts';
+import { chosenName } from './database/database-access.ts';
+import { DatabaseView, withTable } from './database/database-view.ts';
+import { checkPortable, checkServersFree } from './database/document-checks.ts';
+import { readDocuments } from './file/group-document.ts';
+
+interface Applied {
+  readonly name: string;
+  readonly change: 'created' | 'configured' | 'unchanged';
+}
+
+/** Stores the groups of a file or folder in the database. It checks all before it stores the first. Throws UnderstudyError. */
+export async function applyDocuments(
+  { file, databaseFrom }: GroupChoice,
+  isDryRun: boolean,
+): Promise<Applied[]> {
+  const database = requiredDatabase(databaseFrom);
+  const documents = await documentsAt(resolve(file));
+  return withTable(database, async (table) => {
+    const rows = await rowsIfAny(table);
+    checkServersFree(
+      rows,
+      documents.map(({ group }) => group),
+    );
+    const results: Applied[] = [];
+    for (const { text, group } of documents) {
+      const { name } = group.metadata;
+      const before = specValueOf(rowOf(rows, name, 'spec')).document;
+      const isChanged = isDryRun ? before !== text : await applyDocument(table, text);
+      results.push({
+        name,
+        change: before === undefined ? 'created' : isChanged ? 'configured' : 'unchanged',
+      });
+    }
+    return results;
+  });
+}
+
+/** The stored YAML. With a `problem`, it is this machine's copy. Throws UnderstudyError. */
+export async function storedDocument(
+  choice: GroupChoice,
+): Promise<{ group: string; yaml: string; problem: string | undefined }> {
+  const view = await DatabaseView.open(requiredDatabase(choice.databaseFrom), choice.stateDir);
+  view.close();
+  const group = chosenName(view, choice);
+  return { group, yaml: view.group(group)?.spec.document ?? '', problem: view.fault?.message };
+}
+
+async function documentsAt(path: string) {
+  const found = (await readDocuments(path)).documents.map(async ({ file }) => {
+    const text = await readGroupText(file).catch((cause: unknown) =>
+      Promise.reject(unreadablePath(file, cause)),
+    );
+    const group = validGroup(text, file);
+    checkPortable(group, file);
+    return { file, text, group };
+  });
+  const documents = await Promise.all(found);
+  if (documents.length === 0)
+    throw new UnderstudyError('GroupInvalid', `${path} has no YAML file with a group.`);
+  for (const { file, group } of documents) {
+    const first = documents.find((one) => one.group.metadata.name === group.metadata.name)?.file;
+    if (first !== file)
+      throw new UnderstudyError(
+        'GroupInvalid',
+        `${first} and ${file} both define the group ${group.metadata.name}. Remove one of them.`,
+      );
+  }
+  return documents;
+}

@@ -1,0 +1,187 @@
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import { connectGroups, controllerPrefix } from '../../connect-group.ts';
+import { Election, type ElectionEvent, type Term } from '../../leadership/election.ts';
+import { logElection } from '../../leadership/election-log.ts';
+import { ownNode } from '../../leadership/own-node.ts';
+import { runTerm } from '../../leadership/run-term.ts';
+import { nodeElectionTimes, type Reach, reachOf, Succession } from '../../leadership/succession.ts';
+import type { ConnectGroup } from '../../loop/connected-groups.ts';
+import type { ControllerEvent } from '../../loop/controller.ts';
+import { performTask } from '../../operations/tasks/perform-task.ts';
+import type { FindingSource } from '../../ports/finding-source.ts';
+import type { Look } from '../../render/look.ts';
+import { FileSecrets } from '../../secrets/file-secrets.ts';
+import type { FindDocument } from '../../serve/page/group-feed.ts';
+import type { DatabaseFault } from '../../stores/postgres/database.ts';
+import type { Mirror } from '../../stores/postgres/mirror.ts';
+import { PostgresStore } from '../../stores/postgres/postgres-store.ts';
+import { type Member, Roster } from '../../stores/postgres/roster.ts';
+import { RowLease } from '../../stores/postgres/row-lease.ts';
+import { describeFault, EventLog } from '../../telemetry/event-log.ts';
+import type { Log } from '../../telemetry/log.ts';
+import { confirmsPrimary, FollowerProbe } from './follower-probe.ts';
+import { expectingSilence } from './leader-nodes.ts';
+import { PeerFindings } from './peer-findings.ts';
+
+export interface ContenderOptions {
+  readonly mirror: Mirror;
+  readonly store: PostgresStore;
+  readonly find: FindDocument;
+  readonly log: Log;
+  readonly probeMs: number;
+  /** The name of this controller. Default: its node, or else its host name. */
+  readonly identity?: string | undefined;
+  readonly over: (connect: ConnectGroup) => ConnectGroup;
+  readonly findingSources: readonly FindingSource[];
+  readonly hasDatabase: () => boolean;
+  /** Gets the events of the loop, and `waiting` when a term has ended. */
+  readonly note: (event: ControllerEvent) => void;
+  readonly onLook: (key: string, look: Look) => void;
+  readonly onElection: (event: ElectionEvent<DatabaseFault>) => void;
+}
+
+const commandTimeoutMs = 500;
+const reportMs = 1_000;
+const successionMs = 100;
+const nowhere: Reach = { redis: [], hosts: [] };
+
+/** This process's part in one group: it probes and reports while it follows, and runs the loop while it leads. */
+export class GroupContender {
+  readonly #key: string;
+  readonly #options: ContenderOptions;
+  readonly #secrets = new FileSecrets({ folder: '/', env: process.env }, process.env.RUNTIME_DIRECTORY);
+  readonly #probe = new FollowerProbe(this.#secrets);
+  readonly #roster: Roster;
+  #member: Member = { identity: '', reach: nowhere };
+  #look: Look | undefined;
+  #leadership: 'leading' | 'following' | 'none' = 'none';
+
+  constructor(key: string, options: ContenderOptions) {
+    this.#key = key;
+    this.#options = options;
+    this.#roster = new Roster(options.mirror, key);
+  }
+
+  get isLeading(): boolean {
+    return this.#leadership === 'leading';
+  }
+
+  /** Its own last probe agrees with the recorded primary. */
+  get confirmsPrimary(): boolean {
+    return this.#look !== undefined && confirmsPrimary(this.#look);
+  }
+
+  /** Runs until `signal` is aborted, and then releases the lease. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { mirror, log, onElection } = this.#options;
+    const name = this.#options.identity ?? (await this.#ownNode()) ?? hostname();
+    const identity = `${name}_${randomBytes(8).toString('hex')}`;
+    this.#member = { identity, reach: nowhere };
+    const election = new Election(new RowLease(mirror, this.#key), {
+      identity,
+      times: nodeElectionTimes,
+      tell: (event) => {
+        logElection(log, event, { group: this.#key });
+        if (!this.isLeading && event.kind !== 'leading')
+          this.#leadership = event.kind === 'following' ? 'following' : 'none';
+        onElection(event);
+      },
+    });
+    await Promise.all([election.run(signal, (term) => this.#lead(term)), this.#keepReporting(name, signal)]);
+    await this.#roster.report(name, { ...this.#member, hasLeft: true });
+    this.#roster.stop();
+    this.#secrets.close();
+  }
+
+  async #ownNode(): Promise<string | undefined> {
+    const group = this.#options.store.get(this.#key)?.group;
+    return group && (await ownNode(group))?.name;
+  }
+
+  async #keepReporting(name: string, signal: AbortSignal): Promise<void> {
+    for (let spec: unknown; !signal.aborted; ) {
+      const next = delay(reportMs, undefined, { signal }).catch(() => undefined);
+      const current = this.#options.store.get(this.#key)?.group.spec;
+      if (current !== spec) this.#member = { ...this.#member, node: await this.#ownNode() };
+      spec = current;
+      if (this.isLeading) this.#probe.close();
+      else await this.#follow();
+      this.#member = { ...this.#member, hasDatabase: this.#options.hasDatabase() };
+      await this.#roster.report(name, this.#member);
+      await next;
+    }
+    this.#probe.close();
+  }
+
+  async #follow(): Promise<void> {
+    const { store, find, onLook, note } = this.#options;
+    const [stored, document] = [store.get(this.#key), find(this.#key)];
+    if (stored === undefined || document === undefined)
+      return this.#noteReach(nowhere, 'Its release cannot read the spec.');
+    try {
+      const look = await this.#probe.look(document, stored, this.#leadership === 'following');
+      if (this.isLeading) return;
+      this.#look = look;
+      this.#noteReach(reachOf(look.situation.observation));
+      onLook(this.#key, look);
+    } catch (cause) {
+      if (this.isLeading) return;
+      this.#look = undefined;
+      this.#noteReach(nowhere, describeFault(cause).split('\n')[0]);
+      note({ kind: 'fault', key: this.#key, cause, findings: stored.status.findings });
+    }
+  }
+
+  #noteReach(reach: Reach, problem?: string): void {
+    this.#member = { ...this.#member, reach, problem };
+  }
+
+  async #lead(term: Term): Promise<void> {
+    const { mirror, log, probeMs, over, note, findingSources } = this.#options;
+    const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
+    const seen = this.#look?.situation.observation.nodes ?? [];
+    [this.#leadership, this.#look] = ['leading', undefined];
+    const connect = over(
+      connectGroups({ secrets, commandTimeoutMs, hasPeers: true, connectionPrefix: controllerPrefix }),
+    );
+    const [lines, findings, succession] = [
+      new EventLog(log, randomBytes(4).toString('hex')),
+      new PeerFindings(),
+      new Succession(),
+    ];
+    const controllers = () => ({
+      own: this.#member,
+      peers: this.#roster.peers(identity),
+      now: performance.now(),
+    });
+    let hasProbed = false;
+    const timer = setInterval(() => {
+      const stored = this.#options.store.get(key);
+      if (stored === undefined || !hasProbed || term.signal.aborted) return;
+      const next = succession.decide({ ...controllers(), spec: stored.group.spec, status: stored.status });
+      if (next === undefined) return;
+      log.write('info', 'handing over', { group: key, detail: `to ${next.to.identity}: ${next.why}` });
+      term.handOver(next.to.identity);
+    }, successionMs);
+    await runTerm(term, {
+      ...{ secrets, commandTimeoutMs, probeMs, log },
+      store: new PostgresStore(mirror, { group: key, identity }),
+      connect: expectingSilence(connect, seen),
+      performTask: (task, context) => performTask(task, context, { over, hasPeers: true }),
+      findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
+      tell: (event) => {
+        // First, since clients wait for it.
+        note(event);
+        lines.note(event);
+        if (event.kind === 'decided') this.#noteReach(reachOf(event.situation.observation));
+        else if (event.kind === 'fault' && !hasProbed) this.#noteReach(nowhere);
+        hasProbed ||= event.kind === 'decided' || event.kind === 'fault';
+      },
+    });
+    clearInterval(timer);
+    this.#leadership = 'none';
+    note({ kind: 'waiting', key });
+  }
+}

@@ -1,0 +1,74 @@
+import { runOn, say } from '../../../reconcilers/facts/advice.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
+import { covers, type Peer } from '../../leadership/succession.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import type { Member } from '../../stores/postgres/roster.ts';
+
+interface Controllers {
+  readonly own: Member;
+  readonly peers: readonly (Member & Peer)[];
+  /** Monotonic, in ms. */
+  readonly now: number;
+}
+
+/** A restart, or a slow probe, is no finding. */
+const patienceMs = 15_000;
+
+const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.PeerControllerImpaired];
+
+/** The leader's findings about the set-up with several controllers, for one term. */
+export class PeerFindings {
+  /** When (ms) a peer was last fit to take over. */
+  #fitAt: number | undefined;
+  #hasSeenFit = false;
+
+  of(stored: StoredGroup, controllers: Controllers): Finding[] {
+    return [...this.#aboutPeers(stored, controllers), ...aboutStorage(stored, controllers)];
+  }
+
+  #aboutPeers({ group: { spec }, status }: StoredGroup, { own, peers, now }: Controllers): Finding[] {
+    const live = peers.filter(({ heardAt }) => now - heardAt < patienceMs);
+    const fit = live.filter(({ reach }) => covers(reach, own.reach));
+    // Other findings report an unreachable node, and a peer behind a partition cannot reach this one.
+    const isExcused = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
+    this.#fitAt = Math.max(isExcused ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
+    this.#hasSeenFit ||= fit.length > 0;
+    if (now - this.#fitAt < patienceMs)
+      return this.#hasSeenFit || isExcused
+        ? []
+        : (status.findings ?? [])
+            .filter(({ reason }) => peerReasons.includes(reason))
+            .map((one) => one as Finding);
+    const [impaired] = live;
+    const subject = impaired?.node ?? spec.nodes.find(({ name }) => name !== own.node)?.name ?? '';
+    const risk =
+      own.node === undefined
+        ? 'If the leader dies, there is no failover.'
+        : `If ${own.node} loses power, there is no failover, and a healthy primary stops its programs.`;
+    const severity = own.node === undefined ? 'warning' : 'critical';
+    if (impaired === undefined) {
+      const advice = say`No second controller reports to the database. ${risk} On ${subject}, check the log of the service: ${runOn(subject, 'journalctl', '-n', '20', '-u', 'understudy')}`;
+      return [{ reason: Reason.PeerControllerMissing, subject, severity, ...advice }];
+    }
+    const why =
+      impaired.problem ??
+      'It lacks access to Redis or SSH on a node. Compare /etc/understudy on both machines.';
+    const advice = say`The controller on ${subject} could not take over. ${risk} ${why} To copy missing secrets there, run: ${runOn(own.node ?? subject, 'understudy', 'setup')}`;
+    return [{ reason: Reason.PeerControllerImpaired, subject, severity, ...advice }];
+  }
+}
+
+function aboutStorage({ group: { spec } }: StoredGroup, { own, peers }: Controllers): Finding[] {
+  const beside = [own, ...peers].flatMap(({ node, hasDatabase }) =>
+    hasDatabase === true ? (node ?? []) : [],
+  );
+  const findings: Finding[] = [...new Set(beside)].sort().map((subject) => ({
+    reason: Reason.DatabaseOnNode,
+    subject,
+    message: `The database runs on ${subject}. If that machine loses power, no controller can lead: there is no failover, and the other node stops its programs. Move the database to a third machine.`,
+  }));
+  const directory = spec.backup?.to.directory;
+  if (directory === undefined) return findings;
+  const message = `Backups go to ${directory} on whichever machine leads, so each controller finds only some of them. Use spec.backup.to.ssh or s3. If the directory is a shared mount, add this reason to spec.acknowledge.`;
+  return [...findings, { reason: Reason.BackupsOnLeader, subject: 'spec.backup.to.directory', message }];
+}

@@ -1,0 +1,139 @@
+import { hostname } from 'node:os';
+import { nodeElectionTimes } from '../../leadership/succession.ts';
+import type { ConnectGroup } from '../../loop/connected-groups.ts';
+import type { ControllerEvent } from '../../loop/controller.ts';
+import { databaseAdvice } from '../../render/controller-advice.ts';
+import { FileSecrets } from '../../secrets/file-secrets.ts';
+import { Directory } from '../../serve/clients/directory.ts';
+import type { FindDocument } from '../../serve/page/group-feed.ts';
+import { Database, type DatabaseFault } from '../../stores/postgres/database.ts';
+import { groupNamesIn, locationOf } from '../../stores/postgres/group-rows.ts';
+import { Mirror } from '../../stores/postgres/mirror.ts';
+import { PostgresStore } from '../../stores/postgres/postgres-store.ts';
+import { ownCopyFile } from '../../stores/postgres/saved-rows.ts';
+import { Table } from '../../stores/postgres/table.ts';
+import { stderrLog } from '../../telemetry/log.ts';
+import { monotonicClock } from '../../time/monotonic-clock.ts';
+import { certificateFindings } from '../certificate-findings.ts';
+import { checkPortOptions, openPorts } from '../open-ports.ts';
+import { endSignal, exitOnFault } from '../own-process.ts';
+import type { RunOptions } from '../run-with-files.ts';
+import { StoreAlarm } from '../store-alarm.ts';
+import { LeaseProbe } from '../store-probes.ts';
+import { isDatabaseHere } from './database-host.ts';
+import { type ContenderOptions, GroupContender } from './group-contender.ts';
+import { withoutLocalHosts } from './leader-nodes.ts';
+
+export interface DatabaseRunOptions extends Omit<RunOptions, 'file'> {
+  readonly databaseFrom: string;
+  readonly identity?: string | undefined;
+  /** Wraps the connections of the loop, for tests. Default: refuse `local` hosts. */
+  readonly over?: (connect: ConnectGroup) => ConnectGroup;
+}
+
+/** Contends for every group of a database until SIGTERM. It starts without the database, too. Throws UnderstudyError. */
+export async function runWithDatabase(options: DatabaseRunOptions): Promise<void> {
+  checkPortOptions(options);
+  const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
+  const database = new Database(databaseFrom, nodeElectionTimes.attemptMs);
+  await database.readConnectionString();
+  const log = stderrLog(options.logLevel);
+  exitOnFault(log);
+  const copyFile = await ownCopyFile(databaseFrom, stateDir);
+  const mirror = new Mirror(new Table(database), {
+    copyFile,
+    warn: (message, detail) => log.write('warn', message, { detail }),
+  });
+  const store = new PostgresStore(mirror);
+  const contenders = new Map<string, Running>();
+  const find: FindDocument = (key) => {
+    const { group, commandOptions } = store.get(key) ?? {};
+    return (
+      group && { location: locationOf(key), group, commandOptions, controllerAdvice: databaseAdvice(key) }
+    );
+  };
+  // Without the database, clients are still led to a primary that this process can see is the only one.
+  const isFresh = (key: string): boolean =>
+    mirror.staleMs < nodeElectionTimes.renewDeadlineMs ||
+    contenders.get(key)?.contender.confirmsPrimary === true;
+  const directory = new Directory({ store, isFresh });
+  const ending = new AbortController();
+  const ended = endSignal(log);
+  const ports = await openPorts(options, {
+    ...{ directory, find, log, ending: ending.signal },
+    choiceOf: ({ group }) => ({ file: '', databaseFrom, stateDir, group: group.metadata.name }),
+    whyNotReady: () => (mirror.staleMs < 30_000 ? undefined : 'the database cannot be read'),
+  });
+  const outage = new LeaseProbe<DatabaseFault>(
+    ({ message }) =>
+      `${message} Unless the controller on another machine than ${hostname()} can, there is no failover. Redis and the programs keep running while the standby is up.`,
+  );
+  const secrets = new FileSecrets({ folder: '/', env: process.env });
+  const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => outage.problem });
+  const place = { hasDatabase: false, problem: 'not read yet' as string | undefined };
+  const note = (event: ControllerEvent): void => {
+    directory.note(event);
+    ports.note(event);
+    alarm.note(event);
+    if (event.kind === 'waiting') alarm.forgetWrites();
+    if (event.kind === 'waiting' || event.kind === 'decided')
+      ports.setLeading([...contenders.values()].some(({ contender }) => contender.isLeading));
+  };
+  const shared: ContenderOptions = {
+    ...{ mirror, store, find, log, probeMs, identity, over, note },
+    findingSources: await certificateFindings(options),
+    hasDatabase: () => place.hasDatabase,
+    onLook: (key, look) => ports.show(key, look),
+    onElection: (event) => outage.note(event),
+  };
+  const stopFollowing = mirror.onChange(({ group, kind }) => {
+    if (kind === 'spec') followGroups(contenders, shared);
+    if (kind === 'status') directory.refresh(group);
+  });
+  await mirror.start((fault) => {
+    if (fault?.message === place.problem || ending.signal.aborted) return;
+    place.problem = fault?.message;
+    if (fault !== undefined) return log.write('warn', 'database unavailable', { detail: fault.message });
+    log.write('info', 'database available');
+    isDatabaseHere(database).then(
+      (isHere) => Object.assign(place, { hasDatabase: isHere }),
+      () => Object.assign(place, { problem: 'not located yet' }),
+    );
+  });
+  log.write('info', 'started', {
+    detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
+  });
+  await ended;
+  ending.abort();
+  stopFollowing();
+  alarm.stop();
+  await Promise.all([...contenders.values()].map(({ stop }) => stop()));
+  await mirror.stop();
+  await ports.close();
+  log.write('info', 'stopped');
+  log.flush();
+}
+
+interface Running {
+  readonly contender: GroupContender;
+  stop(): Promise<void>;
+}
+
+/** Keeps one contender for each group of the database. */
+function followGroups(contenders: Map<string, Running>, options: ContenderOptions): void {
+  const names = groupNamesIn(options.mirror.rows());
+  for (const [key, { stop }] of contenders) {
+    if (names.includes(key)) continue;
+    contenders.delete(key);
+    void stop().then(() => options.note({ kind: 'gone', key }));
+  }
+  for (const key of names.filter((name) => !contenders.has(name))) {
+    const [contender, stopping] = [new GroupContender(key, options), new AbortController()];
+    const running = contender.run(stopping.signal);
+    const stop = (): Promise<void> => {
+      stopping.abort();
+      return running;
+    };
+    contenders.set(key, { contender, stop });
+  }
+}

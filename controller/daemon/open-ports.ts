@@ -1,0 +1,108 @@
+import type { ControllerEvent } from '../loop/controller.ts';
+import type { GroupChoice } from '../ports/group-access.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import type { GroupDocument, Look } from '../render/look.ts';
+import type { Directory, ListedGroup } from '../serve/clients/directory.ts';
+import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
+import type { Log } from '../telemetry/log.ts';
+import { certificateLog } from './certificate-file.ts';
+import type { HttpOptions } from './http-side.ts';
+import { openPort } from './open-port.ts';
+import type { SentinelOptions } from './sentinel-side.ts';
+
+/** Without `http` there is no web UI and no metrics, and without `sentinel` no Sentinel port. */
+export type PortOptions = Partial<HttpOptions> & Partial<SentinelOptions>;
+
+interface PortTerms {
+  readonly directory: Directory;
+  readonly find: FindDocument;
+  /** How a request from the web UI or the Sentinel port reaches its group. */
+  readonly choiceOf: (document: GroupDocument) => GroupChoice;
+  readonly whyNotReady: () => string | undefined;
+  readonly log: Log;
+  readonly ending: AbortSignal;
+}
+
+/** The HTTP and Sentinel ports of a controller outside Kubernetes. */
+export interface Ports {
+  note(event: ControllerEvent): void;
+  /** Shows a follower's own probe. */
+  show(key: string, look: Look): void;
+  setLeading(isLeading: boolean): void;
+  close(): Promise<void>;
+}
+
+export function checkPortOptions(options: PortOptions): void {
+  if (options.http === undefined && (options.httpTokenFrom ?? options.httpCertFrom) !== undefined)
+    throw new UnderstudyError(
+      'BadUsage',
+      '--http-token-from and --http-cert-from do nothing without --http.',
+    );
+  const forSentinel = options.sentinelPasswordFrom ?? options.sentinelCertFrom ?? options.sentinelPeers;
+  if (options.sentinel === undefined && forSentinel !== undefined)
+    throw new UnderstudyError('BadUsage', 'The options --sentinel-… do nothing without --sentinel.');
+}
+
+/** Loads only what the options ask for. */
+export async function openPorts(options: PortOptions, terms: PortTerms): Promise<Ports> {
+  const http = await httpFor(options, terms);
+  if (http !== undefined) await openPort(http.side, 'page and metrics', terms);
+  const sentinel = await sentinelFor(options, terms, http?.side.feed);
+  if (sentinel !== undefined) await openPort(sentinel.side, 'sentinel', terms);
+  return {
+    note: (event) => (http?.side ?? sentinel?.feed)?.note(event),
+    show: (key, look) => (http?.side.feed ?? sentinel?.feed)?.show(key, look),
+    setLeading: (isLeading) => {
+      if (http !== undefined) http.metrics.leading = isLeading;
+    },
+    close: async () => {
+      await http?.side.close();
+      await sentinel?.side.close();
+    },
+  };
+}
+
+async function httpFor({ http, httpTokenFrom, httpCertFrom, httpHost }: PortOptions, terms: PortTerms) {
+  if (http === undefined) return undefined;
+  const [{ httpSide }, { Metrics }, { pageRequests }] = await Promise.all([
+    import('./http-side.ts'),
+    import('../telemetry/metrics.ts'),
+    import('./page-requests.ts'),
+  ]);
+  const metrics = new Metrics();
+  const side = await httpSide(
+    { http, httpTokenFrom, httpCertFrom, httpHost },
+    {
+      ...terms,
+      metrics,
+      warn: certificateLog(terms.log),
+      requests: (feed) => pageRequests(feed, terms.choiceOf),
+    },
+  );
+  return { side, metrics };
+}
+
+/** `shared`: the web UI keeps the last probe of each group already. */
+async function sentinelFor(options: PortOptions, terms: PortTerms, shared: GroupFeed | undefined) {
+  const { sentinel } = options;
+  if (sentinel === undefined) return undefined;
+  const [{ sentinelSide }, { pageRequests }, { GroupFeed }] = await Promise.all([
+    import('./sentinel-side.ts'),
+    import('./page-requests.ts'),
+    import('../serve/page/group-feed.ts'),
+  ]);
+  const feed = shared ?? new GroupFeed(terms.find);
+  const requests = pageRequests(feed, terms.choiceOf);
+  const failover = async ({ key, primary, nodes, seen }: ListedGroup): Promise<void> => {
+    const to = nodes.find(
+      ({ name }) => name !== primary && seen.find((one) => one.name === name)?.inSync === true,
+    );
+    if (to === undefined) throw new UnderstudyError('EditFailed', 'No replica is in sync.');
+    await requests.switchover(key, to.name);
+  };
+  const warn = certificateLog(terms.log);
+  return {
+    feed,
+    side: sentinelSide({ ...options, sentinel }, { directory: terms.directory, failover, warn }),
+  };
+}

@@ -1,0 +1,127 @@
+import PQueue from 'p-queue';
+import type { Client, QueryResult } from 'pg';
+import { connectPostgres } from '../../heartbeats/postgres/connect.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { resolveSecret } from '../../secrets/resolve-secret.ts';
+
+/** A statement that failed. Unless `isUnknown`, it had no effect. */
+export class DatabaseFault extends UnderstudyError {
+  readonly isUnknown: boolean;
+  /** The SQLSTATE, if the server gave one. */
+  readonly state: string | undefined;
+
+  constructor(why: string, { isUnknown = false, state }: { isUnknown?: boolean; state?: string } = {}) {
+    super('StoreUnavailable', `The database cannot be used: ${why.replace(/\.$/, '')}.`);
+    this.isUnknown = isUnknown;
+    this.state = state;
+  }
+}
+
+/** Builds SQL. `quote` makes a literal of a text. */
+export type Statement = (quote: (text: string) => string) => string;
+
+/** After a failed attempt to connect, statements fail without another for this long (ms). */
+const reconnectMs = 500;
+
+/**
+ * One connection that runs statements in order, so no answer is older than an earlier one. Each call is one round trip
+ * and one transaction, and leaves no state in the session: that suits PgBouncer, and a frozen process holds no lock.
+ */
+export class Database {
+  /** The file with the connection string. It is read for each connection, so the password can change. */
+  readonly file: string;
+  readonly #limitMs: number;
+  readonly #queue = new PQueue({ concurrency: 1 });
+  #connectionString: string | undefined;
+  #client: Client | undefined;
+  #refusal: { readonly at: number; readonly fault: DatabaseFault } | undefined;
+  #isClosed = false;
+
+  constructor(file: string, limitMs: number) {
+    this.file = file;
+    this.#limitMs = limitMs;
+  }
+
+  /** The host of the open connection, or the folder of its socket. */
+  get host(): string | undefined {
+    return this.#client?.host;
+  }
+
+  /** The rows of the last statement. Rejects with DatabaseFault within `limitMs`, which includes the wait for its turn. */
+  run<Row>(statement: Statement, limitMs: number = this.#limitMs): Promise<readonly Row[]> {
+    const { promise, resolve, reject } = Promise.withResolvers<readonly Row[]>();
+    const call = { isSent: false, isOver: false };
+    const timer = setTimeout(() => {
+      call.isOver = true;
+      const why = `no answer within ${Number((limitMs / 1000).toFixed(1))} s`;
+      reject(new DatabaseFault(why, { isUnknown: call.isSent }));
+    }, limitMs);
+    const inTurn = async (): Promise<readonly Row[]> => {
+      const client = call.isOver ? undefined : await this.#connected();
+      if (client === undefined || call.isOver) return [];
+      call.isSent = true;
+      return this.#send<Row>(client, statement);
+    };
+    this.#queue.add(inTurn).then(resolve, reject);
+    return promise.finally(() => clearTimeout(timer));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#disconnect();
+  }
+
+  /** Throws UnderstudyError if the file was never readable. A pipe can be read only once. */
+  async readConnectionString(): Promise<string> {
+    const surroundings = { folder: process.cwd(), env: process.env };
+    const text = await resolveSecret({ file: this.file }, { field: 'the database' }, surroundings).then(
+      (secret) => secret.reveal(),
+      (cause: unknown): string | Promise<never> => this.#connectionString ?? Promise.reject(cause),
+    );
+    this.#connectionString = text;
+    return text;
+  }
+
+  async #send<Row>(client: Client, statement: Statement): Promise<readonly Row[]> {
+    // The server gives up too, or each attempt would leave a session behind that waits for a lock.
+    const text = `SET LOCAL statement_timeout = ${this.#limitMs}; ${statement((value) => client.escapeLiteral(value))}`;
+    try {
+      const results = (await client.query(text)) as unknown as readonly QueryResult[];
+      return results.at(-1)?.rows ?? [];
+    } catch (cause) {
+      // The next connection may find another host of the connection string, such as a new primary.
+      this.#disconnect();
+      const { message, severity, code } = cause as { message: string; severity?: string; code?: string };
+      const isRolledBack = severity === 'ERROR' && code !== undefined;
+      throw new DatabaseFault(message, isRolledBack ? { state: code } : { isUnknown: true });
+    }
+  }
+
+  async #connected(): Promise<Client> {
+    if (this.#client !== undefined) return this.#client;
+    if (this.#refusal !== undefined && performance.now() - this.#refusal.at < reconnectMs)
+      throw this.#refusal.fault;
+    try {
+      const { client } = await connectPostgres(await this.readConnectionString(), this.#limitMs);
+      this.#client = client;
+      client.once('end', () => {
+        if (this.#client === client) this.#client = undefined;
+      });
+      if (this.#isClosed) this.#disconnect();
+      return client;
+    } catch (cause) {
+      const fault = new DatabaseFault((cause as Error).message || codeOf(cause));
+      this.#refusal = { at: performance.now(), fault };
+      throw fault;
+    }
+  }
+
+  /** Says goodbye without waiting for the answer, which a lost server never gives. */
+  #disconnect(): void {
+    const client = this.#client;
+    this.#client = undefined;
+    void client?.end().catch(() => undefined);
+    setImmediate(() => client?.connection.stream.destroy());
+  }
+}

@@ -1,0 +1,147 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import PQueue from 'p-queue';
+import { DatabaseFault } from './database.ts';
+import { readRows, saveRows } from './saved-rows.ts';
+import { type Condition, idOf, NoSchema, type Row, type RowKey, type Table } from './table.ts';
+
+interface MirrorOptions {
+  /** Where spec and status are kept for the next process. */
+  readonly copyFile?: string | undefined;
+  readonly warn?: (message: string, detail: string) => void;
+}
+
+/** Polling needs no session, so it works through a pooler. */
+const pollMs = 200;
+
+/** These rows are never deleted, and their revisions only grow. A lower one shows that the database was restored. */
+const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'status';
+
+/** A controller's copy of the table. It never goes back in time: what a restore has undone is written back. */
+export class Mirror {
+  readonly table: Table;
+  readonly #options: MirrorOptions;
+  readonly #rows = new Map<string, Row>();
+  readonly #listeners = new Set<(key: RowKey) => void>();
+  readonly #saves = new PQueue({ concurrency: 1 });
+  readonly #stopping = new AbortController();
+  #polling: Promise<void> | undefined;
+  #hasSchema = false;
+  #readAt = Number.NEGATIVE_INFINITY;
+
+  constructor(table: Table, options: MirrorOptions = {}) {
+    this.table = table;
+    this.#options = options;
+  }
+
+  /** Since the table was last read (ms). */
+  get staleMs(): number {
+    return performance.now() - this.#readAt;
+  }
+
+  /** Loads the copy and begins to poll. `onPoll` gets the fault of each poll, if any. */
+  async start(onPoll: (fault: DatabaseFault | undefined) => void = () => undefined): Promise<void> {
+    const { copyFile } = this.#options;
+    for (const row of copyFile === undefined ? [] : await readRows(copyFile)) this.#take(row);
+    const { signal } = this.#stopping;
+    this.#polling = (async () => {
+      while (!signal.aborted) {
+        onPoll(await this.refresh().then(() => undefined, asFault));
+        await delay(pollMs, undefined, { signal }).catch(() => undefined);
+      }
+    })();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    this.table.database.close();
+    await this.#polling;
+    await this.#saves.onIdle();
+  }
+
+  get(key: RowKey): Row | undefined {
+    return this.#rows.get(idOf(key));
+  }
+
+  rows(): readonly Row[] {
+    return [...this.#rows.values()];
+  }
+
+  /** Returns a function that removes the listener. */
+  onChange(listener: (key: RowKey) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Reads the table. Rejects with DatabaseFault. */
+  async refresh(limitMs?: number): Promise<void> {
+    const before = new Map(this.#rows);
+    const found = new Map((await this.#list(before, limitMs)).map((row) => [idOf(row), row]));
+    const undone: Row[] = [];
+    for (const [id, known] of before) {
+      if ((found.get(id)?.revision ?? 0) >= known.revision) continue;
+      if (isDurable(known)) undone.push(known);
+      else if (!found.has(id) && this.#rows.get(id) === known) this.#drop(known);
+    }
+    for (const { ageMs: _, ...row } of found.values())
+      if (!isDurable(row) || row.revision > (this.get(row)?.revision ?? 0)) this.#take(row);
+    // Status first: beside an older one, the spec would look like a new request.
+    for (const row of undone.sort((one, other) => other.kind.localeCompare(one.kind)))
+      await this.#writeBack(row, found.get(idOf(row))?.revision ?? 0);
+    this.#readAt = performance.now();
+  }
+
+  /** Writes a row as `Table.put` does, and keeps the result. */
+  async put(key: RowKey, value: unknown, condition: Condition): Promise<Row | undefined> {
+    const revision = await this.table.put(key, value, condition);
+    if (revision === undefined) return undefined;
+    const row = { group: key.group, kind: key.kind, revision, value };
+    this.#take(row);
+    return row;
+  }
+
+  /** Only a process that has never seen the table creates it: doing so in the middle of a restore would break that. */
+  async #list(known: ReadonlyMap<string, Row>, limitMs?: number): ReturnType<Table['list']> {
+    const rows = await this.table.list(known, limitMs).catch(async (cause: unknown) => {
+      if (!(cause instanceof NoSchema) || this.#hasSchema) throw cause;
+      await this.table.create();
+      return this.table.list(known);
+    });
+    this.#hasSchema = true;
+    return rows;
+  }
+
+  async #writeBack(row: Row, expected: number): Promise<void> {
+    if ((await this.table.put(row, row.value, { expected, exactly: row.revision })) === undefined) return;
+    const detail = `The database had an older ${row.kind} of ${row.group} than this controller, as after a restore. The newer one was written back.`;
+    this.#options.warn?.('database repaired', detail);
+  }
+
+  #take(row: Row): void {
+    if (this.get(row)?.revision === row.revision) return;
+    this.#rows.set(idOf(row), row);
+    if (isDurable(row)) this.#save();
+    for (const listener of this.#listeners) listener(row);
+  }
+
+  #drop(row: Row): void {
+    this.#rows.delete(idOf(row));
+    for (const listener of this.#listeners) listener(row);
+  }
+
+  #save(): void {
+    const { copyFile, warn } = this.#options;
+    if (copyFile === undefined || this.#saves.size > 0) return;
+    this.#saves
+      .add(async () => {
+        await delay(0);
+        await saveRows(copyFile, this.rows().filter(isDurable));
+      })
+      .catch(({ message }: Error) => warn?.('copy of the database not saved', message));
+  }
+}
+
+/** Any other error is a bug, and ends the process. */
+export function asFault(cause: unknown): DatabaseFault {
+  if (cause instanceof DatabaseFault) return cause;
+  throw cause;
+}

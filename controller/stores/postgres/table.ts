@@ -1,0 +1,123 @@
+import { type Database, DatabaseFault } from './database.ts';
+
+/** `kind` is spec, status, lease, or controller/NAME. */
+export interface RowKey {
+  readonly group: string;
+  readonly kind: string;
+}
+
+export interface Row extends RowKey {
+  /** Grows with every write. It starts from the database's clock (ms), so none is used again after a restore. */
+  readonly revision: number;
+  readonly value: unknown;
+}
+
+export interface ListedRow extends Row {
+  /** Since the last write, by the database's clock. For display only. */
+  readonly ageMs: number;
+}
+
+export interface Condition {
+  /** The revision to replace; 0 if the row must not exist. */
+  readonly expected: number | 'any';
+  /** The new revision exceeds this one, too. */
+  readonly above?: number;
+  /** Gives the row this revision instead of a new one. */
+  readonly exactly?: number;
+  /** Writes only while the group's lease names this holder. */
+  readonly heldBy?: string | undefined;
+  readonly limitMs?: number;
+}
+
+const schemaVersion = 1;
+const schemaKey: RowKey = { group: '', kind: 'schema' };
+const undefinedTable = '42P01';
+const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
+
+export const idOf = ({ group, kind }: RowKey): string => `${group}/${kind}`;
+
+/** ASCII only, so that a database in any encoding takes it. */
+const asJson = (value: unknown): string =>
+  JSON.stringify(value).replaceAll(
+    /[^ -~]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+
+/** The table has no version row: it does not exist, or a restore has not filled it yet. */
+export class NoSchema extends DatabaseFault {
+  constructor() {
+    super(
+      'the table understudy_state is missing or empty. If no restore is in progress, recreate it with: systemctl restart understudy',
+    );
+  }
+}
+
+/** The one table, in the first schema of the role's search_path. Methods reject with DatabaseFault. */
+export class Table {
+  readonly database: Database;
+
+  constructor(database: Database) {
+    this.database = database;
+  }
+
+  /** All rows. Those in `known` are not transferred again. */
+  async list(known: ReadonlyMap<string, Row> = new Map(), limitMs?: number): Promise<readonly ListedRow[]> {
+    const held = [...known].map(([id, { revision }]) => `${id}@${revision}`).join(' ');
+    const found = await this.database
+      .run<{ group_name: string; kind: string; revision: string; value: unknown; now: string }>(
+        (quote) => `SELECT group_name, kind, revision, ${now} AS now,
+          CASE WHEN group_name || '/' || kind || '@' || revision <> ALL (string_to_array(${quote(held)}, ' ')) THEN value END AS value
+          FROM understudy_state`,
+        limitMs,
+      )
+      .catch((fault: DatabaseFault) =>
+        Promise.reject(fault.state === undefinedTable ? new NoSchema() : fault),
+      );
+    const rows = found.map(({ group_name: group, kind, revision, value, now: at }) => ({
+      ...{ group, kind, revision: Number(revision), ageMs: Number(at) - Number(revision) },
+      value: value ?? known.get(idOf({ group, kind }))?.value,
+    }));
+    const schema = rows.find((row) => idOf(row) === idOf(schemaKey));
+    if (schema === undefined) throw new NoSchema();
+    const { version } = schema.value as { version?: unknown };
+    if (version === schemaVersion) return rows;
+    throw new DatabaseFault(
+      `its schema has version ${asJson(version ?? null)}, but this release knows only ${schemaVersion}. Upgrade Understudy on this machine`,
+    );
+  }
+
+  /** Creates the table if it is missing. That needs CREATE on one schema, and no other privilege. */
+  async create(): Promise<void> {
+    await this.database.run(
+      () => `SELECT pg_advisory_xact_lock(hashtext('understudy_state'));
+        CREATE TABLE IF NOT EXISTS understudy_state (
+          group_name text, kind text, revision bigint NOT NULL, value json NOT NULL, PRIMARY KEY (group_name, kind))`,
+    );
+    await this.put(schemaKey, { version: schemaVersion }, { expected: 0 });
+  }
+
+  /** Compare-and-swap. Resolves with the new revision, or undefined if the condition does not hold. */
+  async put({ group, kind }: RowKey, value: unknown, condition: Condition): Promise<number | undefined> {
+    const { expected, above = 0, exactly, heldBy, limitMs } = condition;
+    const [row] = await this.database.run<{ revision: string }>((quote) => {
+      const next = (before: string): string =>
+        String(exactly ?? `greatest(${before} + 1, ${above + 1}, ${now})`);
+      // The lock makes a successor's write of the lease wait, so it then reads this status or has prevented it.
+      const isHeld =
+        heldBy === undefined
+          ? 'true'
+          : `EXISTS (SELECT FROM understudy_state WHERE group_name = ${quote(group)} AND kind = 'lease' AND value->>'holderIdentity' = ${quote(heldBy)} FOR SHARE)`;
+      const json = `${quote(asJson(value))}::json`;
+      if (typeof expected === 'number' && expected > 0)
+        return `UPDATE understudy_state SET value = ${json}, revision = ${next('revision')}
+          WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${expected} AND ${isHeld} RETURNING revision`;
+      const onConflict =
+        expected === 0
+          ? 'NOTHING'
+          : `UPDATE SET value = excluded.value, revision = ${next('stored.revision')}`;
+      return `INSERT INTO understudy_state AS stored SELECT ${quote(group)}, ${quote(kind)}, ${next('0')}, ${json} WHERE ${isHeld}
+        ON CONFLICT (group_name, kind) DO ${onConflict} RETURNING revision`;
+    }, limitMs);
+    return row && Number(row.revision);
+  }
+}

@@ -1,0 +1,60 @@
+import { after, before, describe } from 'node:test';
+import { withTable } from '../../../controller/access/database/database-view.ts';
+import { Election } from '../../../controller/leadership/election.ts';
+import type { LeaseRecord } from '../../../controller/leadership/lease-port.ts';
+import { nodeElectionTimes as times } from '../../../controller/leadership/succession.ts';
+import { PostgresStore } from '../../../controller/stores/postgres/postgres-store.ts';
+import { RowLease } from '../../../controller/stores/postgres/row-lease.ts';
+import { deleteGroup, rowsForWriting } from '../../../controller/stores/postgres/stored-groups.ts';
+import { DatabaseStage, inDatabase, postgresForFile } from '../stores/postgres/database-stage.ts';
+import { electionSuite } from './election.suite.ts';
+import { groupAccessSuite } from './group-access.suite.ts';
+import { storeSuite } from './store.suite.ts';
+
+const servers = postgresForFile('PgBouncer');
+
+storeSuite('PostgreSQL store', async () => {
+  const stage = await DatabaseStage.raise(servers());
+  return {
+    open: () => {
+      const mirror = stage.mirror();
+      void mirror.start();
+      return new PostgresStore(mirror);
+    },
+    key: (name) => name,
+    put: async ({ metadata, spec }) => void (await stage.apply(metadata.name, spec)),
+    remove: (name) => withTable(stage.file, (table) => deleteGroup(table, name)),
+    dispose: () => stage.dispose(),
+  };
+});
+
+groupAccessSuite(inDatabase(servers));
+
+describe('A lease in PostgreSQL', { concurrency: 10 }, () => {
+  let stage: DatabaseStage;
+  before(async () => {
+    stage = await DatabaseStage.raise(servers());
+    await withTable(stage.file, rowsForWriting);
+  });
+  after(() => stage.dispose());
+  const where = (name: string) => `WHERE group_name = '${name}' AND kind = 'lease'`;
+  const write = async (group: string, record: Partial<LeaseRecord>) =>
+    void (await withTable(stage.file, (table) =>
+      table.put({ group, kind: 'lease' }, record, { expected: 'any' }),
+    ));
+  electionSuite({
+    leaseMs: times.leaseMs,
+    contend: (terms) => {
+      const mirror = stage.mirror();
+      void mirror.start();
+      return new Election(new RowLease(mirror, terms.name), { ...terms, times });
+    },
+    lease: async (name) =>
+      (await stage.sql(`SELECT value FROM understudy_state ${where(name)}`))[0]?.value as
+        | LeaseRecord
+        | undefined,
+    write,
+    steal: (name, holderIdentity) => write(name, { holderIdentity }),
+    remove: async (name) => void (await stage.sql(`DELETE FROM understudy_state ${where(name)}`)),
+  });
+});

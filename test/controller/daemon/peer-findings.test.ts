@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PeerFindings } from '../../../controller/daemon/database/peer-findings.ts';
+import type { StoredGroup } from '../../../controller/ports/store.ts';
+import type { Member } from '../../../controller/stores/postgres/roster.ts';
+
+const both = { redis: ['a', 'b'], hosts: ['a', 'b'] };
+const only = (node: string) => ({ redis: [node], hosts: [node] });
+const leader: Member = { identity: 'b_1', node: 'b', reach: both };
+const follower: Member = { identity: 'a_1', node: 'a', reach: both };
+
+interface Case {
+  readonly own?: Partial<Member>;
+  readonly peer?: Partial<Member> | 'silent';
+  readonly spec?: object;
+  readonly status?: object;
+  readonly seconds?: number;
+}
+
+/** The findings after a term has lasted this long. */
+function after({ own, peer, spec, status = {}, seconds = 20 }: Case): string[] {
+  const stored = {
+    group: { spec: { nodes: [{ name: 'a' }, { name: 'b' }], ...spec } },
+    status,
+  } as StoredGroup;
+  const findings = new PeerFindings();
+  const at = (now: number) =>
+    findings.of(stored, {
+      own: { ...leader, ...own },
+      peers: peer === 'silent' ? [] : [{ ...follower, ...peer, heardAt: now }],
+      now,
+    });
+  at(0);
+  return at(seconds * 1_000).map(
+    ({ severity = 'warning', reason, subject }) => `${severity} ${reason} ${subject}`,
+  );
+}
+
+const missing = { reason: 'PeerControllerMissing', subject: 'a', severity: 'critical' };
+const cases: readonly (readonly [string, Case, readonly string[]])[] = [
+  ['two working controllers have no finding', {}, []],
+  [
+    'a silent peer on a node that is up is critical',
+    { peer: 'silent' },
+    ['critical PeerControllerMissing a'],
+  ],
+  ['a peer may be silent for a restart', { peer: 'silent', seconds: 10 }, []],
+  [
+    'a new term keeps the recorded finding until it knows better',
+    { peer: 'silent', seconds: 1, status: { findings: [missing] } },
+    ['critical PeerControllerMissing a'],
+  ],
+  ['a peer that is back clears it at once', { seconds: 1, status: { findings: [missing] } }, []],
+  [
+    'a peer whose node is down adds nothing to the findings about that node',
+    { peer: 'silent', own: { reach: only('b') } },
+    [],
+  ],
+  [
+    'a peer that cannot log in to a host is critical',
+    { peer: { reach: { ...both, hosts: ['a'] } } },
+    ['critical PeerControllerImpaired a'],
+  ],
+  [
+    'a lone controller on a third machine is only a warning',
+    { peer: 'silent', own: { node: undefined } },
+    ['warning PeerControllerMissing a'],
+  ],
+  [
+    "a database on the follower's node is reported by the leader",
+    { peer: { hasDatabase: true } },
+    ['warning DatabaseOnNode a'],
+  ],
+  [
+    'a backup directory is on whichever machine leads',
+    { spec: { backup: { to: { directory: '/b' } } } },
+    ['warning BackupsOnLeader spec.backup.to.directory'],
+  ],
+];
+
+for (const [name, given, expected] of cases) test(name, () => assert.deepEqual(after(given), expected));

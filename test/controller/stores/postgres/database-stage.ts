@@ -1,0 +1,176 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before } from 'node:test';
+import pg from 'pg';
+import { stringify } from 'yaml';
+import { withTable } from '../../../../controller/access/database/database-view.ts';
+import type { DatabaseRunOptions } from '../../../../controller/daemon/database/run-with-database.ts';
+import { reapOnExit } from '../../../../controller/demo/reap-on-exit.ts';
+import { Database } from '../../../../controller/stores/postgres/database.ts';
+import { Mirror } from '../../../../controller/stores/postgres/mirror.ts';
+import { applyDocument, changeSpec } from '../../../../controller/stores/postgres/stored-groups.ts';
+import { Table } from '../../../../controller/stores/postgres/table.ts';
+import { parseFailoverGroup } from '../../../../crd/parse.ts';
+import { startPgBouncer } from '../../../support/postgres/pgbouncer.ts';
+import { PostgresServer } from '../../../support/postgres/postgres-server.ts';
+import { type Deploy, manifest } from '../../access/deployment.ts';
+
+/** A role without privileges of its own, which owns its databases. */
+const role = 'understudy';
+
+export interface Servers {
+  readonly postgres: PostgresServer;
+  readonly port: number;
+}
+
+/** One server for the tests of a file, reached directly or through PgBouncer. */
+export function postgresForFile(via: 'directly' | 'PgBouncer'): () => Servers {
+  let servers: Servers;
+  let stopPooler: (() => Promise<void>) | undefined;
+  before(async () => {
+    const postgres = await PostgresServer.start();
+    await postgres.query(`CREATE ROLE ${role} LOGIN`);
+    const pooler = via === 'PgBouncer' ? await startPgBouncer(postgres, role) : undefined;
+    stopPooler = pooler?.stop;
+    servers = { postgres, port: pooler?.port ?? postgres.port };
+  });
+  after(async () => {
+    await stopPooler?.();
+    await servers.postgres.stop();
+  });
+  return () => servers;
+}
+
+export class ControllerProcess {
+  readonly child: ChildProcess;
+  readonly #exited: Promise<unknown>;
+  log = '';
+
+  constructor(options: Partial<DatabaseRunOptions>) {
+    const main = join(import.meta.dirname, 'controller-main.ts');
+    this.child = spawn(process.execPath, [main, JSON.stringify(options)], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
+    reapOnExit(this.child);
+    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      this.log += text;
+    });
+    this.#exited = once(this.child, 'exit');
+  }
+
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
+    this.child.kill(signal);
+    this.child.kill('SIGCONT');
+    await this.#exited;
+    return this.child.exitCode;
+  }
+}
+
+/** An empty database, and everything that a test connects to it. */
+export class DatabaseStage {
+  readonly folder: string;
+  readonly #servers: Servers;
+  readonly #name: string;
+  readonly #stops: (() => Promise<unknown>)[] = [];
+
+  private constructor(servers: Servers, folder: string, name: string) {
+    this.#servers = servers;
+    this.folder = folder;
+    this.#name = name;
+  }
+
+  static async raise(servers: Servers, clauses = ''): Promise<DatabaseStage> {
+    const name = `test_${randomBytes(4).toString('hex')}`;
+    await servers.postgres.query(`CREATE DATABASE ${name} OWNER ${role} TEMPLATE template0 ${clauses}`);
+    const stage = new DatabaseStage(servers, await mkdtemp(join(tmpdir(), 'understudy-database-')), name);
+    await writeFile(stage.file, `postgres://${role}:secret-of-the-store@127.0.0.1:${servers.port}/${name}\n`);
+    return stage;
+  }
+
+  /** With the connection string. */
+  get file(): string {
+    return join(this.folder, 'store-url');
+  }
+
+  /** Runs SQL as the administrator. */
+  async sql(text: string): Promise<Record<string, unknown>[]> {
+    const client = new pg.Client({
+      host: '127.0.0.1',
+      port: this.#servers.postgres.port,
+      user: 'postgres',
+      database: this.#name,
+    });
+    await client.connect();
+    return (await client.query(text).finally(() => client.end())).rows;
+  }
+
+  /** Returns a function that restores the table to what it is now. */
+  async backUp(): Promise<() => Promise<unknown>> {
+    const copy = `backup_${randomBytes(4).toString('hex')}`;
+    await this.sql(`CREATE TABLE ${copy} AS TABLE understudy_state`);
+    return () => this.sql(`TRUNCATE understudy_state; INSERT INTO understudy_state TABLE ${copy}`);
+  }
+
+  /** It does not poll until it is started. */
+  mirror(copyFile?: string): Mirror {
+    const mirror = new Mirror(new Table(new Database(this.file, 20_000)), { copyFile });
+    this.#stops.push(() => mirror.stop());
+    return mirror;
+  }
+
+  /** An invalid spec is stored too, as a newer release might. */
+  apply(name: string, spec: object): Promise<unknown> {
+    const document = stringify(manifest(name, spec));
+    return withTable(this.file, async (table) => {
+      if (parseFailoverGroup(document, name).ok) return applyDocument(table, document);
+      return changeSpec(table, name, (value) => ({ ...value, document, generation: value.generation + 1 }));
+    });
+  }
+
+  stateDir(identity: string): string {
+    return join(this.folder, `state-${identity}`);
+  }
+
+  controller(identity: string, options: Partial<DatabaseRunOptions> = {}): ControllerProcess {
+    const controller = new ControllerProcess({
+      databaseFrom: this.file,
+      stateDir: this.stateDir(identity),
+      identity,
+      ...options,
+    });
+    this.#stops.push(() => controller.stop());
+    return controller;
+  }
+
+  async dispose(): Promise<void> {
+    await Promise.all(this.#stops.map((stop) => stop()));
+    await rm(this.folder, { recursive: true, force: true });
+  }
+}
+
+/** A database whose groups are applied by a timer. */
+export const inDatabase =
+  (servers: () => Servers): Deploy =>
+  async (t) => {
+    const stage = await DatabaseStage.raise(servers());
+    t.after(() => stage.dispose());
+    const stateDir = stage.stateDir('one');
+    return {
+      choice: { file: '', databaseFrom: stage.file, stateDir },
+      options: ['--database-from', stage.file, '--state-dir', stateDir],
+      tool: 'understudy apply',
+      secret: async (name, value) => {
+        await writeFile(join(stage.folder, name), value, { mode: 0o600 });
+        return { file: join(stage.folder, name) };
+      },
+      apply: async (spec, name = 'pair') => void (await stage.apply(name, spec)),
+      run: () => {
+        const controller = stage.controller('one');
+        return () => controller.stop();
+      },
+    };
+  };
