@@ -5,11 +5,12 @@ import { parseDocument } from 'yaml';
 import type { Status } from '../../../crd/status.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { repository } from '../../support/tiers/tiers.ts';
-import { type CommandResult, run } from '../lab/command.ts';
+import type { CommandResult } from '../lab/command.ts';
 import type { Lab } from '../lab/lab.ts';
 import { installManually } from '../lab/manual-installation.ts';
 import { blocksOf, guide, unattended } from '../lab/page-blocks.ts';
 import { prepareController, shell } from '../lab/shell.ts';
+import { buildPackage, upload } from './debian-package.ts';
 import type { Features, SpecFields, Target, TargetKind } from './target.ts';
 
 const controller = 'ct102';
@@ -18,14 +19,16 @@ const archive = '/root/understudy-controller.tgz';
 
 /** The Debian package on a third host, operated with the commands of the guides. */
 class DebTarget implements Target {
-  readonly address: string;
-  readonly backupDirectory = '/var/lib/understudy-controller/backups';
+  readonly backupStore = { directory: '/var/lib/understudy-controller/backups' };
   readonly #lab: Lab;
   #package: Promise<string> | undefined;
 
   constructor(lab: Lab) {
     this.#lab = lab;
-    this.address = lab.address(controller);
+  }
+
+  addressFor(): string {
+    return this.#lab.address(controller);
   }
 
   secretSource(name: string): object {
@@ -84,7 +87,7 @@ class DebTarget implements Target {
     copyFileSync(join(this.#lab.disk(controller), archive), saved);
     await this.#replaceMachine();
     await this.#installPackage();
-    await this.#upload(saved);
+    await upload(this.#lab, controller, saved);
     await this.#on(`${restore.script}\nsystemctl is-enabled understudy`);
   }
 
@@ -166,41 +169,9 @@ class DebTarget implements Target {
   }
 
   async #installPackage(): Promise<void> {
-    const build = [
-      'npm',
-      '--prefix',
-      repository,
-      'run',
-      '-s',
-      'release',
-      '--',
-      '--only',
-      'deb-amd64',
-      '--fast',
-      '--out',
-      join(this.#lab.folder, 'dist'),
-    ];
-    const env = {
-      SOURCE_DATE_EPOCH: '1700000000',
-      DEBFULLNAME: 'Understudy',
-      DEBEMAIL: 'understudy@example.org',
-      ...process.env,
-    };
-    this.#package ??= run(build, { env });
-    const [file] = /^.*\.deb$/m.exec(await this.#package) ?? [];
-    assert.ok(file);
-    await this.#upload(file);
+    this.#package ??= buildPackage(this.#lab);
+    await upload(this.#lab, controller, await this.#package);
     await this.#follow('two-hosts', '1. ');
-  }
-
-  async #upload(file: string): Promise<void> {
-    await run([
-      'sh',
-      '-c',
-      'exec "$@" <"$0"',
-      file,
-      ...this.#lab.sshArgv(controller, [`cat >/root/${basename(file)}`]),
-    ]);
   }
 }
 

@@ -4,7 +4,7 @@ import { ackedKeys, type BotRecord, monotonicMs, overlapMs } from '../lab/bot-lo
 import { botNames } from './bots.ts';
 import { otherThan, type Site } from './site.ts';
 
-interface Roles {
+export interface Roles {
   readonly primary: string;
   readonly standby: string;
 }

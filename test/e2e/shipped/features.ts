@@ -17,7 +17,7 @@ const later = 12 * 3_600;
 
 export const backupSpec = (target: Target, everyMinute: boolean): object => ({
   schedule: everyMinute ? '* * * * *' : dailyIn(later),
-  to: { directory: target.backupDirectory },
+  to: target.backupStore,
 });
 
 function fencedNode(name: string): object {

@@ -14,10 +14,11 @@ import { startServices } from './services.ts';
 import { Site } from './site.ts';
 import type { TargetKind } from './target.ts';
 import { fullTimings, shortTimings } from './timings.ts';
+import { failureEvents } from './two-machines/failures.ts';
+import { moveToFileAndBack } from './two-machines/moves.ts';
+import { TwoMachines } from './two-machines/target.ts';
 
-const kinds: readonly TargetKind[] = [deb, helm];
-
-const allEvents: readonly SiteEvent[] = [
+const commonEvents: readonly SiteEvent[] = [
   lifeCycle.installation,
   lifeCycle.everyFeature,
   operations.scheduledBackup,
@@ -37,6 +38,22 @@ const allEvents: readonly SiteEvent[] = [
   lifeCycle.removal,
   lifeCycle.upgrade,
 ];
+
+const twoMachines: TargetKind = {
+  name: 'two-machines',
+  hosts: 2,
+  open: (lab, { database }) => TwoMachines.open(lab, database),
+};
+const kinds: readonly TargetKind[] = [deb, helm, twoMachines];
+
+/** The short run of the other targets has the events that do not depend on the store. */
+const inShortRun = [lifeCycle.installation, lifeCycle.everyFeature, operations.passwordChange];
+const twoMachineEvents: readonly SiteEvent[] = commonEvents.flatMap((event) => {
+  if (event === failures.powerLoss) return failureEvents;
+  if (event === lifeCycle.upgrade) return [];
+  return event === lifeCycle.removal ? [moveToFileAndBack, event] : event;
+});
+const allEvents = [...new Set([...commonEvents, ...twoMachineEvents])];
 
 const flags = new Command('npm run test:shipped --')
   .description(
@@ -62,15 +79,19 @@ async function playAll(site: Site, target: string): Promise<EventResult[]> {
   const marker = (name: string): string => join(site.lab.folder, `done ${name}`);
   if (!existsSync(marker('bots'))) await site.bots.install(site.timings);
   writeFileSync(marker('bots'), '');
+  const events = target === twoMachines.name ? twoMachineEvents : commonEvents;
+  const isShort = (event: SiteEvent): boolean =>
+    event.isInShortRun &&
+    (events === commonEvents || !commonEvents.includes(event) || inShortRun.includes(event));
   const isChosen = (event: SiteEvent): boolean =>
-    flags.only?.includes(event.name) ?? (event.isInShortRun || !flags.short);
+    events.includes(event) && (flags.only?.includes(event.name) ?? (isShort(event) || !flags.short));
   const needed = [
     lifeCycle.installation,
     lifeCycle.everyFeature,
     ...(isChosen(lifeCycle.upgrade) ? [lifeCycle.removal] : []),
   ];
   const results: EventResult[] = [];
-  for (const event of allEvents) {
+  for (const event of events) {
     if (needed.includes(event) ? existsSync(marker(event.name)) : !isChosen(event)) continue;
     const result = await playEvent(site, event);
     const { ok, name, seconds, downMs, overlapMs } = result;
@@ -86,7 +107,7 @@ async function playAll(site: Site, target: string): Promise<EventResult[]> {
 
 async function explain({ target }: Site, { problem, notifications }: EventResult): Promise<void> {
   const status = await target.understudy('status').then(({ stdout }) => stdout, String);
-  const log = (await target.log().catch(String)).split('\n').slice(-40);
+  const log = (await target.log().catch(String)).split('\n').slice(-80);
   console.error([problem, status, ...notifications, ...log].join('\n'));
 }
 
@@ -103,7 +124,7 @@ async function runTarget({ name, hosts, open }: TargetKind): Promise<EventResult
   await lab.up({ nodes: hosts, hypervisor: true });
   const services = await startServices(lab, botNames);
   cleanUps.push(services.close);
-  const target = await open(lab);
+  const target = await open(lab, services);
   cleanUps.push(() => target.close());
   return playAll(new Site(lab, target, services, flags.short ? shortTimings : fullTimings), name);
 }

@@ -32,6 +32,10 @@ export class Site {
     this.#services = services;
   }
 
+  get database(): Services['database'] {
+    return this.#services.database;
+  }
+
   get notifications(): readonly Notification[] {
     return this.#services.notifications;
   }
@@ -99,7 +103,7 @@ export class Site {
     const notified = this.expectNotification('PrimaryChanged', new RegExp(`${to} is primary`));
     await cause();
     await this.bots.untilWriting(to);
-    await this.#untilClientsReach(to);
+    await this.untilClientsReach(to, [to]);
     const isMarked = async () =>
       (await database.query("SELECT 1 FROM bot_status WHERE status <> 'PRIMARY'")).length === 0;
     await until('the status rows say PRIMARY', isMarked, patience);
@@ -116,7 +120,7 @@ export class Site {
     await this.bots.untilWriting(primary);
     await this.untilReplicating(otherThan(primary));
     await this.bots.untilWaiting(otherThan(primary));
-    await this.#untilClientsReach(primary);
+    await this.untilClientsReach(primary, [primary, otherThan(primary)]);
     await this.untilStatus(
       `${primary} is primary and the group is healthy`,
       (status) =>
@@ -127,14 +131,20 @@ export class Site {
   }
 
   /** From a third machine: the Sentinel port, the proxy check, the web UI and the virtual IP. */
-  async #untilClientsReach(primary: string): Promise<void> {
+  async untilClientsReach(primary: string, nodesUp: readonly string[]): Promise<void> {
     const { lab } = this;
-    const { address } = this.target;
-    const checks = [
-      [`redis-cli -h ${address} -p 26379 SENTINEL get-master-addr-by-name quantshift`, lab.address(primary)],
-      [`busybox wget -qO- http://${address}:8080/quantshift/${primary}/primary && echo passed`, 'passed'],
-      [`busybox wget -qO- http://${address}:8080/`, '<title>Understudy'],
-    ] as const;
+    const addresses = new Set(nodesUp.map((node) => this.target.addressFor(node)));
+    const checks = [...addresses].flatMap(
+      (address) =>
+        [
+          [
+            `redis-cli -h ${address} -p 26379 SENTINEL get-master-addr-by-name quantshift`,
+            lab.address(primary),
+          ],
+          [`busybox wget -qO- http://${address}:8080/quantshift/${primary}/primary && echo passed`, 'passed'],
+          [`busybox wget -qO- http://${address}:8080/`, '<title>Understudy'],
+        ] as const,
+    );
     for (const [command, expected] of checks)
       await until(
         command,

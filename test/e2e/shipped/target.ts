@@ -1,6 +1,7 @@
 import type { Status } from '../../../crd/status.ts';
 import type { CommandResult } from '../lab/command.ts';
 import type { Lab } from '../lab/lab.ts';
+import type { Services } from './services.ts';
 
 /** Fields of `spec`, as a user writes them. */
 export type SpecFields = Readonly<Record<string, unknown>>;
@@ -15,10 +16,10 @@ export interface Features {
 
 /** One way to ship the controller. It manages the group `quantshift` on ct100 and ct101, where Redis and the bots already run. */
 export interface Target {
-  /** The address of the web UI (8080) and the Sentinel port (26379) in the lab's network. */
-  readonly address: string;
-  /** For `spec.backup.to.directory`. */
-  readonly backupDirectory: string;
+  /** `spec.backup.to`. */
+  readonly backupStore: object;
+  /** The address of the web UI (8080) and the Sentinel port (26379) that works while that node is up. */
+  addressFor(node: string): string;
   /** How the spec refers to one of `Features.secrets`. */
   secretSource(name: string): object;
 
@@ -51,9 +52,9 @@ export interface Target {
 }
 
 export interface TargetKind {
-  readonly name: 'deb' | 'helm';
+  readonly name: 'deb' | 'helm' | 'two-machines';
   /** With 3, ct102 is booted for the controller. */
   readonly hosts: 2 | 3;
   /** The lab is up. With `--keep`, it may hold the installation of an earlier run. */
-  open(lab: Lab): Promise<Target>;
+  open(lab: Lab, services: Services): Promise<Target>;
 }

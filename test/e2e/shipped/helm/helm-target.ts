@@ -26,8 +26,7 @@ const image = 'registry.invalid/understudy';
 const everyValue = ['--set', 'sentinel.enabled=true,backups.enabled=true,restore.hostPort=6390'];
 
 class HelmTarget implements Target {
-  readonly address = podAddress;
-  readonly backupDirectory = '/var/lib/understudy-controller/backups';
+  readonly backupStore = { directory: '/var/lib/understudy-controller/backups' };
   readonly #lab: Lab;
   readonly #server: ApiServer;
   readonly #door: LoopbackDoor;
@@ -43,6 +42,10 @@ class HelmTarget implements Target {
     this.#pod = new Pod(lab, server, folder);
     const path = [folder, join(repository, '.cache/conda/helm/bin'), kubectlEnvironment().PATH];
     this.#env = { PATH: path.join(':'), HOME: folder, KUBECONFIG: server.kubeconfig };
+  }
+
+  addressFor(): string {
+    return podAddress;
   }
 
   secretSource(key: string): object {
