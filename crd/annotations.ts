@@ -6,6 +6,7 @@ import { parseDrillRequest } from './requests/drill-request.ts';
 import { parseHolds } from './requests/holds.ts';
 import { parsePasswordRequest } from './requests/password-request.ts';
 import { parseRestoreRequest } from './requests/restore-request.ts';
+import { parseRolloutRequest } from './requests/rollout-request.ts';
 
 /** `"<epoch>"`: move the primary back to the node in spec.primary. Has no effect under another epoch. */
 export const failbackAnnotation = 'understudy.dev/failback';
@@ -19,6 +20,8 @@ export const holdAnnotation = 'understudy.dev/hold';
 export const drainAnnotation = 'understudy.dev/drain';
 /** `"<kind> <time>"`: a drill that an operator asks for. */
 export const drillAnnotation = 'understudy.dev/drill';
+/** `"<time>"`: a request to restart the warm programs, one node at a time. */
+export const rolloutAnnotation = 'understudy.dev/rollout';
 /** JSON: a request to replace all data by that of a backup. */
 export const restoreAnnotation = 'understudy.dev/restore';
 /** `"sha256:<hash> <time>"`: every node is to accept this password too, before the secret changes. */
@@ -36,6 +39,7 @@ const knownAnnotations: readonly string[] = [
   holdAnnotation,
   drainAnnotation,
   drillAnnotation,
+  rolloutAnnotation,
   restoreAnnotation,
   newPasswordAnnotation,
   endFormerAnnotation,
@@ -44,6 +48,7 @@ const knownAnnotations: readonly string[] = [
 
 const requestParsers: Readonly<Record<string, (value: string) => Parsed<unknown>>> = {
   [drillAnnotation]: parseDrillRequest,
+  [rolloutAnnotation]: parseRolloutRequest,
   [restoreAnnotation]: parseRestoreRequest,
   [newPasswordAnnotation]: parsePasswordRequest,
 };

@@ -2206,6 +2206,175 @@ spec:
                     lastPassTime:
                       description: When a drill last passed
                       type: string
+                rollouts:
+                  description: "Rollouts: restarts of warm programs on one node after the other"
+                  type: object
+                  properties:
+                    open:
+                      description: The rollout in progress, and its current step
+                      type: object
+                      required:
+                        - request
+                        - startTime
+                        - steps
+                        - step
+                        - node
+                        - stepTime
+                        - next
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        steps:
+                          description: Completed steps
+                          type: array
+                          items:
+                            description: A completed step
+                            type: object
+                            required:
+                              - step
+                              - node
+                              - seconds
+                            properties:
+                              step:
+                                description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                                type: string
+                                enum:
+                                  - Stop
+                                  - Load
+                                  - Check
+                                  - Switchover
+                              node:
+                                description: Node that the step concerns
+                                type: string
+                              seconds:
+                                description: How long it took
+                                type: number
+                                minimum: 0
+                        step:
+                          description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                          type: string
+                          enum:
+                            - Stop
+                            - Load
+                            - Check
+                            - Switchover
+                        node:
+                          description: Node that the step concerns
+                          type: string
+                        stepTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        next:
+                          description: Steps after the current one
+                          type: array
+                          items:
+                            description: A planned step
+                            type: object
+                            required:
+                              - step
+                              - node
+                            properties:
+                              step:
+                                description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                                type: string
+                                enum:
+                                  - Stop
+                                  - Load
+                                  - Check
+                                  - Switchover
+                              node:
+                                description: Node that the step concerns
+                                type: string
+                    last:
+                      description: The last rollout, and the step at which it ended
+                      type: object
+                      required:
+                        - request
+                        - startTime
+                        - steps
+                        - step
+                        - node
+                        - completionTime
+                        - outcome
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        steps:
+                          description: Completed steps
+                          type: array
+                          items:
+                            description: A completed step
+                            type: object
+                            required:
+                              - step
+                              - node
+                              - seconds
+                            properties:
+                              step:
+                                description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                                type: string
+                                enum:
+                                  - Stop
+                                  - Load
+                                  - Check
+                                  - Switchover
+                              node:
+                                description: Node that the step concerns
+                                type: string
+                              seconds:
+                                description: How long it took
+                                type: number
+                                minimum: 0
+                        step:
+                          description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                          type: string
+                          enum:
+                            - Stop
+                            - Load
+                            - Check
+                            - Switchover
+                        node:
+                          description: Node that the step concerns
+                          type: string
+                        completionTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        outcome:
+                          description: "Result. Stopped: another request or change of primary interrupted the rollout"
+                          type: string
+                          enum:
+                            - Completed
+                            - Failed
+                            - Stopped
+                        message:
+                          description: What went wrong, or how long it took
+                          type: string
+                    refused:
+                      description: The latest request, if it was refused
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
+                          type: string
                 backups:
                   description: Scheduled backups
                   type: object

@@ -4,6 +4,7 @@ import { findingsSchema, remediesSchema } from './finding-status.ts';
 import { noticesSchema } from './notice-status.ts';
 import { newPasswordStatus } from './requests/password-request.ts';
 import { restoresStatus } from './requests/restore-request.ts';
+import { rolloutsStatus } from './requests/rollout-request.ts';
 import { tasksStatus } from './requests/task-request.ts';
 import { backupsStatus } from './spec/backup-spec.ts';
 import { drillsStatus } from './spec/drill-spec.ts';
@@ -355,6 +356,7 @@ export const statusSchema = z.strictObject({
     .optional()
     .describe('Nodes drained for maintenance'),
   drills: drillsStatus.optional(),
+  rollouts: rolloutsStatus.optional(),
   backups: backupsStatus.optional(),
   restores: restoresStatus.optional(),
   newPassword: newPasswordStatus.optional(),

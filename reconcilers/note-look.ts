@@ -9,6 +9,7 @@ import { hasUnitEnded, processEvidence } from './facts/process-evidence.ts';
 import { heartbeatAfter } from './facts/programs/heartbeat.ts';
 import { isHeld } from './facts/programs/held-units.ts';
 import { rehearsalAfter } from './facts/programs/rehearsal.ts';
+import { rolloutAt } from './facts/programs/rolling-out.ts';
 import { runAfter, runWhileHeld } from './facts/programs/unit-run.ts';
 import { heldByReplicas } from './facts/replication/held-by-replicas.ts';
 import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
@@ -94,6 +95,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     unitRuns: unitRunsNow(group, node),
     // Programs that a shutdown ends have not failed, however often somebody reboots the host.
     unitStarts: node.isLeaving ? undefined : before.unitStarts,
+    // A rollout brings new code, so earlier starts cause no backoff.
+    warmUps: isRestarting(group, node.name) ? undefined : before.warmUps,
     rehearsal: rehearsalAfter(before.rehearsal, group.rehearsals[node.name], now),
     heard: heardNow(node, begunAt),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
@@ -182,12 +185,16 @@ function silentAt({ memory, redis, data }: NodeFacts, begunAt: number): number |
   return hears ? undefined : memory.redisSilentAt;
 }
 
+const isRestarting = ({ status }: GroupFacts, node: string): boolean =>
+  rolloutAt(status, 'Stop', node) !== undefined;
+
 function unitRunsNow(
   group: GroupFacts,
-  { memory: { unitRuns }, host, isLeaving }: NodeFacts,
+  { name, memory: { unitRuns }, host, isLeaving }: NodeFacts,
 ): NodeMemory['unitRuns'] {
   if (host.state !== 'answers') return unitRuns;
-  const note = (unit: UnitView) => (isLeaving || isHeld(group, unit.name) ? runWhileHeld : runAfter);
+  const areStopped = isLeaving || isRestarting(group, name);
+  const note = (unit: UnitView) => (areStopped || isHeld(group, unit.name) ? runWhileHeld : runAfter);
   return Object.fromEntries(
     host.units.map((unit) => [unit.name, note(unit)(unitRuns?.[unit.name], unit, group.now)]),
   );

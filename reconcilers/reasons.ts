@@ -73,6 +73,7 @@ export const Reason = {
   AdoptionInProgress: 'AdoptionInProgress',
   DrillInProgress: 'DrillInProgress',
   RestoreInProgress: 'RestoreInProgress',
+  RolloutInProgress: 'RolloutInProgress',
   PreservingData: 'PreservingData',
   PreserveImpossible: 'PreserveImpossible',
   SettingRefused: 'SettingRefused',
@@ -120,6 +121,7 @@ export const Reason = {
   ManualChangeUndone: 'ManualChangeUndone',
   SplitBrain: 'SplitBrain',
   UnitHeld: 'UnitHeld',
+  UnitNotWarm: 'UnitNotWarm',
   // differences between the nodes
   SettingsDiffer: 'SettingsDiffer',
   SettingsNotCompared: 'SettingsNotCompared',
@@ -156,6 +158,7 @@ export const Reason = {
   Restored: 'Restored',
   PutBack: 'PutBack',
   Drill: 'Drill',
+  Rollout: 'Rollout',
   // what became of it, for events
   SwitchoverStarted: 'SwitchoverStarted',
   SwitchoverCompleted: 'SwitchoverCompleted',

@@ -26,6 +26,7 @@ import { reportStatus } from './report/status-report.ts';
 import { restorePlan } from './restore/restore-plan.ts';
 import { withRestore } from './restore/restore-progress.ts';
 import { restoreVerdict } from './restore/restore-verdict.ts';
+import { withRollout } from './rollout/rollout.ts';
 import { closeTransition, isFinished } from './transition/close-transition.ts';
 import { takeUp } from './transition/progress.ts';
 import { withoutFailedChange } from './transition/roll-back.ts';
@@ -52,6 +53,7 @@ const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withNewPassword,
   withBackup,
   withDrill,
+  withRollout,
 ];
 
 /** One pass. Pure. */

@@ -18,6 +18,7 @@ import { addPauseCommands } from './pause/pause-flags.ts';
 import type { Frame } from './program-frame.ts';
 import { addRehearseCommand } from './rehearse/rehearse-flags.ts';
 import { addRestoreCommand } from './restore/restore-flags.ts';
+import { addRolloutCommand } from './rollout/rollout-flags.ts';
 import { addPasswordCommand } from './rotate-password/rotate-password-flags.ts';
 import { addRunCommand } from './run/run-flags.ts';
 import { addSetupCommands } from './setup/setup-flags.ts';
@@ -39,6 +40,7 @@ const commands: readonly ((program: Command, frame: Frame) => void)[] = [
   addStatusCommands,
   addDoctorCommand,
   addRehearseCommand,
+  addRolloutCommand,
   addValidateCommand,
   addMoveCommands,
   addPauseCommands,

@@ -10,12 +10,14 @@ import {
   parseFailbackEpoch,
   parseNodeAtEpoch,
   restoreAnnotation,
+  rolloutAnnotation,
 } from '../../crd/annotations.ts';
 import { parseDrains } from '../../crd/requests/drains.ts';
 import { parseDrillRequest } from '../../crd/requests/drill-request.ts';
 import { parseHolds } from '../../crd/requests/holds.ts';
 import { parsePasswordRequest } from '../../crd/requests/password-request.ts';
 import { parseRestoreRequest } from '../../crd/requests/restore-request.ts';
+import { parseRolloutRequest } from '../../crd/requests/rollout-request.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
 
 /** The operator's annotations, parsed. An invalid one has no effect. */
@@ -30,7 +32,9 @@ export function overridesOf(annotations: Readonly<Record<string, string>>): Over
   const ended = annotations[endFormerAnnotation];
   const restore = read(annotations[restoreAnnotation], parseRestoreRequest);
   const newPassword = read(annotations[newPasswordAnnotation], parsePasswordRequest);
+  const rollout = read(annotations[rolloutAnnotation], parseRolloutRequest);
   return {
+    ...(rollout === undefined ? {} : { rollout }),
     ...(restore === undefined ? {} : { restore }),
     ...(newPassword === undefined ? {} : { newPassword }),
     ...(ended === undefined || ended === '' ? {} : { endFormerOf: ended }),

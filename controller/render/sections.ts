@@ -12,6 +12,7 @@ import {
 } from '../../reconcilers/report/change-lines.ts';
 import { formatAge, formatSeconds, formatTime } from '../../reconcilers/report/quantities.ts';
 import { isWatchStop, watchStopText } from '../../reconcilers/transition/watch-stops.ts';
+import { rolloutLines } from './rollout-text.ts';
 
 /** A part of what status says, with its title. The command line and the page show the same. */
 export interface Section {
@@ -71,6 +72,7 @@ export function changeSections(
       'Password change',
       passwordRotation === undefined ? [] : [passwordLine(passwordRotation, situation)],
     ),
+    titled('Rollout', rolloutLines(recorded, now)),
     titled('Drills', drillLines(recorded, now)),
     titled('Last change', lastTransition === undefined ? [] : lastChangeLines(lastTransition, now)),
     titled('Earlier changes', changes.slice(1, 1 + shownHistory).map(historyLine)),

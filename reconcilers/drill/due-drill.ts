@@ -69,6 +69,8 @@ export function whyNoDrill(
     return { reason: Reason.SwitchoverInProgress, message: 'A change of primary is under way.' };
   if (status.drills?.open !== undefined)
     return { reason: Reason.DrillInProgress, message: 'Another drill is under way.' };
+  if (status.rollouts?.open !== undefined)
+    return { reason: Reason.RolloutInProgress, message: 'A rollout is in progress.' };
   if (kind === 'kill-programs' && spec.units.length === 0)
     return { reason: Reason.NoUnits, message: 'The group has no programs (spec.units).' };
   const primary = spec.nodes.find(({ name }) => name === status.currentPrimary);

@@ -19,8 +19,8 @@ export function scheduleInForce<T extends Recorded>(
   return Object.keys(others).length === 0 ? undefined : (others as T);
 }
 
-/** The status with what became of a schedule; undefined: nothing is on record. */
-export function withOutcome<K extends 'drills' | 'backups'>(
+/** The status with what became of a schedule or request; undefined: nothing is on record. */
+export function withOutcome<K extends 'drills' | 'backups' | 'rollouts'>(
   status: Status,
   name: K,
   outcome: Status[K],

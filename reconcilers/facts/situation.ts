@@ -1,6 +1,7 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { PasswordRequest } from '../../crd/requests/password-request.ts';
 import type { RestoreRequest } from '../../crd/requests/restore-request.ts';
+import type { RolloutRequest } from '../../crd/requests/rollout-request.ts';
 import type { DrillKind } from '../../crd/spec/drill-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Finding } from '../reasons.ts';
@@ -26,6 +27,7 @@ export interface Overrides {
   readonly endFormerOf?: string;
   readonly newPassword?: PasswordRequest;
   readonly restore?: RestoreRequest;
+  readonly rollout?: RolloutRequest;
   /** Nodes that an operator wants to switch off, and until when (ms). */
   readonly drains?: readonly { readonly node: string; readonly until?: number }[];
 }

@@ -26,6 +26,7 @@ const expected: readonly Reason[] = [
   Reason.AdoptionInProgress,
   Reason.DrillInProgress,
   Reason.RestoreInProgress,
+  Reason.RolloutInProgress,
 ];
 
 const vital: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced', 'ProgramsAlive'];

@@ -12,6 +12,7 @@ import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { watchStopText } from '../transition/watch-stops.ts';
 import type { Draft } from './draft.ts';
+import { rolloutNotices } from './rollout-notices.ts';
 
 type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 type News = Omit<Draft, 'to' | 'state'>;
@@ -29,15 +30,20 @@ export function changeNotices(before: Status, after: Status, target: Target): re
       }),
     ),
     ...freshChanges(before, after)
-      .filter((record) => !isOfDrill(after, record))
+      .filter((record) => !isOfDrill(after, record) && !isPartOfRollout(after, record))
       .map((record) => changed(record, target)),
     ...drilled(before, after, target),
+    ...rolloutNotices(before, after, target),
     ...recounted(before, after),
     ...restarted(before, after),
     ...exited(before, after),
     ...rolledBack(before, after, target),
   ];
 }
+
+/** A switchover that outlasts its rollout is reported on its own. */
+const isPartOfRollout = ({ rollouts }: Status, { cause }: TransitionRecord): boolean =>
+  cause === Reason.Rollout && rollouts?.open !== undefined;
 
 /** The changes that a drill made are told in one message, when it is over. */
 function drilled({ drills: known }: Status, { drills }: Status, target: Target): readonly News[] {
@@ -112,6 +118,7 @@ const reasons: Readonly<Record<string, (node: string) => string>> = {
   [Reason.ProgramHung]: (node) => `because a program hung on ${node}`,
   [Reason.NodeDrained]: (node) => `because ${node} is drained`,
   [Reason.Drill]: () => 'because of a drill',
+  [Reason.Rollout]: () => 'because of a rollout',
   [Reason.NodeStopping]: (node) => `because ${node} was shut down, or its Redis was stopped`,
 };
 
@@ -195,6 +202,8 @@ function exited({ unitExits: known = [] }: Status, { unitExits = [] }: Status): 
 
 function rolledBack(before: Status, { failedAttempt: attempt }: Status, target: Target): readonly News[] {
   if (attempt === undefined || attempt.time === before.failedAttempt?.time) return [];
+  // The rollout fails, and its notification gives the cause.
+  if (before.rollouts?.open !== undefined) return [];
   const waits = waitsForPerson(attempt);
   return [
     {

@@ -48,6 +48,7 @@ const toldElsewhere: readonly string[] = [
   Reason.FailoverInProgress,
   Reason.FailbackInProgress,
   Reason.AdoptionInProgress,
+  Reason.RolloutInProgress,
 ];
 
 const isUnseen = (condition: Condition | undefined): boolean =>

@@ -24,6 +24,7 @@ import { requestForHung } from './hung-programs.ts';
 import type { Remedy } from './remedy.ts';
 import { firstStart, redisToStart, scriptToEnd, wayBack } from './remedy.ts';
 import { askedInstead, requestOf } from './request.ts';
+import { requestForRollout } from './rollout-request.ts';
 
 /** Which node is primary, which should be, and what stands in the way. */
 export interface PrimaryVerdict {
@@ -149,6 +150,7 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
     (isVain ? undefined : asked) ??
     requestForDrained(group, current) ??
     requestForDrill(group, current) ??
+    requestForRollout(group, current) ??
     requestForHung(group, current) ??
     asked;
   if (request === undefined) return {};

@@ -1,5 +1,6 @@
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
+import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
@@ -35,6 +36,8 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
   // It would go back to where a program hung.
   if (status.lastTransition?.cause === Reason.ProgramHung) return undefined;
+  // A rollout moves the primary itself, and only to programs that have loaded.
+  if (status.rollouts?.open !== undefined || isLeftByRollout(status, to)) return undefined;
   if (isDrained(group, { name: to })) return undefined;
   const since = memory.nodes[to]?.inSyncSince;
   const stable = since !== undefined && now - since >= spec.failback.stableSeconds * 1000;

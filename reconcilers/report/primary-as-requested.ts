@@ -4,6 +4,7 @@ import { hasNoHeir, howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Finding } from '../reasons.ts';
@@ -38,6 +39,11 @@ export const primaryAsRequested: Judge = ({ group, verdict, plan }) => {
   if (stuck !== undefined) return no(stuck);
   if (current === wanted) return yes(Reason.AsRequested, `${wanted} is primary, as spec.primary asks.`);
   if (verdict.blocked !== undefined) return no(verdict.blocked);
+  if (status.rollouts?.open !== undefined)
+    return no({
+      reason: Reason.RolloutInProgress,
+      message: `${current ?? 'No node'} is primary during a rollout.`,
+    });
   const attempt = status.failedAttempt;
   if (attempt?.to === wanted && waitsForPerson(attempt)) {
     const again = understudy(group, 'switchover', wanted);
@@ -51,7 +57,7 @@ export const primaryAsRequested: Judge = ({ group, verdict, plan }) => {
       ? say`To make ${wanted} primary again, ${again}`
       : say`${wanted} cannot be primary again yet: ${hindrance}\nOnce it can, ${again}`;
   const how =
-    spec.failback.policy === 'Automatic'
+    spec.failback.policy === 'Automatic' && !isLeftByRollout(status, wanted)
       ? `${wanted} becomes primary again when it has been in sync for failback.stableSeconds.`
       : byCommand;
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;

@@ -26,6 +26,8 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
   if (spec.paused) return refused('The group is paused.');
   if (status.transition !== undefined || status.drills?.open !== undefined)
     return refused('A change of primary or a drill is running. Try again when it has finished.');
+  if (status.rollouts?.open !== undefined)
+    return refused('A rollout is running. Try again when it has finished.');
   if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
   const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
   const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);

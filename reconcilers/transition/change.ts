@@ -22,6 +22,7 @@ export const ownCauses: readonly string[] = [
   Reason.NodeDrained,
   Reason.NodeStopping,
   Reason.Drill,
+  Reason.Rollout,
 ];
 
 export function isPlanned({ kind }: { readonly kind: TransitionKind }): boolean {

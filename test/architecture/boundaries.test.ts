@@ -46,6 +46,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'restore',
     'findings',
     'report',
+    'rollout',
     'doctor',
     'adopt',
     'notices',

@@ -61,6 +61,7 @@ test('who may only switch over changes the primary, asks for a failback, and cha
     'hold',
     'services',
     'restore',
+    'rollout',
     'new-password',
     'not-invented-yet',
   ])

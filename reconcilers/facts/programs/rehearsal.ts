@@ -1,5 +1,8 @@
 import type { CheckView, RehearsalView } from '../observation.ts';
 
+/** The host's clock is read over the network (ms). */
+export const clockErrorMs = 5_000;
+
 /** How the last finished run of a check went. */
 interface CheckMemory {
   readonly state: Exclude<CheckView['state'], 'running'>;

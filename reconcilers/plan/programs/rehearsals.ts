@@ -2,22 +2,27 @@ import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { EffectOf } from '../../action.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { othersThan } from '../../facts/group-facts.ts';
+import { clockErrorMs } from '../../facts/programs/rehearsal.ts';
+import { rolloutAt } from '../../facts/programs/rolling-out.ts';
+import { rolloutChecks } from '../../facts/programs/rollout-checks.ts';
 
 /** After a change, a check waits until the last one is this old (ms): some files change all the time. */
 const changesMs = 60_000;
 /** How long (ms) the answer of a host may take to show a check that was begun there. */
 const beginsMs = 120_000;
-/** The host's clock is read over the network (ms). */
-const clockErrorMs = 5_000;
 
-/** Begins the checks that are due on the standbys: after the time in the spec, and after a change there. */
+/** Begins the checks that are due on the standbys: after the time in the spec, after a change there, and in a rollout. */
 export function rehearsals(
-  { nodes, spec, now }: Pick<GroupFacts, 'nodes' | 'spec' | 'now'>,
+  group: Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'rehearsals' | 'now'>,
   primary: NodeFacts,
 ): EffectOf<'rehearse'>[] {
+  const { nodes, spec, status, now } = group;
   return othersThan(nodes, primary).flatMap((node) => {
     if (node.host.state !== 'answers') return [];
-    const units = spec.units.flatMap((unit) => (isDue(node, unit, now) ? [unit.check ?? ''] : []));
+    const rollout = rolloutAt(status, 'Check', node.name);
+    const isWanted = (unit: UnitSpec): boolean =>
+      rollout === undefined ? isDue(node, unit, now) : rolloutChecks(group, node, rollout) === 'due';
+    const units = spec.units.filter(isWanted).flatMap(({ check }) => check ?? []);
     return units.length === 0 ? [] : [{ kind: 'rehearse' as const, node: node.name, units }];
   });
 }

@@ -7,15 +7,16 @@ import { othersThan } from '../../facts/group-facts.ts';
 import type { UnitView } from '../../facts/observation.ts';
 import { isBehindGate } from '../../facts/programs/gate.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
+import { rolloutAt } from '../../facts/programs/rolling-out.ts';
 
 /** The longest wait between two starts of programs that do not stay up (ms). */
 const longestPauseMs = 60_000;
 /** How long a program may load where its heartbeat does not say (s). */
-const usualStartupSeconds = 120;
+export const usualStartupSeconds = 120;
 /** A debugger may hold a program for a moment: then nothing shows that it waits (ms). */
 const awayMs = 5_000;
 
-type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'held' | 'drained' | 'now'>;
+type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' | 'now'>;
 
 /** Keeps the programs of the standbys loaded and waiting, and stops those that do not wait. */
 export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
@@ -23,11 +24,12 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
     if (node.host.state !== 'answers') return [];
     const { units } = node.host;
     const ignoring = units.filter((unit) => ignoresItsGate(group, node, unit));
-    const isAway = isDrained(group, node);
-    const unwanted = units.filter((unit) => isBehindGate(unit) && (isAway || !isWarm(group, unit.name)));
+    const keepsNone = isDrained(group, node) || rolloutAt(group.status, 'Stop', node.name) !== undefined;
+    const unwanted = units.filter((unit) => isBehindGate(unit) && (keepsNone || !isWarm(group, unit.name)));
     const { count = 0, at = 0 } = node.memory.warmUps ?? {};
     const isTime = count === 0 || group.now - at >= backoffMs(count, 1000, longestPauseMs);
-    const cold = isTime && !isAway ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
+    const cold =
+      isTime && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
     return [
       ...order('shutOut', node, ignoring),
       ...order(

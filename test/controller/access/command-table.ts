@@ -69,6 +69,12 @@ export const commandTable: Readonly<Record<string, Row>> = {
     assert.partialDeepStrictEqual((await run(group, 'rehearse')).checks, [
       { node: 'b', checks: [{ state: 'passed' }] },
     ]),
+  // The program is cold. The refusal is the controller's answer, so it has come through the annotation and status.
+  rollout: async (group) => {
+    assert.equal((await run(group, 'rollout', [3])).reason, 'UnitNotWarm');
+    assert.equal((await statusOf(group)).rollouts?.refused?.reason, 'UnitNotWarm');
+    await botsOn(group, 'a');
+  },
   'notify test': async (group) => {
     const before = group.notifications();
     await run(group, 'notify test');

@@ -327,7 +327,7 @@ class SimHostPort extends HostDouble {
       .filter(([name]) => askedUnits.includes(name))
       .map(
         ([name, unit]): UnitView => ({
-          ...unitView(name, unit),
+          ...unitView(name, unit, this.#world.now),
           ...(unit.notSetUp === true ? { notSetUp: true } : {}),
         }),
       );
@@ -495,7 +495,9 @@ function simFence(world: World, name: string, meddling: Meddling): FencePort {
   };
 }
 
-function unitView(name: string, { state, kind, restarts, gate, since }: SimUnit): UnitView {
+function unitView(name: string, unit: SimUnit, now: number): UnitView {
+  const { state, kind, restarts, gate, since, gateAfterMs } = unit;
+  const isLoading = gateAfterMs !== undefined && (state !== 'running' || now - since < gateAfterMs);
   const isDown = state === 'stopped' || state === 'failed';
   if (kind === 'missing' && isDown) return plainUnit(name, 'unknownUnit');
   return {
@@ -503,7 +505,7 @@ function unitView(name: string, { state, kind, restarts, gate, since }: SimUnit)
     restarts,
     // Between two starts by systemd the result of the last one stands.
     ...(state === 'starting' ? { result: 'exit-code' } : {}),
-    ...(gate === undefined ? {} : { gate: gate === 'closed' ? ('waiting' as const) : gate }),
+    ...(gate === undefined ? {} : { gate: gate === 'closed' && !isLoading ? ('waiting' as const) : gate }),
     ...(state === 'running' ? { life: since } : {}),
     tellsReady: kind !== 'crashes',
     ...(kind === 'once' ? { runsOnce: true } : {}),

@@ -38,6 +38,11 @@ export const annotations: Readonly<Record<string, Annotation>> = {
     effect:
       'Requests a drill of this kind. The time is that of the request, which soon [expires](limits.md). Set by `understudy drill`.',
   },
+  'understudy.dev/rollout': {
+    example: '2030-01-01T18:00:00Z',
+    effect:
+      'Requests a [rollout](../programs.md#deploy-new-code) within a minute of that time. Set by `understudy rollout`.',
+  },
   'understudy.dev/restore': {
     example: '{"time":"2030-01-01T18:00:00Z","backup":"latest"}',
     effect:

@@ -18,6 +18,13 @@ const limits: readonly Limit[] = [
   ['YAML nesting', '# levels', 'crd/yaml/limits.ts', 'maxDepth'],
   ['Drill request', 'expires after # ms', 'reconcilers/drill/due-drill.ts', 'requestMs'],
   ['Scheduled drill', 'skipped if # ms late', 'reconcilers/drill/due-drill.ts', 'lateMs'],
+  ['Rollout request', 'expires after # ms', 'reconcilers/rollout/rollout.ts', 'requestMs'],
+  [
+    'Rollout step',
+    '# ms, plus the startup, catch-up or trial time in the spec',
+    'reconcilers/rollout/rollout-steps.ts',
+    'stepMs',
+  ],
   ['Web UI token', 'at least # characters', 'controller/daemon/http-side.ts', 'shortestToken'],
   ['Wrong tokens from one address', '# per minute', 'controller/serve/page/sessions.ts', 'mostGuesses'],
   ['Web UI request body', '# characters', 'controller/serve/page/page-server.ts', 'longestBody'],

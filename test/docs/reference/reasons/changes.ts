@@ -24,8 +24,13 @@ export const changes: Section = {
     },
     Drill: { meaning: 'Cause: a drill moved the primary.' },
     DrillInProgress: {
-      meaning: 'A drill was refused because another is running.',
+      meaning: 'A drill or rollout was refused because a drill is running.',
       remedy: 'Wait until it ends.',
+    },
+    Rollout: { meaning: 'Cause: a rollout moved the primary.' },
+    RolloutInProgress: {
+      meaning: 'A rollout is running. It has moved the primary, or another rollout or a drill was refused.',
+      remedy: 'Wait until it ends. `status.rollouts.open` shows the step.',
     },
     SwitchoverStarted: { meaning: 'A planned change of primary began.' },
     SwitchoverInProgress: {

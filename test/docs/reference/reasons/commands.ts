@@ -41,6 +41,10 @@ export const commands: Section<string> = {
       meaning: 'No controller manages this file.',
       remedy: "Start `understudy run`, or use the running controller's `--file` or `--namespace`.",
     },
+    NotBegun: {
+      meaning: 'The controller did not respond to the request for a drill or rollout, which was withdrawn.',
+      remedy: "Check the controller's log, clock and version, then run the command again.",
+    },
     HeldBySpec: {
       meaning: '`release` cannot override `hold: true` in the spec.',
       remedy: 'Remove that field.',

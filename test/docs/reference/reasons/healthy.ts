@@ -10,7 +10,9 @@ export const healthy: Section = {
     AsRequested: { meaning: 'The node named in `spec.primary` is the primary.' },
     InSync: { meaning: 'Every replica is connected and in sync.' },
     Placed: { meaning: 'Every program that is not held runs on the primary and nowhere else.' },
-    NoUnits: { meaning: 'The group has no programs. A `kill-programs` drill is refused with this reason.' },
+    NoUnits: {
+      meaning: 'The group has no programs. A rollout or a `kill-programs` drill is refused with this reason.',
+    },
     ProgramsAlive: { meaning: 'No program has a stale heartbeat.' },
     WouldSucceed: { meaning: 'A failover would succeed now.' },
     SettingsSame: { meaning: 'All nodes have the same compared settings and users.' },

@@ -46,6 +46,10 @@ export const programs: Section = {
       meaning: 'A heartbeat comes from a node other than the primary: a second instance is running.',
       remedy: 'Stop that instance now.',
     },
+    UnitNotWarm: {
+      meaning: 'A rollout was refused because a program is cold.',
+      remedy: 'Give it a gate and `standby: Warm`, or restart it with `systemctl`.',
+    },
     GateMissing: {
       meaning: 'A `standby: Warm` program has no gate on a node, so it starts cold there.',
       remedy: 'Run `understudy node install --node NODE`.',

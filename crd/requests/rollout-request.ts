@@ -1,0 +1,84 @@
+import { z } from 'zod';
+import { utcTime as time } from '../field-formats.ts';
+import type { Parsed } from '../parsed.ts';
+
+export interface RolloutRequest {
+  /** The annotation's value, which identifies the request in status. */
+  readonly request: string;
+  /** When it was made, in ms. */
+  readonly at: number;
+}
+
+/** Reads the value of `understudy.dev/rollout`: `2026-12-24T18:00:00Z`. */
+export function parseRolloutRequest(request: string): Parsed<RolloutRequest> {
+  const at = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/.test(request) ? Date.parse(request) : Number.NaN;
+  if (!Number.isNaN(at)) return { ok: true, value: { request, at } };
+  const problem = `must be the time of the request, such as "2026-12-24T18:00:00Z", but is "${request}". To request a rollout, run: understudy rollout`;
+  return { ok: false, problem };
+}
+
+export const formatRolloutRequest = (at: number): string => new Date(at).toISOString();
+
+const request = z.string().describe('The annotation that requested it');
+
+const stepFields = {
+  step: z
+    .enum(['Stop', 'Load', 'Check', 'Switchover'])
+    .describe(
+      'Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial',
+    ),
+  node: z.string().describe('Node that the step concerns'),
+};
+
+const common = {
+  request,
+  startTime: time,
+  steps: z
+    .array(
+      z
+        .strictObject({ ...stepFields, seconds: z.number().min(0).describe('How long it took') })
+        .describe('A completed step'),
+    )
+    .describe('Completed steps'),
+};
+
+export const rolloutsStatus = z
+  .strictObject({
+    open: z
+      .strictObject({
+        ...common,
+        ...stepFields,
+        stepTime: time,
+        next: z
+          .array(z.strictObject(stepFields).describe('A planned step'))
+          .describe('Steps after the current one'),
+      })
+      .optional()
+      .describe('The rollout in progress, and its current step'),
+    last: z
+      .strictObject({
+        ...common,
+        ...stepFields,
+        completionTime: time,
+        outcome: z
+          .enum(['Completed', 'Failed', 'Stopped'])
+          .describe('Result. Stopped: another request or change of primary interrupted the rollout'),
+        message: z.string().describe('What went wrong, or how long it took'),
+      })
+      .optional()
+      .describe('The last rollout, and the step at which it ended'),
+    refused: z
+      .strictObject({
+        request,
+        reason: z.string().describe('Why it was refused, in one word'),
+        message: z.string().describe('Why it was refused, and what to do'),
+      })
+      .optional()
+      .describe('The latest request, if it was refused'),
+  })
+  .describe('Rollouts: restarts of warm programs on one node after the other');
+
+export type Rollouts = z.infer<typeof rolloutsStatus>;
+export type Rollout = NonNullable<Rollouts['open']>;
+export type RolloutRecord = NonNullable<Rollouts['last']>;
+export type RolloutStep = Rollout['next'][number];

@@ -1,0 +1,46 @@
+import type { FailoverGroupSpec, UnitSpec } from '../../../crd/failover-group.ts';
+import type { Rollout, RolloutStep } from '../../../crd/requests/rollout-request.ts';
+import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
+import type { Status } from '../../../crd/status.ts';
+import { Reason } from '../../reasons.ts';
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import type { UnitView } from '../observation.ts';
+
+/** The open rollout, if it is at this step on this node. */
+export function rolloutAt(
+  { rollouts }: Status,
+  step: RolloutStep['step'],
+  node: string,
+): Rollout | undefined {
+  const open = rollouts?.open;
+  return open?.step === step && open.node === node ? open : undefined;
+}
+
+/** The group's units without the virtual IP. */
+export const programsOf = ({ units }: Pick<FailoverGroupSpec, 'units'>): UnitSpec[] =>
+  units.filter(({ name }) => !isAddressUnit(name));
+
+/** The programs that the node's host does not show in the wanted state: all of them while it is unreachable. */
+export function programsExcept(
+  { spec }: Pick<GroupFacts, 'spec'>,
+  { host }: NodeFacts,
+  isWanted: (unit: UnitView) => boolean,
+): string[] {
+  const seen = host.state === 'answers' ? host.units : [];
+  return programsOf(spec)
+    .map(({ name }) => name)
+    .filter((name) => !seen.some((unit) => unit.name === name && isWanted(unit)));
+}
+
+export const isLoaded = ({ state, gate }: UnitView): boolean => state === 'running' && gate === 'waiting';
+
+/**
+ * Whether the last rollout ended early, on this node or after it had moved the primary, and the primary has not moved since.
+ * The node's programs may then not work.
+ */
+export function isLeftByRollout({ rollouts, lastTransition }: Status, node: string): boolean {
+  const last = rollouts?.last;
+  if (last === undefined || last.outcome === 'Completed') return false;
+  if (last.node !== node && lastTransition?.cause !== Reason.Rollout) return false;
+  return Date.parse(lastTransition?.startTime ?? last.startTime) <= Date.parse(last.completionTime);
+}

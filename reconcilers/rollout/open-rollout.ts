@@ -1,0 +1,117 @@
+import type { RolloutStep } from '../../crd/requests/rollout-request.ts';
+import { type Check, firstAmong, firstFinding } from '../checklist.ts';
+import { conditionOf } from '../facts/condition-of.ts';
+import { nodeOf } from '../facts/derive.ts';
+import { isDrained } from '../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { othersThan } from '../facts/group-facts.ts';
+import { programsOf } from '../facts/programs/rolling-out.ts';
+import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
+import { whyNotTakeOver } from '../primary/candidate.ts';
+import { askedInstead } from '../primary/request.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { whyNoGate } from '../report/warm-findings.ts';
+
+const primaryOf = (group: GroupFacts): NodeFacts => nodeOf(group, group.status.currentPrimary ?? '');
+
+/** Drained nodes have no waiting programs. They load the new code when they are undrained. */
+const standbysOf = (group: GroupFacts): NodeFacts[] =>
+  othersThan(group.nodes, primaryOf(group)).filter((node) => !isDrained(group, node));
+
+/** Every standby is restarted first, so that no failover can go back to the previous code once the new one runs. */
+export function plannedSteps(group: GroupFacts): RolloutStep[] {
+  const { spec } = group;
+  const from = primaryOf(group).name;
+  const standbys = standbysOf(group).map(({ name }) => name);
+  const to = standbys.find((name) => name === spec.primary) ?? standbys[0];
+  if (to === undefined) return [];
+  const hasChecks = spec.units.some(({ check }) => check !== undefined);
+  const load = (node: string): RolloutStep[] => [
+    { step: 'Load', node },
+    ...(hasChecks ? [{ step: 'Check' as const, node }] : []),
+  ];
+  return [
+    ...standbys.flatMap((node): RolloutStep[] => [{ step: 'Stop', node }, ...load(node)]),
+    { step: 'Switchover', node: to },
+    // The switchover has stopped the programs there.
+    ...load(from),
+    { step: 'Switchover', node: from },
+  ];
+}
+
+const isNotPaused: Check<GroupFacts> = (group) => (group.spec.paused ? pausedFinding(group) : undefined);
+
+const programsAreWarm: Check<GroupFacts> = ({ spec }) => {
+  const programs = programsOf(spec);
+  if (programs.length === 0)
+    return { reason: Reason.NoUnits, message: 'The group has no programs (spec.units).' };
+  const cold = programs.filter(({ standby }) => standby !== 'Warm').map(({ name }) => name);
+  if (cold.length === 0) return undefined;
+  const message = `Every program needs standby: Warm, so that it can load before the running one stops. Cold: ${cold.join(', ')}. See "Warm standby" in docs/programs.md.`;
+  return { reason: Reason.UnitNotWarm, message };
+};
+
+const nothingIsHeld: Check<GroupFacts> = (group) =>
+  operatorRequests(group).find(({ reason }) => reason === Reason.UnitHeld);
+
+const noOtherRequest: Check<GroupFacts> = (group) => {
+  const { spec, status } = group;
+  const isEdited = spec.primary !== (status.lastRequestedPrimary ?? spec.primary);
+  return isEdited || askedInstead(group, status.currentPrimary ?? spec.primary) !== undefined
+    ? { reason: Reason.SwitchoverInProgress, message: `${spec.primary} was requested as the primary.` }
+    : undefined;
+};
+
+/** These refuse a rollout, and also stop an open one. */
+export const lastingChecks: readonly Check<GroupFacts>[] = [
+  isNotPaused,
+  programsAreWarm,
+  nothingIsHeld,
+  noOtherRequest,
+];
+
+const nothingElseRuns: Check<GroupFacts> = ({ status }) => {
+  const running = [
+    [status.rollouts?.open, Reason.RolloutInProgress, 'Another rollout'],
+    [status.drills?.open, Reason.DrillInProgress, 'A drill'],
+    [status.restores?.open, Reason.RestoreInProgress, 'A restore'],
+    [status.transition, Reason.SwitchoverInProgress, 'A change of primary'],
+  ] as const;
+  const [, reason, what] = running.find(([open]) => open !== undefined) ?? [];
+  return reason && { reason, message: `${what} is in progress. Try again when it has finished.` };
+};
+
+/** A drained third node may be off, and the new code may be the fix for a hang. */
+const tolerated: readonly string[] = [Reason.NodeDrained, Reason.ProgramHung];
+
+/** FailoverReady is not required: after a failed rollout it is False until the next one has loaded the fix. */
+const groupIsReady: Check<GroupFacts> = ({ status }) => {
+  const ready = conditionOf(status, 'Ready');
+  if (ready === undefined)
+    return { reason: Reason.NoPrimaryKnown, message: 'The controller has not observed the group yet.' };
+  if (ready.status === 'True' || tolerated.includes(ready.reason)) return undefined;
+  return { reason: ready.reason as Reason, message: ready.message };
+};
+
+const hasNodes: Check<GroupFacts> = (group) =>
+  isDrained(group, primaryOf(group)) || standbysOf(group).length === 0
+    ? (operatorRequests(group).find(({ reason }) => reason === Reason.NodeDrained) ?? {
+        reason: Reason.NoReplica,
+        message: 'The group has no standby.',
+      })
+    : undefined;
+
+const standbysCanTakeOver: Check<GroupFacts> = (group) =>
+  firstAmong(standbysOf(group), (node) =>
+    whyNotTakeOver({ group, node, from: primaryOf(group), planned: true }),
+  );
+
+const gatesWork: Check<GroupFacts> = (group) =>
+  firstAmong([...standbysOf(group), primaryOf(group)], (node) => whyNoGate(group, node));
+
+/** Why no rollout may begin now. */
+export const whyNoRollout = (group: GroupFacts): Finding | undefined =>
+  firstFinding(
+    [...lastingChecks, nothingElseRuns, groupIsReady, hasNodes, standbysCanTakeOver, gatesWork],
+    group,
+  );
