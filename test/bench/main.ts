@@ -131,7 +131,7 @@ function program(): Command {
   bench
     .command('warm')
     .description('how long programs that load for a while are gone, with and without a warm standby (root)')
-    .option('--runs <number>', 'switchovers, and as many kills of Redis', positiveInteger, 10)
+    .option('--runs <number>', 'switchovers, and as many kills of Redis and rollouts', positiveInteger, 10)
     .option('--load-seconds <number>', 'how long a program loads', positiveInteger, 15)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { runs: number; loadSeconds: number; json?: boolean }) =>

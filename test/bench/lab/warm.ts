@@ -1,11 +1,12 @@
-import type { Status } from '../../../crd/status.ts';
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import type { NodeName } from '../../e2e/scenarios/group-document.ts';
-import { nodeNames, redisUnit, units } from '../../e2e/scenarios/group-document.ts';
+import { redisUnit } from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
-import { arrivedGap, inLab, onStage, other, runningAfter, type Seen, tally } from './lab-stage.ts';
+import { arrivedGap, inLab, onStage, other, type Seen, tally } from './lab-stage.ts';
+import { benchRollouts, type RolloutFigures } from './rollouts.ts';
+import { ready, startSlowPrograms, type Terms } from './slow-programs.ts';
 
 interface WarmFigures extends Seen {
   readonly runs: number;
@@ -18,10 +19,10 @@ interface WarmFigures extends Seen {
 export interface WarmResult {
   readonly bench: 'warm';
   readonly loadSeconds: number;
-  readonly contenders: Readonly<Record<'warm' | 'cold', WarmFigures>>;
+  readonly contenders: Readonly<Record<'warm' | 'cold', WarmFigures> & { rollout: RolloutFigures }>;
 }
 
-/** Programs that take long to load: how long they are gone, with and without a warm standby. */
+/** Programs that take long to load: how long they are gone, with and without a warm standby, and in a rollout. */
 export async function benchWarm(
   runs: number,
   loadSeconds: number,
@@ -32,26 +33,16 @@ export async function benchWarm(
     progress(`warm: ${JSON.stringify(warm)}`);
     const cold = await contend(lab, 'Cold', { runs, loadSeconds });
     progress(`cold: ${JSON.stringify(cold)}`);
-    return { bench: 'warm', loadSeconds, contenders: { warm, cold } };
+    const rollout = await benchRollouts(lab, { runs, loadSeconds });
+    progress(`rollout: ${JSON.stringify(rollout)}`);
+    return { bench: 'warm', loadSeconds, contenders: { warm, cold, rollout } };
   });
-}
-
-interface Terms {
-  readonly runs: number;
-  readonly loadSeconds: number;
 }
 
 function contend(lab: Lab, standby: 'Warm' | 'Cold', { runs, loadSeconds }: Terms): Promise<WarmFigures> {
   const group = { user: 'understudy', unit: { standby }, switchover: { trialSeconds: 1 } };
   return onStage(lab, group, async (stage) => {
-    for (const node of nodeNames)
-      for (const unit of units)
-        await stage.dropIn(node, unit, `[Service]\nEnvironment=LOAD_SECONDS=${loadSeconds}\n`);
-    await stage.install();
-    await stage.keepRedisDown();
-    stage.startController();
-    await stage.settled('ct100');
-    await stage.startWriters();
+    await startSlowPrograms(stage, loadSeconds);
     const [planned, killed]: [number[], number[]] = [[], []];
     let primary: NodeName = 'ct100';
     for (let run = 0; run < 2 * runs; run += 1) {
@@ -73,16 +64,4 @@ async function switchOver(stage: Stage, to: NodeName): Promise<number> {
   const sinceMs = monotonicMs();
   await stage.command('switchover', to);
   return sinceMs;
-}
-
-/** All is well, and each program does its work here; the warm ones wait on the other node. */
-async function ready(stage: Stage, primary: NodeName, standby: 'Warm' | 'Cold'): Promise<void> {
-  await stage.settled(primary);
-  await stage.written();
-  const wanted = standby === 'Warm' ? 'waiting' : 'stopped';
-  const isSo = ({ nodes }: Status): boolean =>
-    nodes?.find(({ name }) => name !== primary)?.units?.every(({ state }) => state === wanted) === true;
-  await stage.until(`the programs are ${wanted} on the standby`, isSo, 60_000);
-  // Those here have loaded: they give signs of life.
-  await runningAfter(stage.lab, primary, monotonicMs());
 }
