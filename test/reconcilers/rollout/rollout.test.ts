@@ -98,13 +98,33 @@ test('the failback policy does not return to programs that a stopped rollout has
   assert.match(group.condition('PrimaryAsRequested')?.message ?? '', /understudy failback$/);
 });
 
-test('a failover in the pass that begins a rollout ends it', async () => {
+test('another switchover in the pass that begins a rollout stops it', async () => {
   const stage = await RolloutStage.start();
-  const { group } = stage;
   stage.request();
-  endProcess(group.world.get('a'), 'crashed', group.world.now);
-  group.world.advance(1);
-  assert.match((await stage.result()).message, /^a failed/);
+  stage.group.world.host('a').leaving = 'waits';
+  assert.match((await stage.result()).message, /intervened \(NodeStopping\)/);
+});
+
+test('a stop that is lost is repeated, so the previous code does not take over', async () => {
+  const stage = await RolloutStage.start();
+  stage.request();
+  stage.group.meddling.unknowns.push({ node: 'b', applied: false });
+  assert.equal((await stage.result()).outcome, 'Completed');
+  assert.deepEqual(stage.faults, []);
+});
+
+test("the previous code's crashes and backoff do not count against the new code", async () => {
+  const stage = await RolloutStage.start();
+  const { world, meddling } = stage.group;
+  const end = world.now + 60_000;
+  await stage.until(() => {
+    for (const unit of stage.programsOn('b')) if (world.now - unit.since > 2_000) unit.state = 'failed';
+    return world.now > end && stage.programsOn('b').every(({ state }) => state === 'failed');
+  });
+  stage.request();
+  // The first start is lost, so the next probe still shows the last crash.
+  meddling.unknowns.push({ node: 'b', applied: false });
+  assert.equal((await stage.result()).outcome, 'Completed');
 });
 
 const defects: Readonly<Record<string, readonly [(stage: RolloutStage, node: string) => void, RegExp]>> = {
