@@ -73,6 +73,7 @@ export const Reason = {
   AdoptionInProgress: 'AdoptionInProgress',
   DrillInProgress: 'DrillInProgress',
   RestoreInProgress: 'RestoreInProgress',
+  RolloutInProgress: 'RolloutInProgress',
   PreservingData: 'PreservingData',
   PreserveImpossible: 'PreserveImpossible',
   SettingRefused: 'SettingRefused',
@@ -124,6 +125,7 @@ export const Reason = {
   ManualChangeUndone: 'ManualChangeUndone',
   SplitBrain: 'SplitBrain',
   UnitHeld: 'UnitHeld',
+  UnitNotWarm: 'UnitNotWarm',
   // differences between the nodes
   SettingsDiffer: 'SettingsDiffer',
   SettingsNotCompared: 'SettingsNotCompared',
@@ -160,6 +162,7 @@ export const Reason = {
   Restored: 'Restored',
   PutBack: 'PutBack',
   Drill: 'Drill',
+  Rollout: 'Rollout',
   // what became of it, for events
   SwitchoverStarted: 'SwitchoverStarted',
   SwitchoverCompleted: 'SwitchoverCompleted',
