@@ -6,7 +6,9 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 export function settledPrimary(choice: GroupChoice): Promise<string | undefined> {
   return withGroup(choice, async (access) => {
     const { status } = await access.record();
-    const isBusy = (status.transition ?? status.drills?.open ?? status.restores?.open) !== undefined;
+    const isBusy =
+      (status.transition ?? status.drills?.open ?? status.restores?.open ?? status.rollouts?.open) !==
+      undefined;
     return isBusy ? undefined : (status.currentPrimary ?? access.group.spec.primary);
   });
 }
@@ -17,6 +19,6 @@ export async function checkSettled(choice: GroupChoice): Promise<string> {
   if (primary !== undefined) return primary;
   throw new UnderstudyError(
     'EditFailed',
-    'A change of primary, drill or restore is in progress. Nothing was changed. Check: understudy status',
+    'A change of primary, drill, restore or rollout is in progress. Nothing was changed. Check: understudy status',
   );
 }
