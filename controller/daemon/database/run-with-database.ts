@@ -20,7 +20,7 @@ import { endSignal, exitOnFault } from '../own-process.ts';
 import type { RunOptions } from '../run-with-files.ts';
 import { StoreAlarm } from '../store-alarm.ts';
 import { LeaseProbe } from '../store-probes.ts';
-import { isDatabaseHere } from './database-host.ts';
+import { DatabaseWatch } from './database-watch.ts';
 import { type ContenderOptions, GroupContender } from './group-contender.ts';
 import { withoutLocalHosts } from './leader-nodes.ts';
 
@@ -70,7 +70,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   );
   const secrets = new FileSecrets({ folder: '/', env: process.env });
   const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => outage.problem });
-  const place = { hasDatabase: false, problem: 'not read yet' as string | undefined };
+  const watch = new DatabaseWatch(database, log);
   const note = (event: ControllerEvent): void => {
     directory.note(event);
     ports.note(event);
@@ -82,7 +82,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   const shared: ContenderOptions = {
     ...{ mirror, store, find, log, probeMs, identity, over, note },
     findingSources: await certificateFindings(options),
-    hasDatabase: () => place.hasDatabase,
+    hasDatabase: () => watch.isHere,
     onLook: (key, look) => ports.show(key, look),
     onElection: (event) => outage.note(event),
   };
@@ -90,16 +90,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     if (kind === 'spec') followGroups(contenders, shared);
     if (kind === 'status') directory.refresh(group);
   });
-  await mirror.start((fault) => {
-    if (fault?.message === place.problem || ending.signal.aborted) return;
-    place.problem = fault?.message;
-    if (fault !== undefined) return log.write('warn', 'database unavailable', { detail: fault.message });
-    log.write('info', 'database available');
-    isDatabaseHere(database).then(
-      (isHere) => Object.assign(place, { hasDatabase: isHere }),
-      () => Object.assign(place, { problem: 'not located yet' }),
-    );
-  });
+  await mirror.start((fault) => (ending.signal.aborted ? undefined : watch.note(fault)));
   log.write('info', 'started', {
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { withTable } from '../../../../controller/access/database/database-view.ts';
-import { isDatabaseHere } from '../../../../controller/daemon/database/database-host.ts';
+import { isDatabaseHere } from '../../../../controller/daemon/database/database-watch.ts';
 import { PostgresStore } from '../../../../controller/stores/postgres/postgres-store.ts';
 import { RowLease } from '../../../../controller/stores/postgres/row-lease.ts';
 import { deleteGroup } from '../../../../controller/stores/postgres/stored-groups.ts';

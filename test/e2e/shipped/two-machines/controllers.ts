@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../support/redis/until.ts';
 import { otherThan, type Site } from '../site.ts';
 
@@ -30,7 +31,11 @@ export async function leadFrom(site: Site, node: string, primary: string): Promi
     await site.on(other, 'systemctl stop understudy');
     await untilLeading(site, node);
     await site.on(other, 'systemctl start understudy');
-  } else await untilLeading(site, node);
+  } else {
+    await untilLeading(site, node);
+    // The usual case is a leader that has already probed the primary.
+    await delay(3_000);
+  }
   await until(
     `the controller on ${other} reaches both hosts`,
     async () => {
