@@ -21,9 +21,15 @@ const failures: readonly string[] = [
   'cutHost',
   'cutPeers',
   'kill',
+  'isolate',
+  'freezeMachine',
+  'killController',
+  'cutDatabase',
+  'databaseDown',
+  'databaseSlow',
 ];
 /** Events that may accompany a single failure. */
-const harmless: readonly string[] = ['lag', 'failedSave', 'request'];
+const harmless: readonly string[] = ['lag', 'failedSave', 'request', 'leadFrom', 'backUpDatabase'];
 
 /**
  * The rule `confirmed`: a write that reached a replica, as WAIT 1 confirms, survives any single failure. An episode lasts from

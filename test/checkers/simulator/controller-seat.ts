@@ -6,7 +6,7 @@ import { Controller } from '../../../controller/loop/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RestoreWork } from '../../../controller/restore/restore-work.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
-import type { Election, Term } from './election.ts';
+import type { Term } from './election.ts';
 import type { Network } from './network.ts';
 import type { RedisCommands } from './redis-commands.ts';
 import { redisPort } from './redis-commands.ts';
@@ -15,6 +15,12 @@ import { SimFencePort, SimHostPort } from './sim-host-port.ts';
 import { SimProcess } from './sim-process.ts';
 import { SimRedisPort } from './sim-redis-port.ts';
 import type { SimStore } from './sim-store.ts';
+
+interface SeatElection {
+  look(): void;
+  release(seat: ControllerSeat, successor?: SimProcess): void;
+  died(seat: ControllerSeat): void;
+}
 
 /** What a seat needs of the simulation around it. */
 export interface SeatTerms {
@@ -28,7 +34,9 @@ export interface SeatTerms {
   /** Whether the machines of the nodes can be reached beside their Redis. */
   readonly hasHosts: boolean;
   /** Absent: it is the only controller and needs no lease. */
-  readonly election?: Election;
+  readonly election?: SeatElection;
+  /** The node on whose machine it runs. Absent: it has a machine of its own. */
+  readonly node?: string;
   readonly restoreWork?: (process: SimProcess) => RestoreWork;
   readonly tell: (seat: string, event: ControllerEvent) => void;
   readonly note: (words: string) => void;
@@ -46,11 +54,17 @@ export class ControllerSeat {
   #ports: SimRedisPort[] = [];
   /** Its process is up; it may be a standby. */
   isUp = false;
+  /** Its term is ending, and its last pass has not finished. */
+  isStopping = false;
 
   constructor(name: string, terms: SeatTerms) {
     this.name = name;
     this.#terms = terms;
     this.process = new SimProcess(name, terms.network.time);
+  }
+
+  get node(): string | undefined {
+    return this.#terms.node;
   }
 
   get leads(): boolean {
@@ -62,8 +76,10 @@ export class ControllerSeat {
   }
 
   start(): void {
-    const { network, election, note } = this.#terms;
+    const { network, election, note, node } = this.#terms;
     if (this.isUp) return;
+    const machine = node === undefined ? undefined : network.stage.machine(node);
+    if (machine !== undefined && (!machine.powered || machine.leaving !== undefined)) return;
     note(`${this.name}: started`);
     const process = new SimProcess(this.name, network.time);
     process.onKilled = () => this.#killed();
@@ -94,17 +110,18 @@ export class ControllerSeat {
     void this.#end();
   }
 
-  /** Ends by itself, as on SIGTERM, and gives the lease back. */
-  stepDown(): void {
+  /** Ends by itself, as on SIGTERM, and gives the lease back. With a successor, only its term ends. */
+  stepDown(successor?: SimProcess): void {
     const controller = this.#controller;
     if (controller === undefined || this.process.isFrozen) return;
-    this.#terms.note(`${this.name}: told to end`);
+    if (successor === undefined) this.#terms.note(`${this.name}: told to end`);
     const term = this.#term;
     void this.#end().then(() => {
       if (term !== undefined) {
         term.isOver = true;
         this.#term = undefined;
-        this.#terms.election?.release(this);
+        if (successor !== undefined) this.#terms.watcher.deposed(this.name);
+        this.#terms.election?.release(this, successor);
       } else this.process.kill();
     });
   }
@@ -112,7 +129,11 @@ export class ControllerSeat {
   async #end(): Promise<void> {
     const controller = this.#controller;
     this.#controller = undefined;
+    if (controller !== undefined) this.isStopping = true;
+    // On a node, a term may end between two events. This empty one lets it finish before time moves on.
+    if (this.node !== undefined) this.#terms.network.time.after(0, () => undefined);
     await controller?.stop();
+    if (controller !== undefined) this.isStopping = false;
   }
 
   #begin(leadership: Leadership | undefined): void {
@@ -163,6 +184,7 @@ export class ControllerSeat {
     this.#terms.note(`${this.name}: killed`);
     this.#terms.watcher.died(this.name);
     this.isUp = false;
+    this.isStopping = false;
     this.#controller = undefined;
     this.#term = undefined;
     for (const port of this.#ports.splice(0)) port.abandon();

@@ -1,3 +1,4 @@
+import type { ElectionTimes } from '../../../controller/leadership/election.ts';
 import type { Leadership } from '../../../controller/leadership/leadership.ts';
 import type { SimTime } from './sim-time.ts';
 
@@ -5,6 +6,8 @@ import type { SimTime } from './sim-time.ts';
 const leaseMs = 15_000;
 const renewDeadlineMs = 10_000;
 const retryMs = 2_000;
+
+type TermTimes = Pick<ElectionTimes, 'leaseMs' | 'retryMs'>;
 
 /** One that contends for the lease. */
 export interface Contender {
@@ -19,27 +22,34 @@ export interface Contender {
 /** A time of leading. Renewals are not played one by one: they are where they would have been. */
 export class Term implements Leadership {
   readonly #time: SimTime;
+  readonly #times: TermTimes;
   readonly #begunAt: number;
   /** Set while nothing can be renewed: when the last renewal was. */
   #stoppedAt: number | undefined;
   isOver = false;
 
-  constructor(time: SimTime) {
+  constructor(time: SimTime, times: TermTimes = { leaseMs, retryMs }, begunAt = time.now) {
     this.#time = time;
-    this.#begunAt = time.now;
+    this.#times = times;
+    this.#begunAt = begunAt;
+  }
+
+  get isRenewed(): boolean {
+    return this.#stoppedAt === undefined;
   }
 
   get renewedAt(): number {
     if (this.#stoppedAt !== undefined) return this.#stoppedAt;
-    return this.#begunAt + Math.floor((this.#time.now - this.#begunAt) / retryMs) * retryMs;
+    const everyMs = this.#times.retryMs;
+    return this.#begunAt + Math.floor((this.#time.now - this.#begunAt) / everyMs) * everyMs;
   }
 
   leftMs(): number {
-    return this.isOver ? 0 : Math.max(0, leaseMs - (this.#time.now - this.renewedAt));
+    return this.isOver ? 0 : Math.max(0, this.#times.leaseMs - (this.#time.now - this.renewedAt));
   }
 
-  interrupt(): void {
-    this.#stoppedAt ??= this.renewedAt;
+  interrupt(renewedAt = this.renewedAt): void {
+    this.#stoppedAt ??= renewedAt;
   }
 
   resume(): void {

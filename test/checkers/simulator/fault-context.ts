@@ -2,6 +2,7 @@ import type { Chance } from './chance.ts';
 import type { ControllerSeat } from './controller-seat.ts';
 import type { Judge } from './judge.ts';
 import type { Network } from './network.ts';
+import type { NodeControllers } from './node-controllers.ts';
 import type { SimStore } from './sim-store.ts';
 import type { Stage } from './stage.ts';
 
@@ -13,6 +14,8 @@ export interface FaultTerms {
   readonly store: SimStore;
   readonly judge: Judge;
   readonly seats: readonly ControllerSeat[];
+  /** Set if the controllers run on the nodes. */
+  readonly onNodes?: NodeControllers | undefined;
   readonly note: (words: string) => void;
 }
 
@@ -61,12 +64,22 @@ export class FaultContext {
     return this.#lasts !== undefined;
   }
 
+  /** How long (ms) the scenario's fault lasts. */
+  get playedMs(): number | undefined {
+    return this.#lasts?.();
+  }
+
+  get onNodes(): NodeControllers | undefined {
+    return this.#terms.onNodes;
+  }
+
   get isMended(): boolean {
     return this.#repairs.due.size === 0;
   }
 
   note(words: string): void {
     this.#note(`* ${words}`);
+    this.onNodes?.rules.disturbed();
   }
 
   /** The same context, but every fault lasts that long (ms). */

@@ -5,6 +5,7 @@ import { FaultContext } from './fault-context.ts';
 import type { FaultKind } from './faults.ts';
 import { faultsUnder } from './faults.ts';
 import { start } from './node-faults.ts';
+import { placementFaultKinds } from './placement-faults.ts';
 import type { ScenarioEvent } from './scenario.ts';
 
 /** Kinds that only scenarios use, or that are drawn apart: another kind in the draw would change every seed. */
@@ -35,7 +36,8 @@ export class FaultSchedule {
     this.#mistakes = terms.mistakes;
     this.#faults = faultsUnder(context);
     const { chance } = terms;
-    const drawn = Object.entries(this.#faults).filter(([kind]) => !onlyInScenarios.includes(kind));
+    const excluded = [...onlyInScenarios, ...(terms.onNodes === undefined ? placementFaultKinds : [])];
+    const drawn = Object.entries(this.#faults).filter(([kind]) => !excluded.includes(kind));
     const chosen = drawn.flatMap(([kind]) =>
       chance.happens(0.35) ? [] : Array<FaultKind>(1 + chance.below(4)).fill(kind as FaultKind),
     );
@@ -126,6 +128,7 @@ export class FaultSchedule {
 
   #count(kind: FaultKind): void {
     this.faults += 1;
+    this.#context.onNodes?.rules.disturbed();
     this.#context.judge.confirmed.beforeFault(kind, this.#context.isMended);
   }
 }

@@ -10,6 +10,7 @@ import type { MaintenanceKind } from './maintenance.ts';
 import { maintenance } from './maintenance.ts';
 import type { NodeFaultKind } from './node-faults.ts';
 import { nodeFaults } from './node-faults.ts';
+import { type PlacementFaultKind, placementFaults } from './placement-faults.ts';
 import type { SuccessionKind } from './successions.ts';
 import { successions } from './successions.ts';
 import type { WireFaultKind } from './wire-faults.ts';
@@ -23,6 +24,7 @@ export type FaultKind =
   | NodeFaultKind
   | WireFaultKind
   | ControllerFaultKind
+  | PlacementFaultKind
   | EditKind;
 
 export function faultsUnder(context: FaultContext): Readonly<Record<FaultKind, Fault>> {
@@ -35,5 +37,6 @@ export function faultsUnder(context: FaultContext): Readonly<Record<FaultKind, F
     ...controllerFaults(context),
     ...edits(context),
     ...dataFaults(context),
+    ...placementFaults(context),
   };
 }

@@ -37,6 +37,8 @@ export const rules = [
   'silentLoss',
   'wiped',
   'churn',
+  'leaderless',
+  'flapping',
 ] as const;
 
 export interface Violation {

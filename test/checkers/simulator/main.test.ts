@@ -16,6 +16,7 @@ for (const args of [
   '--seeds 2 --seed 1',
   '--seed abc',
   '--from 3',
+  '--placement elsewhere',
   '--sedes 3',
   'stray',
 ])

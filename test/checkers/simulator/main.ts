@@ -6,14 +6,16 @@ import {
   wholeNumber,
 } from '../../support/world/checker-arguments.ts';
 import { runSeeds } from './run-seeds.ts';
+import { type Placement, placements } from './setting.ts';
 import type { RunResult, Verdict } from './simulation.ts';
 import { Simulation } from './simulation.ts';
 import { Summary } from './summary.ts';
 
 const exitCodes: Readonly<Record<Verdict, number>> = { ok: 0, crash: 1, violation: 2, notConverged: 3 };
 
-const usage = `npm run simulate -- [--seed N [--verbose]] [--seeds COUNT [--from N]] [--hours H] [--workers W] [--except RULE]… [--json]
+const usage = `npm run simulate -- [--seed N [--verbose]] [--seeds COUNT [--from N]] [--hours H] [--workers W] [--placement apart|nodes] [--except RULE]… [--json]
 Runs the production controller on a simulated clock, network and nodes.
+--placement: controllers run on machines of their own, or one on each node. By default, a fifth of the seeds use the nodes.
 --except: goes on when this rule is broken.
 Exit codes: 0 well, 1 a crash of production code, 2 a safety violation, 3 not converged, 64 wrong arguments.`;
 
@@ -22,6 +24,7 @@ interface Terms {
   readonly json: boolean;
   readonly verbose: boolean;
   readonly except: readonly string[];
+  readonly placement: Placement | undefined;
 }
 
 interface Range {
@@ -40,6 +43,7 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
     hours: { type: 'string' },
     workers: { type: 'string' },
     except: { type: 'string', multiple: true },
+    placement: { type: 'string' },
     json: { type: 'boolean' },
     verbose: { type: 'boolean' },
     help: { type: 'boolean' },
@@ -60,6 +64,8 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
   if (seeds === undefined && (from ?? workers) !== undefined)
     throw new UsageError('--from and --workers go with --seeds');
   if (seeds !== undefined && verbose) throw new UsageError('--verbose goes with --seed');
+  const placement = placements.find((one) => one === values.placement);
+  if (placement !== values.placement) throw new UsageError(`--placement must be ${placements.join(' or ')}`);
   const range: Range | undefined =
     seeds === undefined
       ? undefined
@@ -76,22 +82,33 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
     json,
     verbose,
     except,
+    placement,
   };
   return { help, terms, seed: wholeNumber('--seed', seed, anySeed), range };
 }
 
-function tellFailure({ seed, verdict, why, recent }: RunResult, hours: number): void {
+function tellFailure({ seed, verdict, why, recent }: RunResult, { hours, placement }: Terms): void {
+  const placed = placement === undefined ? '' : ` --placement ${placement}`;
   console.error(`seed ${seed}: ${verdict}`);
   for (const line of recent) console.error(`  ${line}`);
   console.error(`  ${why}`);
-  console.error(`  again, to the letter: npm run simulate -- --seed ${seed} --hours ${hours} --verbose`);
+  console.error(
+    `  again, to the letter: npm run simulate -- --seed ${seed} --hours ${hours}${placed} --verbose`,
+  );
 }
 
-async function oneSeed(seed: number, { hours, json, verbose, except }: Terms): Promise<number> {
+async function oneSeed(seed: number, terms: Terms): Promise<number> {
+  const { hours, json, verbose, except, placement } = terms;
   // What is told on the way is no part of the document.
   const line = json ? console.error : console.log;
-  const result = await new Simulation({ seed, hours, except, ...(verbose ? { tell: line } : {}) }).run();
-  if (result.verdict !== 'ok') tellFailure(result, hours);
+  const result = await new Simulation({
+    seed,
+    hours,
+    except,
+    placement,
+    ...(verbose ? { tell: line } : {}),
+  }).run();
+  if (result.verdict !== 'ok') tellFailure(result, terms);
   const { recent: _told, ...rest } = result;
   console.log(
     json
@@ -101,12 +118,13 @@ async function oneSeed(seed: number, { hours, json, verbose, except }: Terms): P
   return exitCodes[result.verdict];
 }
 
-async function manySeeds(range: Range, { hours, json, except }: Terms): Promise<number> {
+async function manySeeds(range: Range, terms: Terms): Promise<number> {
+  const { hours, json, except, placement } = terms;
   const summary = new Summary();
   const begun = performance.now();
-  await runSeeds({ ...range, hours, except }, (result) => {
+  await runSeeds({ ...range, hours, except, placement }, (result) => {
     summary.add(result);
-    if (result.verdict !== 'ok') tellFailure(result, hours);
+    if (result.verdict !== 'ok') tellFailure(result, terms);
     if (!json && summary.seeds % 50 === 0) console.error(`${summary.seeds} seeds`);
     return undefined;
   });

@@ -85,7 +85,7 @@ export function stop(context: FaultContext, name: string): void {
 
 const hangsIn = { nothing: 'hangs', command: 'works on one command', script: 'runs a script' } as const;
 
-function hangs(context: FaultContext, name: string, by: keyof typeof hangsIn): void {
+export function hangs(context: FaultContext, name: string, by: keyof typeof hangsIn): void {
   const server = context.stage.server(name);
   if (server.process !== 'running') return;
   context.note(`${name}'s Redis ${hangsIn[by]}`);

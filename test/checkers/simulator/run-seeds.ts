@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { Break } from './breaks.ts';
+import type { Placement } from './setting.ts';
 import type { RunResult } from './simulation.ts';
 import type { WorkerTerms } from './worker.ts';
 
@@ -12,6 +13,7 @@ export interface SeedRange {
   readonly workers?: number;
   readonly except?: readonly string[];
   readonly sabotage?: Pick<Break, 'file' | 'from' | 'to'>;
+  readonly placement?: Placement | undefined;
   readonly scenario?: string;
 }
 
@@ -25,7 +27,7 @@ export async function runSeeds(
   const end = first + count;
   const work = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      const workerData: WorkerTerms = { hours, except, sabotage, scenario };
+      const workerData: WorkerTerms = { hours, except, sabotage, scenario, placement: range.placement };
       const worker = new Worker(new URL('./worker.ts', import.meta.url), { workerData });
       const feed = (): void => {
         if (next >= end) {

@@ -9,18 +9,31 @@ export interface ScenarioEvent {
   readonly lasts?: number;
 }
 
+/** Limits on what happens between `from` and `until`. Times are in seconds, and downtimes are totals. */
+export interface Expected {
+  readonly from: number;
+  readonly until: number;
+  /** The node whose controller leads at `from`. */
+  readonly ledFrom: string;
+  readonly programsDown: number;
+  readonly writesDown: number;
+  readonly promotions: number;
+  readonly handOvers: number;
+}
+
 /** A short story of a group, told event by event; everything that it does not tell is drawn from the seed. */
 export interface Scenario {
   readonly name: string;
   readonly setting: Partial<Setting>;
   readonly minutes: number;
   /** The rule that was broken before the fault was mended, or another verdict. */
-  readonly foundAs: string;
+  readonly foundAs?: string;
   /** Production does not hold it yet: what is missing. */
   readonly missing?: string;
   /** So many orders to start or stop programs are explained by the events; more break the rule `unitOrders`. */
   readonly mostUnitOrders?: number;
   /** The node that leads when the faults stop; another one breaks the rule `leader`. */
   readonly leader?: string;
+  readonly expected?: Expected;
   readonly events: readonly ScenarioEvent[];
 }

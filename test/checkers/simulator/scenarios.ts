@@ -2,7 +2,7 @@ import { simAddressUnit } from '../../support/world/held-address.ts';
 import type { Scenario } from './scenario.ts';
 import type { Setting } from './setting.ts';
 
-const two: Partial<Setting> = {
+export const two: Partial<Setting> = {
   names: ['a', 'b'],
   units: ['bot-a.service'],
   hasHosts: true,

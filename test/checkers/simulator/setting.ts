@@ -3,6 +3,13 @@ import { simAddress, simAddressUnit } from '../../support/world/held-address.ts'
 import { simSpec } from '../../support/world/sim-group.ts';
 import { Chance } from './chance.ts';
 
+/** Where the controllers run: on machines of their own, or one on each node, with a database as the store. */
+export const placements = ['apart', 'nodes'] as const;
+export type Placement = (typeof placements)[number];
+
+export const placementOf = (seed: number): Placement =>
+  new Chance(seed, 'placement').happens(0.2) ? 'nodes' : 'apart';
+
 /** The properties of a simulated group before the first fault: drawn from a seed, or given by a scenario. */
 export interface Setting {
   readonly names: readonly string[];
@@ -17,6 +24,8 @@ export interface Setting {
   readonly cooldownSeconds: number;
   readonly maxLagBytes: number;
   readonly mode: 'Automatic' | 'Manual';
+  readonly placement: Placement;
+  /** How many run apart from the nodes. */
   readonly controllers: number;
   /** Nodes that another machine can switch off. */
   readonly fencedNodes: readonly string[];
@@ -39,7 +48,7 @@ export interface Setting {
   readonly messageFaults: number;
 }
 
-export function settingOf(seed: number): Setting {
+export function settingOf(seed: number, placement: Placement = 'apart'): Setting {
   const chance = new Chance(seed, 'setting');
   const names = ['a', 'b', 'c'].slice(0, chance.happens(0.6) ? 2 : 3);
   const units = ['bot-a.service', 'bot-b.service'].slice(0, 1 + chance.below(2));
@@ -54,7 +63,7 @@ export function settingOf(seed: number): Setting {
   const maxLagBytes = chance.happens(0.5) ? 1_000_000 : 1_000 + 2 * 40 * writesPerSecond;
   const fencedNodes = names.filter(() => chance.happens(0.4));
   const controllers = chance.happens(0.5) ? 2 : 1;
-  const hasHosts = chance.happens(0.85);
+  const hasHosts = chance.happens(0.85) || placement === 'nodes';
   // Mostly all alike; sometimes each as it was set up.
   const appendOnly = names.filter(
     chance.pick([() => false, () => false, () => true, () => chance.happens(0.5)] as const),
@@ -73,6 +82,7 @@ export function settingOf(seed: number): Setting {
     cooldownSeconds,
     maxLagBytes,
     mode: 'Automatic',
+    placement,
     controllers,
     fencedNodes,
     appendOnly,
@@ -108,5 +118,6 @@ export function specOf(setting: Setting): FailoverGroup['spec'] {
 export function describe(setting: Setting): string {
   const { names, units, hasHosts, leaseSeconds, controllers, writesPerSecond, fencedNodes } = setting;
   const hosts = hasHosts ? `${units.length} units, lease ${leaseSeconds} s` : 'no hosts';
-  return `${names.length} nodes, ${hosts}, ${controllers} controllers, ${writesPerSecond} writes/s, fences ${fencedNodes.join(' ') || 'none'}, message faults ${setting.messageFaults}`;
+  const placed = setting.placement === 'nodes' ? 'a controller on each' : `${controllers} controllers`;
+  return `${names.length} nodes, ${hosts}, ${placed}, ${writesPerSecond} writes/s, fences ${fencedNodes.join(' ') || 'none'}, message faults ${setting.messageFaults}`;
 }

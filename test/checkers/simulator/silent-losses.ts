@@ -128,7 +128,7 @@ export class SilentLosses {
   settled(): void {
     const { stage, store } = this.#bench;
     // Nobody can report anything while no controller runs or status takes no writes: the time to do so begins after that.
-    const canReport = this.#witnesses().leaders.length > 0 && !store.isFull && store.cutOff.size === 0;
+    const canReport = this.#witnesses().leaders.some((leader) => !store.isUnavailableTo(leader));
     if (!canReport) this.#writableSince = undefined;
     else if (this.#writableSince === undefined) {
       this.#writableSince = stage.now;

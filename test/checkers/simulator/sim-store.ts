@@ -11,6 +11,7 @@ type Spec = FailoverGroup['spec'];
 const done: Outcome = { kind: 'done' };
 const unavailable: Outcome = { kind: 'refused', reason: 'StoreUnavailable', message: 'no room' };
 const conflict: Outcome = { kind: 'refused', reason: 'Conflict', message: 'status changed since' };
+const notLeading: Outcome = { kind: 'refused', reason: 'NotLeading', message: 'the lease names another' };
 const unknown: Outcome = { kind: 'unknown', reason: 'OutcomeUnknown', message: 'no answer' };
 const writeTimeoutMs = 5_000;
 const newsMs = 20;
@@ -29,6 +30,10 @@ export class SimStore {
   hasMistake = false;
   /** It takes no writes: the disk is full. */
   isFull = false;
+  /** How long (ms) a request takes, on top of its way. */
+  delayMs = 0;
+  /** A database refuses the status of a process that its lease row does not name. */
+  mayWrite: (process: SimProcess) => boolean = () => true;
   /** Processes to which nothing gets through. */
   readonly cutOff = new Set<string>();
   /** Told of a record that took the place of the one that was there. */
@@ -39,6 +44,12 @@ export class SimStore {
   constructor(network: Network, spec: Spec) {
     this.network = network;
     this.spec = spec;
+  }
+
+  /** Whether that leader's status writes fail. With controllers on the nodes, a follower's link does not matter. */
+  isUnavailableTo(leader: string): boolean {
+    if (this.isFull) return true;
+    return this.network.stage.hasNodeControllers ? this.cutOff.has(leader) : this.cutOff.size > 0;
   }
 
   /** Whoever edits it corrects what was wrong. */
@@ -174,10 +185,12 @@ class Mirror implements StorePort {
       };
       const cancel = time.after(held + writeTimeoutMs, () => this.process.run(() => settle(unknown)));
       const late = fate === 'late' ? network.lateMs() : 0;
-      time.after(held + network.wayMs() + late, () => {
+      time.after(held + network.wayMs() + late + this.#store.delayMs, () => {
         if (cutOff.has(this.process.name) || (held > 0 && !this.process.isAlive)) return;
         if (fate === 'lost' && network.happens(0.5)) return;
-        const outcome = this.#store.take(status, version, this.process.name);
+        const outcome = this.#store.mayWrite(this.process)
+          ? this.#store.take(status, version, this.process.name)
+          : notLeading;
         const written = this.#store.version;
         this.process.carriedOut();
         if (fate === 'lost') return;

@@ -1,16 +1,18 @@
 import type { ControllerEvent } from '../../../controller/loop/controller.ts';
 import { Chance } from './chance.ts';
-import { ControllerSeat } from './controller-seat.ts';
+import { ControllerSeat, type SeatTerms } from './controller-seat.ts';
 import { Election } from './election.ts';
+import { expect } from './expectations.ts';
 import { FaultSchedule } from './fault-schedule.ts';
 import { Judge } from './judge.ts';
 import { Network } from './network.ts';
+import { NodeControllers } from './node-controllers.ts';
 import { answerQuestions, isAsking } from './operator.ts';
 import { RedisCommands } from './redis-commands.ts';
 import { conditionOf, movesBack, unrest } from './rest.ts';
 import type { Scenario } from './scenario.ts';
-import type { Setting } from './setting.ts';
-import { describe, settingOf, specOf } from './setting.ts';
+import type { Placement, Setting } from './setting.ts';
+import { describe, placementOf, settingOf, specOf } from './setting.ts';
 import { SimStore } from './sim-store.ts';
 import { SimTime } from './sim-time.ts';
 import { Stage } from './stage.ts';
@@ -42,6 +44,8 @@ export interface RunOptions {
   readonly hours: number;
   readonly tell?: (line: string) => void;
   readonly except?: readonly string[];
+  /** Absent: the scenario's, or drawn from the seed. */
+  readonly placement?: Placement | undefined;
   /** The faults of a scenario, in place of those drawn from the seed. */
   readonly scenario?: Scenario;
 }
@@ -73,6 +77,7 @@ export class Simulation {
   readonly #judge: Judge;
   readonly #schedule: FaultSchedule;
   readonly #seats: readonly ControllerSeat[];
+  readonly #onNodes: NodeControllers | undefined;
   #crash: unknown;
   #passes = 0;
   /** When a controller last decided otherwise than to do nothing. */
@@ -93,8 +98,8 @@ export class Simulation {
 
   constructor(options: RunOptions) {
     this.#options = options;
-    const { seed } = options;
-    const setting = { ...settingOf(seed), ...options.scenario?.setting };
+    const { seed, scenario, placement = scenario === undefined ? placementOf(seed) : 'apart' } = options;
+    const setting = { ...settingOf(seed, placement), ...scenario?.setting };
     this.#trace = new Trace(this.#time.now, options.tell);
     this.#stage = new Stage(setting, this.#time.now);
     this.#network = new Network(this.#time, this.#stage, new Chance(seed, 'network'), {
@@ -116,7 +121,10 @@ export class Simulation {
       except: options.except ?? [],
       note,
     });
-    this.#seats = this.#seatsOf(setting, note);
+    const terms = this.#seatTerms(setting, note);
+    if (setting.placement === 'nodes')
+      this.#onNodes = new NodeControllers(terms, this.#judge, new Chance(seed, 'election'));
+    this.#seats = this.#onNodes?.seats ?? this.#seatsApart(setting, terms);
     this.#schedule = new FaultSchedule({
       chance: new Chance(seed, 'schedule'),
       mistakes: new Chance(seed, 'mistakes'),
@@ -124,16 +132,15 @@ export class Simulation {
       store: this.#store,
       judge: this.#judge,
       seats: this.#seats,
+      onNodes: this.#onNodes,
       note,
     });
     note(`seed ${seed}: ${describe(setting)}`);
   }
 
-  #seatsOf(setting: Setting, note: (words: string) => void): ControllerSeat[] {
-    const names = ['@1', '@2'].slice(0, setting.controllers);
-    const election = names.length > 1 ? new Election(this.#time) : undefined;
+  #seatTerms(setting: Setting, note: (words: string) => void): SeatTerms {
     let ids = 0;
-    const terms = {
+    return {
       network: this.#network,
       store: this.#store,
       commands: new RedisCommands(this.#stage, this.#judge),
@@ -144,11 +151,15 @@ export class Simulation {
       },
       fencedNodes: new Set(setting.fencedNodes),
       hasHosts: setting.hasHosts,
-      ...(election === undefined ? {} : { election }),
       tell: (seat: string, event: ControllerEvent) => this.#told(seat, event),
       note,
     };
-    const seats = names.map((name) => new ControllerSeat(name, terms));
+  }
+
+  #seatsApart(setting: Setting, terms: SeatTerms): ControllerSeat[] {
+    const names = ['@1', '@2'].slice(0, setting.controllers);
+    const election = names.length > 1 ? new Election(this.#time) : undefined;
+    const seats = names.map((name) => new ControllerSeat(name, { ...terms, ...(election && { election }) }));
     if (election !== undefined) for (const seat of seats) election.join(seat);
     return seats;
   }
@@ -162,6 +173,13 @@ export class Simulation {
     // The first five minutes are calm: a group that is not up has nothing to fail.
     await this.#until(begun + 120_000);
     this.#network.isStormy = true;
+    if (scenario?.expected !== undefined)
+      expect(scenario.expected, {
+        time: this.#time,
+        stage: this.#stage,
+        judge: this.#judge,
+        seats: this.#seats,
+      });
     if (scenario === undefined) this.#schedule.begin();
     else this.#schedule.play(scenario.events);
     await this.#until(this.#time.now + hours * 3_600_000);
@@ -231,6 +249,7 @@ export class Simulation {
       const { observation } = event.situation;
       const { servers } = this.#stage;
       this.#judge.sights.looked(seat, observation, { at: observation.begunAt ?? this.#time.now, servers });
+      this.#onNodes?.observed(seat, observation);
       this.#isUnrecorded = event.decision.actions.some(({ kind }) => kind === 'record');
       if (event.decision.actions.length > 0) this.#stirs();
       else this.#idleAt = this.#time.now;
@@ -286,6 +305,7 @@ export class Simulation {
       this.#trace.mix(time.now);
       next.call();
       await settled();
+      this.#onNodes?.settled();
     }
   }
 

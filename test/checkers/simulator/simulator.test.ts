@@ -18,7 +18,7 @@ test('twenty seeds of a day each: no rule broken, and all at rest once the fault
   todo: missing.length === 0 ? false : missing.join('; '),
 }, async () => {
   const results: RunResult[] = [];
-  await runSeeds({ first: 1, count: mostSeeds, hours: day }, (result) => {
+  await runSeeds({ first: 1, count: mostSeeds, hours: day, placement: 'apart' }, (result) => {
     results.push(result);
     return undefined;
   });
@@ -63,7 +63,7 @@ for (const sabotage of breaks.filter(({ seeds }) => isProof || seeds === undefin
     // What else is not held yet must not end a seed before the break is found.
     const except = rules.filter((rule) => !sabotage.foundAs.includes(rule));
     await runSeeds(
-      { first: 1, count: sabotage.seeds ?? mostSeeds, hours: day, except, sabotage },
+      { first: 1, count: sabotage.seeds ?? mostSeeds, hours: day, except, sabotage, placement: 'apart' },
       (result) => {
         if (sabotage.foundAs.includes(result.rule ?? result.verdict)) found ??= result;
         return found === undefined ? undefined : 'enough';

@@ -67,6 +67,8 @@ export class Stage {
   writes = 0;
   now: number;
   #ids = 0;
+  /** The node on which each end of a controller is, if it runs on one. */
+  readonly #homes = new Map<string, string>();
 
   constructor(options: StageOptions, now: number) {
     this.options = options;
@@ -105,7 +107,22 @@ export class Stage {
     return found;
   }
 
+  /** The controller runs on that node: it always reaches it, and reaches the others only if that node does. */
+  place(controller: string, node: string): void {
+    this.#homes.set(controller, node).set(`${controller}/host`, node);
+  }
+
+  get hasNodeControllers(): boolean {
+    return this.#homes.size > 0;
+  }
+
   reaches(a: string, b: string): boolean {
+    const home = this.#homes.get(a);
+    if (home === undefined) return this.#isWhole(a, b);
+    return this.machine(home).powered && (home === b || (this.#isWhole(home, b) && this.#isWhole(a, b)));
+  }
+
+  #isWhole(a: string, b: string): boolean {
     return this.cuts.size === 0 || !this.cuts.has(a < b ? `${a}|${b}` : `${b}|${a}`);
   }
 
@@ -312,7 +329,7 @@ export class Stage {
     const source = this.servers.get(server.of);
     const isRefused = source?.process === 'loading' || this.now < server.linksAgainAt;
     if (this.now < server.stalledUntil) return;
-    if (source === undefined || !isThere(source) || isRefused) {
+    if (source === undefined || this.#hasClosedLinks(source) || isRefused) {
       this.#loseLink(server);
       return;
     }
@@ -327,6 +344,15 @@ export class Stage {
       return;
     }
     this.#sync(server, source, before);
+  }
+
+  /**
+   * A power cut closes no connection, so a replica's link stays up until it times out. That matters to a new leader, which has
+   * no earlier probe. With controllers apart, the link is modelled as closed.
+   */
+  #hasClosedLinks(source: Server): boolean {
+    const isCutDead = source.process === 'crashed' && !this.machine(source.name).powered;
+    return !isThere(source) && !(isCutDead && this.hasNodeControllers);
   }
 
   #sync(server: Server, source: Server, before: number): void {

@@ -101,7 +101,7 @@ export class Standstills {
     const primary = this.#primary();
     if (primary === undefined) return undefined;
     if (leader === undefined) return hasHosts ? undefined : this.#refusesForNobody(stage.server(primary));
-    if (store.isFull || store.cutOff.size > 0) return undefined;
+    if (store.isUnavailableTo(leader)) return undefined;
     if (store.spec.paused || store.spec.failover.mode === 'Manual') return undefined;
     if (this.#mayBePromoted(leader)) return undefined;
     const old = stage.server(primary);

@@ -49,6 +49,7 @@ function rebuild(context: FaultContext, from: 'an older backup of the record' | 
   judge.excuses.handsOnAt = stage.now;
   context.note(`the controllers are set up again with ${from}`);
   for (const seat of seats) seat.process.kill();
+  context.onNodes?.forgetCopies();
   store.restore(from === 'no record' ? {} : (context.chance.pick(store.backups) ?? {}));
   context.mendAfter(context.chance.scaled(10, 30_000), () => {
     for (const seat of seats) seat.start();
@@ -69,6 +70,7 @@ function overtakeChange(context: FaultContext): void {
   const startTime = isoTime(stage.now);
   const change = { kind: 'Switchover', step: 'StartUnits', cause: 'Requested' } as const;
   const transition = { ...change, from, to, epoch, fromEpoch: epoch - 1, startTime };
+  context.onNodes?.forgetCopies();
   store.restore({ ...store.status, epoch: epoch + 1, transition });
   context.mendAfter(1_000, () => {
     for (const seat of seats) seat.start();

@@ -32,6 +32,9 @@ export interface Tally {
   /** Losses told by estimate, and how many of them were too low. */
   estimates: number;
   lowEstimates: number;
+  /** Terms of controllers on the nodes, and how many the succession ended. */
+  terms: number;
+  handOvers: number;
 }
 
 export const freshTally = (): Tally => ({
@@ -56,4 +59,6 @@ export const freshTally = (): Tally => ({
   lossesJudged: 0,
   estimates: 0,
   lowEstimates: 0,
+  terms: 0,
+  handOvers: 0,
 });

@@ -70,6 +70,8 @@ function cut(context: FaultContext, name: string, ends: readonly Ends[]): void {
     context.note(`whole: ${words}`);
     for (const other of others) stage.cut(other, name, false);
     context.network.release(name);
+    // The node's own controller has messages for its peers.
+    if (stage.hasNodeControllers) for (const other of others) context.network.release(other);
   });
 }
 

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { nodeBreaks } from './node-breaks.ts';
+import { nodeScenarios } from './node-scenarios.ts';
+import { runSeeds } from './run-seeds.ts';
+import type { RunResult } from './simulation.ts';
+import { Simulation } from './simulation.ts';
+
+for (const scenario of nodeScenarios)
+  test(scenario.name, async () => {
+    const { verdict, why, recent } = await new Simulation({
+      seed: 1,
+      hours: scenario.minutes / 60,
+      scenario,
+    }).run();
+    assert.equal(verdict, 'ok', [...recent, why].join('\n'));
+  });
+
+for (const { name, scenario, foundAs, ...sabotage } of nodeBreaks)
+  test(`the rule ${foundAs} finds that ${name}`, async () => {
+    const { minutes } = nodeScenarios.find((one) => one.name === scenario) ?? assert.fail(scenario);
+    const results: RunResult[] = [];
+    await runSeeds({ first: 1, count: 1, hours: minutes / 60, scenario, sabotage }, (result) => {
+      results.push(result);
+      return 'enough';
+    });
+    assert.deepEqual(
+      results.map(({ rule }) => rule),
+      [foundAs],
+    );
+  });
+
+test('random faults with controllers on the nodes break no rule, and the seed replays exactly', async () => {
+  const run = (): Promise<RunResult> => new Simulation({ seed: 1, hours: 1, placement: 'nodes' }).run();
+  const result = await run();
+  assert.equal(result.verdict, 'ok', [...result.recent, result.why].join('\n'));
+  assert.ok(result.tally.handOvers > 1, 'the lease was hardly handed over');
+  assert.deepEqual(await run(), result);
+});
