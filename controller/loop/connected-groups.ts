@@ -42,6 +42,8 @@ export interface Connecting {
   readonly notifier?: NotifierPort;
   /** Default: the group's backup store. */
   readonly restoreWork?: RestoreWork;
+  /** What this process knows of a group before its first pass. Default: nothing. */
+  readonly firstMemory?: (now: number) => Memory;
   readonly clock: Clock;
   /** How often (ms) a group is checked when no event asks for it. */
   readonly probeMs: number;
@@ -190,7 +192,7 @@ export class ConnectedGroups {
         this.#options.onNews(key),
       ),
       status: known?.status ?? {},
-      memory: known?.memory ?? emptyMemory,
+      memory: known?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
       failures: 0,
       busy: 0,
       passes: known?.passes ?? 0,

@@ -5,6 +5,7 @@ import { connectGroups, controllerPrefix } from '../../connect-group.ts';
 import { Election, type ElectionEvent, type Term } from '../../leadership/election.ts';
 import { logElection } from '../../leadership/election-log.ts';
 import { ownNode } from '../../leadership/own-node.ts';
+import { ReplicaSightings } from '../../leadership/replica-sightings.ts';
 import { runTerm } from '../../leadership/run-term.ts';
 import { nodeElectionTimes, type Reach, reachOf, Succession } from '../../leadership/succession.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
@@ -53,6 +54,7 @@ export class GroupContender {
   readonly #options: ContenderOptions;
   readonly #secrets = new FileSecrets({ folder: '/', env: process.env }, process.env.RUNTIME_DIRECTORY);
   readonly #probe = new FollowerProbe(this.#secrets);
+  readonly #sightings = new ReplicaSightings();
   readonly #roster: Roster;
   #member: Member = { identity: '', reach: nowhere };
   #look: Look | undefined;
@@ -124,6 +126,7 @@ export class GroupContender {
       const look = await this.#probe.look(document, stored, this.#leadership === 'following');
       if (this.isLeading) return;
       this.#look = look;
+      this.#sightings.note(look.situation);
       this.#noteReach(reachOf(look.situation.observation));
       onLook(this.#key, look);
     } catch (cause) {
@@ -168,6 +171,7 @@ export class GroupContender {
     await runTerm(term, {
       ...{ secrets, commandTimeoutMs, probeMs, log },
       store: new PostgresStore(mirror, { group: key, identity }),
+      firstMemory: (now) => this.#sightings.memory(now),
       connect: expectingSilence(connect, seen),
       performTask: (task, context) => performTask(task, context, { over, hasPeers: true }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
@@ -175,6 +179,7 @@ export class GroupContender {
         // First, since clients wait for it.
         note(event);
         lines.note(event);
+        if (event.kind === 'decided') this.#sightings.note(event.situation);
         if (event.kind === 'decided') this.#noteReach(reachOf(event.situation.observation));
         else if (event.kind === 'fault' && !hasProbed) this.#noteReach(nowhere);
         hasProbed ||= event.kind === 'decided' || event.kind === 'fault';

@@ -36,6 +36,20 @@ const primaryLosesPower: Failure = {
   },
 };
 
+/** As when a container is stopped: the replica sees its link close, which says nothing of how long it had been silent. */
+const primaryKilled: Failure = {
+  name: 'primary killed with its sockets closed',
+  mayLoseWrites: true,
+  async play(site, { primary, standby }) {
+    await site.moves(standby, async () => {
+      await site.on(primary, 'systemctl kill -s STOP understudy; systemctl kill -s KILL redis-server');
+      await site.lab.kill(primary);
+    });
+    await site.lab.boot(primary);
+    await site.untilHealthy(standby);
+  },
+};
+
 const standbyLosesPower: Failure = {
   name: 'standby loses power',
   short: 'standby',
@@ -201,7 +215,7 @@ const leaderFrozen: Failure = {
 };
 
 const failures = [
-  ...[primaryLosesPower, standbyLosesPower, partition, primaryIsolated, standbyIsolated],
+  ...[primaryLosesPower, primaryKilled, standbyLosesPower, partition, primaryIsolated, standbyIsolated],
   ...[...outages, databaseRestarted, databaseRestored, databaseAndLeaderDown, leaderFrozen],
 ];
 
