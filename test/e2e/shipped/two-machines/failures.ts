@@ -28,7 +28,6 @@ async function unharmed(site: Site, primary: string, work: () => Promise<unknown
 const primaryLosesPower: Failure = {
   name: 'primary loses power',
   mayLoseWrites: true,
-  short: 'standby',
   async play(site, { primary, standby }) {
     await site.moves(standby, () => site.lab.kill(primary));
     await site.lab.boot(primary);
