@@ -2,22 +2,32 @@ import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
 import type { Answer, Command } from '../transport/connection.ts';
 import { textOf } from '../transport/connection.ts';
-import type { BesideInfo, InfoFields } from './info.ts';
+import type { BesideInfo, InfoField, InfoFields } from './info.ts';
 import { parseInfo, viewOfInfo } from './info.ts';
 
 /** The sections of INFO that such a look asks for. The others hardly change while a server runs, or matter little for seconds. */
 const moving = ['replication', 'persistence', 'keyspace'];
 
-/** The counters in `stats` are compared between nodes, so an old value is worse than none. */
-const notRecalled = [...moving, 'stats'];
+/** The fields of the other sections. The counters in `stats` are compared between nodes, so an old value is worse than none. */
+const recalled: readonly InfoField[] = [
+  'redis_version',
+  'valkey_version',
+  'redis_mode',
+  'server_mode',
+  'run_id',
+  'config_file',
+  'used_memory',
+  'maxmemory',
+  'mem_not_counted_for_evict',
+  'errorstat_OOM',
+  'connected_clients',
+];
 
 /** What a complete look has found. */
 interface Known {
   /** The connection, which ends with the server's process. */
   readonly over: object;
   readonly fields: InfoFields;
-  /** The fields that a brief look does not ask for. */
-  readonly resting: InfoFields;
   readonly beside: BesideInfo;
 }
 
@@ -29,9 +39,8 @@ export class BriefLook {
 
   #known: Known | undefined;
 
-  /** `info`: the answer that the fields are from. */
-  remember(known: Omit<Known, 'resting'>, info: string): void {
-    this.#known = { ...known, resting: parseInfo(withoutMoving(info)) };
+  remember(known: Known): void {
+    this.#known = known;
   }
 
   forget(): void {
@@ -48,9 +57,12 @@ export class BriefLook {
     if (known === undefined || answer === undefined) return undefined;
     if ('error' in answer) return viewOfErrorReply(answer.error);
     const fields = parseInfo(textOf(answer));
-    return isAsKnown(fields, known.fields)
-      ? viewOfInfo(new Map([...known.resting, ...fields]), known.beside)
-      : undefined;
+    if (!isAsKnown(fields, known.fields)) return undefined;
+    for (const name of recalled) {
+      const value = known.fields.get(name);
+      if (value !== undefined && !fields.has(name)) fields.set(name, value);
+    }
+    return viewOfInfo(fields, known.beside);
   }
 }
 
@@ -69,11 +81,3 @@ function isAsKnown(now: InfoFields, before: InfoFields): boolean {
   const hasLostReplica = Number(now.get('connected_slaves')) < Number(before.get('connected_slaves'));
   return isSame && isLinked && !hasLostReplica && now.has(onlyIfRefusing) === before.has(onlyIfRefusing);
 }
-
-/** The answer without the sections that are asked for again: a replica that has left must not stay in its list. */
-function withoutMoving(info: string): string {
-  const sections = info.split(/^(?=# )/m);
-  return sections.filter((text) => !notRecalled.includes(titleOf(text))).join('');
-}
-
-const titleOf = (section: string): string => /^# (\w+)/.exec(section)?.[1]?.toLowerCase() ?? '';

@@ -1,4 +1,9 @@
-import type { AttachedReplica, RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
+import type {
+  AttachedReplica,
+  RedisData,
+  RedisView,
+  ReplicaView,
+} from '../../../reconcilers/facts/observation.ts';
 
 /** The fields that this program reads. `slaveN` and `dbN` are read too. */
 const listed = [
@@ -45,7 +50,7 @@ const listed = [
   'aof_rewrite_in_progress',
 ] as const;
 
-type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
+export type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
 
 /**
  * INFO's `field:value` lines, with Redis's own names (https://redis.io/docs/latest/commands/info/). The type allows only
@@ -53,34 +58,16 @@ type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
  */
 export type InfoFields = ReadonlyMap<InfoField, string>;
 
-const wanted: ReadonlySet<string> = new Set(listed);
-/** A name's first letter and length in one number. Most unwanted lines can be skipped by it without reading their name. */
-const shapeOf = (initial: number, length: number): number => initial * 256 + length;
-const wantedShapes: ReadonlySet<number> = new Set(
-  [...wanted].map((name) => shapeOf(name.charCodeAt(0), name.length)),
-);
-const numbered = /^(?:slave|db)\d+$/;
-const isDigit = (character: number): boolean => character >= 0x30 && character <= 0x39;
-const carriageReturn = 0x0d;
+/** A regular expression runs as native code from the start, while a loop stays slow in a process that is mostly idle. */
+const wantedLine = new RegExp(`\\n(${listed.join('|')}|(?:slave|db)\\d+):([^\\r\\n]*)`, 'g');
 
-const isWanted = (name: string): name is InfoField => wanted.has(name) || numbered.test(name);
-
-/** Reads the listed fields. Every look brings about two hundred lines, and most of them are skipped. */
-export function parseInfo(text: string): InfoFields {
+/** Reads the listed fields. A complete probe brings about two hundred lines, and most of them are skipped. */
+export function parseInfo(text: string): Map<InfoField, string> {
   const fields = new Map<InfoField, string>();
-  for (let at = 0; at < text.length; ) {
-    const newline = text.indexOf('\n', at);
-    const next = newline === -1 ? text.length : newline + 1;
-    const colon = text.indexOf(':', at);
-    if (colon === -1) break;
-    const mayBeNumbered = isDigit(text.charCodeAt(colon - 1));
-    if (mayBeNumbered || wantedShapes.has(shapeOf(text.charCodeAt(at), colon - at))) {
-      const name = text.slice(at, colon);
-      const end = newline > at && text.charCodeAt(newline - 1) === carriageReturn ? newline - 1 : next;
-      if (isWanted(name)) fields.set(name, text.slice(colon + 1, end));
-    }
-    at = next;
-  }
+  // Redis starts with a section title.
+  const lines = text.startsWith('#') ? text : `\n${text}`;
+  for (let line = wantedLine.exec(lines); line !== null; line = wantedLine.exec(lines))
+    fields.set(line[1] as InfoField, line[2] ?? '');
   return fields;
 }
 
@@ -110,28 +97,66 @@ export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
   const runId = info.get('run_id');
   if (place === undefined || runId === undefined)
     return { state: 'unusable', detail: 'its INFO lacks the role, the run id or the replication offset' };
-  const { role, ...position } = place;
+  const data = dataOf(info, place, runId);
+  const replicas = place.role === 'primary' ? attachedReplicas(info) : [];
+  if (!Number.isFinite(data.persistentKeys) || replicas.some(isMalformed))
+    return { state: 'unusable', detail: 'its INFO has a malformed keyspace or replica line' };
+  const role = place.role === 'primary' ? { role: place.role, replicas } : replicaOf(info, syncing);
+  return Object.assign(data, beside, role);
+}
+
+/** A value under construction. Every probe builds a view, and assignments cost a fraction of conditional spreads. */
+type Draft<T> = { -readonly [Key in keyof T]: T[Key] };
+type InfoData = Draft<Omit<RedisData, keyof BesideInfo>> & { readonly state: 'answers' };
+type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
+
+function dataOf(info: InfoFields, { replicationId, offset }: Position, runId: string): InfoData {
+  const keys = countKeys(info);
+  const oom = info.get('errorstat_OOM');
+  const data: InfoData = {
+    state: 'answers',
+    runId,
+    replicationId,
+    offset,
+    keys,
+    persistentKeys: keys - countKeys(info, 'expires'),
+    clients: natural(info, 'connected_clients') ?? 0,
+    usedMemoryBytes: natural(info, 'used_memory') ?? 0,
+    uncountedMemoryBytes: natural(info, 'mem_not_counted_for_evict') ?? 0,
+    oomErrors: oom === undefined ? 0 : Number(partOf(oom, 'count') ?? 0),
+    // Redis refuses writes with MISCONF when one of these is not ok.
+    diskFailing:
+      (info.get('rdb_last_bgsave_status') ?? 'ok') !== 'ok' ||
+      (info.get('aof_last_write_status') ?? 'ok') !== 'ok',
+  };
   // Empty when the server was started without a config file.
   const configFile = info.get('config_file');
-  const file = configFile ? { configFile } : {};
-  const data = { ...position, ...history(info), ...sizes(info), ...version(info), ...file, ...beside, runId };
-  const replicas = role === 'primary' ? attachedReplicas(info) : [];
-  if (!Number.isFinite(data.persistentKeys) || replicas.some((one) => Object.values(one).some(Number.isNaN)))
-    return { state: 'unusable', detail: 'its INFO has a malformed keyspace or replica line' };
-  if (role === 'primary') return { state: 'answers', role, ...data, replicas };
-  const lastIoSeconds = natural(info, 'master_last_io_seconds_ago');
-  const linkDownSeconds = natural(info, 'master_link_down_since_seconds');
-  return {
-    state: 'answers',
-    role,
-    ...data,
+  if (configFile) data.configFile = configFile;
+  const maxMemoryBytes = natural(info, 'maxmemory');
+  if (maxMemoryBytes) data.maxMemoryBytes = maxMemoryBytes;
+  const errorReplies = natural(info, 'unexpected_error_replies');
+  if (errorReplies !== undefined) data.errorReplies = errorReplies;
+  const fullResyncs = natural(info, 'sync_full');
+  if (fullResyncs !== undefined) data.fullResyncs = fullResyncs;
+  if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
+  return Object.assign(data, version(info), history(info), appendOnlyFile(info));
+}
+
+function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
+  const replica: ReplicaData = {
+    role: 'replica',
     of: { host: info.get('master_host') ?? '', port: natural(info, 'master_port') ?? 0 },
     link: syncing ? 'syncing' : info.get('master_link_status') === 'up' ? 'up' : 'down',
-    ...backlog(info),
-    ...(lastIoSeconds !== undefined && { lastIoSeconds }),
-    ...(linkDownSeconds !== undefined && { linkDownSeconds }),
   };
+  const lastIoSeconds = natural(info, 'master_last_io_seconds_ago');
+  if (lastIoSeconds !== undefined) replica.lastIoSeconds = lastIoSeconds;
+  const linkDownSeconds = natural(info, 'master_link_down_since_seconds');
+  if (linkDownSeconds !== undefined) replica.linkDownSeconds = linkDownSeconds;
+  return Object.assign(replica, backlog(info));
 }
+
+const isMalformed = ({ port, offset, lagSeconds }: AttachedReplica): boolean =>
+  Number.isNaN(port) || Number.isNaN(offset) || Number.isNaN(lagSeconds);
 
 /** DEBUG RELOAD loads too, in a process that has accepted writes since its start. */
 function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
@@ -223,28 +248,6 @@ function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: n
   return { aofBytes: Math.max(0, aofBytes), aofBaseBytes };
 }
 
-function sizes(info: InfoFields) {
-  const fullResyncs = natural(info, 'sync_full');
-  const maxMemoryBytes = natural(info, 'maxmemory');
-  const oom = info.get('errorstat_OOM');
-  return {
-    clients: natural(info, 'connected_clients') ?? 0,
-    uncountedMemoryBytes: natural(info, 'mem_not_counted_for_evict') ?? 0,
-    oomErrors: oom === undefined ? 0 : Number(partOf(oom, 'count') ?? 0),
-    keys: countKeys(info),
-    usedMemoryBytes: natural(info, 'used_memory') ?? 0,
-    ...(maxMemoryBytes !== undefined && maxMemoryBytes > 0 && { maxMemoryBytes }),
-    ...contentsOfInfo(info),
-    ...(fullResyncs !== undefined && { fullResyncs }),
-    ...appendOnlyFile(info),
-    ...(info.get('rdb_bgsave_in_progress') === '1' && { isSaving: true }),
-    // Redis refuses writes with MISCONF when one of these is not ok.
-    diskFailing: (['rdb_last_bgsave_status', 'aof_last_write_status'] as const).some(
-      (field) => (info.get(field) ?? 'ok') !== 'ok',
-    ),
-  };
-}
-
 /** `db0:keys=12,expires=0,…`, one line for each database that holds a key. */
 export function countKeys(info: InfoFields, part: 'keys' | 'expires' = 'keys'): number {
   let keys = 0;
@@ -271,8 +274,10 @@ function attachedReplicas(info: InfoFields): AttachedReplica[] {
 
 /** The value of `name=` in a line of comma-separated parts. */
 function partOf(line: string, name: string): string | undefined {
-  const part = line.split(',').find((one) => one.startsWith(`${name}=`));
-  return part?.slice(name.length + 1);
+  const at = `,${line}`.indexOf(`,${name}=`);
+  if (at === -1) return undefined;
+  const end = line.indexOf(',', at);
+  return line.slice(at + name.length + 1, end === -1 ? line.length : end);
 }
 
 /** A whole number from 0; undefined when absent or negative (Redis says -1 for never). */

@@ -41,6 +41,8 @@ const asides: ReadonlySet<Command> = new Set([
   linkQuestion,
 ]);
 
+const briefOnly: readonly Command[] = [BriefLook.question];
+
 /** What else is known of a look when its answers are read. */
 interface LookTerms {
   readonly passwordAsked: boolean;
@@ -48,6 +50,13 @@ interface LookTerms {
   readonly password: RedisData['password'];
   /** `changes` when the server was asked. */
   readonly changes?: number;
+}
+
+interface ShownSettings {
+  /** The answers to CONFIG GET. */
+  readonly words: readonly string[];
+  readonly shown: ReadonlyMap<string, string>;
+  readonly config: Readonly<Record<string, string>>;
 }
 
 /** The questions of one look, sent in one round trip, and the view that the answers give. */
@@ -67,6 +76,7 @@ export class Look {
   #terseOver: object | undefined;
   #isLinkDown = false;
   #isInHandshake = false;
+  #shown: ShownSettings | undefined;
 
   constructor(managedSettings: readonly string[], password?: NodePassword, guard?: GuardProbe) {
     this.#guard = guard;
@@ -91,7 +101,7 @@ export class Look {
       ...(this.#isLinkDown ? [linkQuestion] : []),
     ];
     const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
-    if (isBrief) return [...optional, BriefLook.question];
+    if (isBrief) return optional.length === 0 ? briefOnly : [...optional, BriefLook.question];
     const guard = this.#guard?.commands(connection) ?? [];
     return [...optional, ...guard, ...(this.#terseOver === connection ? this.#terse : this.#plain)];
   }
@@ -116,6 +126,7 @@ export class Look {
 
   /** Reads the answers to the optional questions, and gives the other answers, for `view`. */
   settle(connection: object, commands: readonly Command[], answers: readonly Answer[]): readonly Answer[] {
+    if (commands === briefOnly) return answers;
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
     if (commands.includes(UserList.question)) this.#users.take(answerTo(UserList.question));
     const trials = CommandTrial.questions.map(answerTo);
@@ -140,12 +151,12 @@ export class Look {
     this.#brief.forget();
     if (fault !== undefined) return viewOfErrorReply(fault.error);
     const [info, subscribers, ...settings] = own;
-    const shown = shownSettings(settings);
+    const { shown, config } = this.#settingsIn(settings);
     const replicationLogin = login?.verdict(shown.get('masterauth'), shown.get('masteruser'));
     const beside: BesideInfo = {
       otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
       priority: Number(shown.get('replica-priority') ?? 0),
-      config: this.#config(shown),
+      config,
       ...modulesIn(textOf(info)),
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
       ...(replicationLogin === undefined ? {} : { replicationLogin }),
@@ -159,10 +170,21 @@ export class Look {
     const over = this.#terseOver;
     const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
     if (over !== undefined && isSteady && !this.#isRotating && changes === this.#changes)
-      this.#brief.remember({ over, fields, beside }, textOf(info));
+      this.#brief.remember({ over, fields, beside });
     const isReplica = view.state === 'answers' && view.role === 'replica';
     this.#isLinkDown = isReplica && view.link === 'down';
     return isReplica && this.#isLinkDown && this.#isInHandshake ? { ...view, isInHandshake: true } : view;
+  }
+
+  /** Settings rarely change, and comparing them is cheaper than building their tables again. */
+  #settingsIn(answers: readonly Answer[]): ShownSettings {
+    const words = answers.flatMap(list);
+    const known = this.#shown;
+    if (known?.words.length === words.length && known.words.every((word, at) => word === words[at]))
+      return known;
+    const shown = shownSettings(answers);
+    this.#shown = { words, shown, config: this.#config(shown) };
+    return this.#shown;
   }
 
   #config(shown: ReadonlyMap<string, string>): Record<string, string> {
