@@ -1,17 +1,22 @@
 import { createHash } from 'node:crypto';
-import { realpath, stat } from 'node:fs/promises';
+import { realpathSync, statSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
 
 const replyMs = 1_000;
 
-/** Abstract Unix sockets (unix(7)) for the path as given, and with its folder's links resolved. */
-async function addressesOf(path: string): Promise<string[]> {
-  const real = await stat(path)
-    .then(async (found) =>
-      found.isDirectory() ? realpath(path) : join(await realpath(dirname(path)), basename(path)),
-    )
-    .catch(() => resolve(path));
+/** The path with its folder's links resolved. Synchronous, like the check of the locks in that folder: it runs twice a second. */
+function realPathOf(path: string): string {
+  try {
+    if (statSync(path).isDirectory()) return realpathSync.native(path);
+    return join(realpathSync.native(dirname(path)), basename(path));
+  } catch {
+    return resolve(path);
+  }
+}
+
+/** Abstract Unix sockets (unix(7)) for the path as given, and for the real one. */
+function addressesOf(path: string, real: string = realPathOf(path)): string[] {
   return [...new Set([resolve(path), real])].map(
     (name) => `\0understudy:${createHash('sha256').update(name).digest('hex').slice(0, 32)}`,
   );
@@ -20,10 +25,14 @@ async function addressesOf(path: string): Promise<string[]> {
 /** Shows every local user that a controller runs, and where its state is. Not a lock: any user may listen there. */
 export class Announcement {
   readonly #servers = new Map<string, Server>();
+  #known: { readonly path: string; readonly real: string; readonly addresses: readonly string[] } | undefined;
 
   /** Call it again after a link in `path` may have changed. */
   async refresh(path: string, stateDir: string): Promise<void> {
-    const addresses = await addressesOf(path);
+    const real = realPathOf(path);
+    if (this.#known?.path !== path || this.#known.real !== real)
+      this.#known = { path, real, addresses: addressesOf(path, real) };
+    const { addresses } = this.#known;
     for (const [address, server] of this.#servers) {
       if (addresses.includes(address)) continue;
       server.close();
@@ -46,7 +55,7 @@ export class Announcement {
 }
 
 async function ask(path: string, event: 'connect' | 'data'): Promise<string | undefined> {
-  for (const address of await addressesOf(path)) {
+  for (const address of addressesOf(path)) {
     const socket = connect(address).setTimeout(replyMs);
     const reply = await new Promise<string | undefined>((done) => {
       socket.once(event, (data?: Buffer) => done(data?.toString() ?? ''));

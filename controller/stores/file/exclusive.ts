@@ -52,7 +52,7 @@ class Locks {
 
   holds(path: string): boolean {
     try {
-      return [...this.#held.values()].some((lock) => lock.isAt(path));
+      return this.#held.get(path)?.isAt(path) || [...this.#held.values()].some((lock) => lock.isAt(path));
     } catch {
       return false;
     }
@@ -97,7 +97,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
   const claims = await claimsOn(folder, [...overlapping.keys()]);
   const previous = new Set([...claims.map((one) => one.stateDir), ...(await knownStateDirs(folder))]);
   previous.delete(current);
-  const places = [current, usual ?? current, folder];
+  const places = new Set([current, usual ?? current, folder]);
   const locks = new Locks();
   const take = async (dir: string, claim?: Claim): Promise<boolean> => {
     if (dir !== folder) await mkdir(dir, { recursive: true });

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
@@ -17,6 +17,8 @@ const pollMs = 1_000;
 const movingMs = 10;
 /** A file that never stops changing delays the start by at most this many checks. */
 const maxStartChecks = 100;
+/** A group's own files are checked synchronously, so the event loop gets a turn after this many groups. */
+const groupsPerTurn = 20;
 
 /** A file whose document is not in force, and why. */
 export interface FileProblem {
@@ -190,8 +192,11 @@ export class FileStore implements StorePort {
     }
     for (const key of await this.#assign()) touched.add(key);
     const hasSkipped = this.#noteSkipped();
-    for (const [key, owner] of this.#owners) if ((await owner.refresh()) || hasSkipped) touched.add(key);
-    await this.#watch.follow(this.#watched());
+    for (const [index, [key, owner]] of [...this.#owners].entries()) {
+      if (index % groupsPerTurn === groupsPerTurn - 1) await turn();
+      if ((await owner.refresh()) || hasSkipped) touched.add(key);
+    }
+    await this.#watch.follow(this.#watched(), [...this.#files.values()].map(({ inode }) => inode).join());
     for (const key of touched) this.#onChange(key);
   }
 

@@ -13,13 +13,21 @@ export class FolderWatch {
   readonly #onMove: () => void;
   readonly #watchers = new Map<string, FSWatcher>();
   #isClosed = false;
+  /** What the watches were set up for. undefined: one is broken, or has reported a change that may have moved a link. */
+  #followed: string | undefined;
 
   constructor(onMove: () => void) {
     this.#onMove = onMove;
   }
 
-  /** Watches the folders of these paths and of their targets, and no others. */
-  async follow(paths: readonly string[]): Promise<void> {
+  /**
+   * Watches the folders of these paths and of their targets, and no others. Links are not resolved again while `targets`,
+   * which identifies the files behind them, stays the same.
+   */
+  async follow(paths: readonly string[], targets?: string): Promise<void> {
+    const wanted = `${paths.join('\0')}\0${targets}`;
+    if (targets !== undefined && wanted === this.#followed) return;
+    this.#followed = wanted;
     const folders = new Set<string>();
     for (const path of paths) {
       folders.add(dirname(path));
@@ -45,15 +53,19 @@ export class FolderWatch {
   #watch(folder: string): void {
     try {
       const watcher = watch(folder, (_event, name) => {
-        if (name === null || !ownFiles.test(basename(name))) this.#onMove();
+        if (name !== null && ownFiles.test(basename(name))) return;
+        this.#followed = undefined;
+        this.#onMove();
       });
       // A broken watch does no harm: polling finds the same changes, only later.
       watcher.on('error', () => {
         watcher.close();
         this.#watchers.delete(folder);
+        this.#followed = undefined;
       });
       this.#watchers.set(folder, watcher);
     } catch {
+      this.#followed = undefined;
       this.#watchers.delete(folder);
     }
   }

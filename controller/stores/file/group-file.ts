@@ -52,6 +52,11 @@ export class GroupFile {
     return this.#readFault ?? this.#problem;
   }
 
+  /** Changes when the file is replaced, or a link on the way to it gets another target. */
+  get inode(): bigint | undefined {
+    return this.#stamp?.inode;
+  }
+
   /** The file has just disappeared: it is being replaced, renamed or removed. */
   get isMissing(): boolean {
     return this.#missingSince !== undefined;

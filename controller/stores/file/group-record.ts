@@ -8,7 +8,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { clearDrafts, NotFlushed, writeDurably } from './durable-write.ts';
 import { newestRecord } from './newest-record.ts';
-import { stampOf } from './stamp.ts';
+import { stampNow } from './stamp.ts';
 import { serversOf } from './state-dir.ts';
 import type { StatusRecord } from './status-file.ts';
 import { readStatusFile, statusFileOf, unreadable, versionOnDisk, writeStatusFile } from './status-file.ts';
@@ -91,7 +91,7 @@ export class GroupRecord {
       const { status, revision } = this.#record;
       if (this.#isCarriedOver) await this.#write(status, this.#version);
       // Under the same revision the version stays, so a pass that is under way gets no conflict.
-      else if ((await stampOf(this.#path)) === 'missing') await this.#write(status, this.#version, revision);
+      else if (stampNow(this.#path) === 'missing') await this.#write(status, this.#version, revision);
       else if (this.#copy !== undefined) await this.#repairCopy(this.#copy).catch(() => undefined);
     });
   }
@@ -107,7 +107,7 @@ export class GroupRecord {
   }
 
   async #repairCopy(copy: string): Promise<void> {
-    const stamp = await stampOf(copy);
+    const stamp = stampNow(copy);
     if (stamp !== 'missing' && isDeepStrictEqual([stamp, this.#version], this.#copyStamp)) return;
     const text = await readFile(this.#path, 'utf8');
     if (text === (await readFile(copy, 'utf8').catch(() => ''))) this.#copyStamp = [stamp, this.#version];

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { type RequestPlace, readRequests, requestFilesOf, updateRequests } from './request-files.ts';
 import { applyOverlay, mergeOverlays, type Overlay, rebase } from './request-overlay.ts';
-import { stampOf } from './stamp.ts';
+import { stampNow } from './stamp.ts';
 
 /** The controller's view of one group's requests. It rewrites a copy that is missing or outdated. */
 export class GroupRequests {
@@ -27,7 +27,7 @@ export class GroupRequests {
 
   /** Returns whether anything changed. Never rejects. */
   async refresh(place: RequestPlace): Promise<boolean> {
-    const seen = [place.group, await Promise.all(requestFilesOf(place).map(stampOf))];
+    const seen = [place.group, requestFilesOf(place).map(stampNow)];
     if (isDeepStrictEqual(seen, this.#seen) && this.#damaged === undefined) return false;
     this.#seen = seen;
     const before = [this.#overlay, this.#damaged];

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 
 /** What changes whenever a file is written or replaced. */
@@ -12,6 +13,19 @@ export async function stampOf(file: string): Promise<Stamp | 'missing' | { reado
   try {
     const { ino, mtimeNs, size } = await stat(file, { bigint: true });
     return { inode: ino, modified: mtimeNs, size };
+  } catch (error) {
+    return isMissing(error) ? 'missing' : { fault: (error as Error).message };
+  }
+}
+
+/**
+ * `stampOf` without the thread pool, whose round trip costs far more than the call. Only for the folders of the controller's
+ * locks, which it checks synchronously anyway.
+ */
+export function stampNow(file: string): Stamp | 'missing' | { readonly fault: string } {
+  try {
+    const found = statSync(file, { bigint: true, throwIfNoEntry: false });
+    return found === undefined ? 'missing' : { inode: found.ino, modified: found.mtimeNs, size: found.size };
   } catch (error) {
     return isMissing(error) ? 'missing' : { fault: (error as Error).message };
   }

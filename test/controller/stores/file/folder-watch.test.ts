@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -22,4 +22,24 @@ test('a watch that is closed while it looks where to watch leaves nothing behind
   closed.close();
   await following;
   await until('nothing is watched', async () => watches() === 0);
+});
+
+test('a link is followed to its new target once the file behind it is another', async (context) => {
+  const root = await mkdtemp(join(tmpdir(), 'understudy-watch-'));
+  context.after(() => rm(root, { recursive: true, force: true }));
+  let moves = 0;
+  const watch = new FolderWatch(() => {
+    moves += 1;
+  });
+  context.after(() => watch.close());
+  const link = join(root, 'current');
+  for (const release of ['one', 'two']) {
+    await mkdir(join(root, release));
+    await writeFile(join(root, release, 'group.yaml'), '');
+    await rm(link, { force: true });
+    await symlink(release, link);
+    await watch.follow([join(link, 'group.yaml')], release);
+  }
+  await writeFile(join(root, 'two', 'group.yaml'), 'edited');
+  await until('the edit is reported', async () => moves > 0);
 });
