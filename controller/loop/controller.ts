@@ -4,6 +4,7 @@ import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
 import type { Observation } from '../../reconcilers/facts/observation.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
+import type { Decision } from '../../reconcilers/reconcile.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
@@ -17,7 +18,7 @@ import type { ConnectedGroup, Connecting } from './connected-groups.ts';
 import { ConnectedGroups, closeNode } from './connected-groups.ts';
 import { GroupOwners } from './group-owners.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
-import { batchedPhase, periodOf, untilPhase } from './probe-phase.ts';
+import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
 import type { KeepLeases, PassEvent } from './reconcile-pass.ts';
 import { reconcilePass } from './reconcile-pass.ts';
 import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';
@@ -87,7 +88,10 @@ export class Controller {
     this.#groups = new ConnectedGroups({
       ...options,
       onNews: (key) => this.#queue.add(key),
-      onLost: (key, node) => options.tell({ kind: 'lost', key, node }),
+      onLost: (key, node) => {
+        this.#queue.setFailing(key, true);
+        options.tell({ kind: 'lost', key, node });
+      },
     });
     this.#tasks = taskRunnerFor(options, this.#groups, (key) => this.#queue.add(key));
   }
@@ -161,7 +165,10 @@ export class Controller {
     const pass = held.passes;
     const { nodes, observer, programs, drills, backups } = held;
     const note = (event: PassEvent): void => {
-      if (event.kind === 'decided') held.passwordRefused = isRefused(event.situation.observation);
+      if (event.kind === 'decided') {
+        held.passwordRefused = isRefused(event.situation.observation);
+        this.#queue.setFailing(key, isFailing(event.decision));
+      }
       if (event.kind === 'acted' && event.action.kind === 'rehearse') programs.rehearsing(event.action.node);
       if (event.kind === 'acted' && event.action.kind === 'record')
         notifier?.recorded(key, event.outcome.kind === 'done');
@@ -201,13 +208,15 @@ export class Controller {
     if (held.failures > 0)
       this.#queue.addAfter(key, backoffMs(held.failures, firstBackoffMs, longestBackoffMs));
     else if (result === 'acted') this.#queue.add(key);
-    else this.#queue.addAfter(key, this.#untilNextLook(held, lookAgainInMs));
+    else this.#scheduleProbe(key, held, lookAgainInMs);
   }
 
-  #untilNextLook({ phase }: ConnectedGroup, lookAgainInMs?: number): number {
-    const periodMs = periodOf(this.#groups.count, this.#options.probeMs);
-    const batched = batchedPhase(phase, this.#groups.count);
-    return Math.min(lookAgainInMs ?? periodMs, untilPhase(batched, periodMs, this.#timers.now()));
+  #scheduleProbe(key: string, { phase }: ConnectedGroup, lookAgainInMs?: number): void {
+    const [{ count }, { probeMs }] = [this.#groups, this.#options];
+    const periodMs = periodOf(count, probeMs);
+    const dueInMs = untilPhase(batchedPhase(phase, count), periodMs, this.#timers.now());
+    if (lookAgainInMs !== undefined) this.#queue.addAfter(key, Math.min(lookAgainInMs, dueInMs));
+    else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), yieldOf(count, probeMs));
   }
 
   /** The group, once it can no longer vanish unnoticed. That must come before we leave anything on its nodes. */
@@ -302,6 +311,7 @@ export class Controller {
     }
     this.#retiring.delete(key);
     this.#owners.forget(key);
+    this.#queue.setFailing(key, false);
     this.#groups.release(key);
     this.#options.notifier?.forget(key);
     this.#options.tell({ kind: 'retired', key, unreached });
@@ -320,4 +330,9 @@ const reported = (sinks: Observation['sinks'] = {}): Pick<Observation, 'sinks'> 
 
 function isRefused({ nodes }: Observation): boolean {
   return nodes.some((node) => node.redis.state === 'unauthorised');
+}
+
+/** The primary is in doubt, or is being replaced. */
+function isFailing({ verdict: { analysis } }: Decision): boolean {
+  return analysis !== undefined && analysis.verdict !== 'alive';
 }

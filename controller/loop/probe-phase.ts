@@ -32,6 +32,14 @@ export function batchedPhase(phase: number, groups: number): number {
   return batches <= 1 ? phase : Math.floor(phase * batches) / batches;
 }
 
+/**
+ * How long (ms) a routine probe waits for groups that have just failed: not at all among a few groups, whose probes delay
+ * nothing, and at most a quarter of the interval, so that leases are still renewed in time.
+ */
+export function yieldOf(groups: number, probeMs: number): number {
+  return groups <= batchSize ? 0 : (Math.min(probeMs, 1_000) / 4) * Math.min(1, groups / groupsPerPeriod);
+}
+
 /** A timer may fire early by this part of a period without causing a second probe. */
 const tolerance = 0.1;
 

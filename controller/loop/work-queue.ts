@@ -1,6 +1,9 @@
 import type { Timers } from '../ports/timers.ts';
 import { processTimers } from '../time/process-timers.ts';
 
+/** A failure that lasts longer than this (ms) is waiting for something other than the processor. */
+const precedenceMs = 1_000;
+
 /**
  * Keys waiting for work, as in controller-runtime. Only one worker at a time works on a key. A key that is added during its
  * work is worked on once more. If a key is added several times with a delay, the earliest time counts.
@@ -11,6 +14,8 @@ export class WorkQueue {
   readonly #again = new Set<string>();
   readonly #timers = new Map<string, { readonly disarm: () => void; readonly due: number }>();
   readonly #settled = new Map<string, Promise<void>>();
+  /** When the failure of a key began (ms). */
+  readonly #failing = new Map<string, number>();
   readonly #timing: Timers;
   #closed = false;
 
@@ -33,21 +38,27 @@ export class WorkQueue {
 
   /** Adds the key after a delay, unless it is due earlier already. */
   addAfter(key: string, milliseconds: number): void {
-    if (this.#closed) return;
-    const due = this.#timing.now() + milliseconds;
-    const known = this.#timers.get(key);
-    if (known !== undefined && known.due <= due) return;
-    this.#disarm(key);
-    const disarm = this.#timing.after(milliseconds, () => {
-      this.#timers.delete(key);
-      this.add(key);
+    this.#arm(key, milliseconds, () => this.add(key));
+  }
+
+  /** Like `addAfter`, but if another key has just failed when this one is due, it waits once more, for `yieldMs`. */
+  addRoutine(key: string, milliseconds: number, yieldMs: number): void {
+    this.#arm(key, milliseconds, () => {
+      if (yieldMs > 0 && !this.#failing.has(key) && this.#hasFreshFailure()) this.addAfter(key, yieldMs);
+      else this.add(key);
     });
-    this.#timers.set(key, { disarm, due });
+  }
+
+  /** The start of a failure gives a key precedence over routine work. */
+  setFailing(key: string, isFailing: boolean): void {
+    if (!isFailing) this.#failing.delete(key);
+    else if (!this.#failing.has(key)) this.#failing.set(key, this.#timing.now());
   }
 
   forget(key: string): void {
     this.#disarm(key);
     this.#again.delete(key);
+    this.#failing.delete(key);
   }
 
   /** Accepts no more work. Resolves when the running work has ended. */
@@ -67,6 +78,24 @@ export class WorkQueue {
     } while (this.#again.has(key) && !this.#closed);
     this.#running.delete(key);
     this.#settled.delete(key);
+  }
+
+  #hasFreshFailure(): boolean {
+    for (const since of this.#failing.values()) if (this.#timing.now() - since < precedenceMs) return true;
+    return false;
+  }
+
+  #arm(key: string, milliseconds: number, onDue: () => void): void {
+    if (this.#closed) return;
+    const due = this.#timing.now() + milliseconds;
+    const known = this.#timers.get(key);
+    if (known !== undefined && known.due <= due) return;
+    this.#disarm(key);
+    const disarm = this.#timing.after(milliseconds, () => {
+      this.#timers.delete(key);
+      onDue();
+    });
+    this.#timers.set(key, { disarm, due });
   }
 
   #disarm(key: string): void {

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { batchedPhase, periodOf, phaseOf, untilPhase } from '../../../controller/loop/probe-phase.ts';
+import {
+  batchedPhase,
+  periodOf,
+  phaseOf,
+  untilPhase,
+  yieldOf,
+} from '../../../controller/loop/probe-phase.ts';
 
 const keys = Array.from({ length: 1_000 }, (_, index) => `production/group-${index}`);
 
@@ -43,4 +49,10 @@ test('many groups are probed in small batches, and a few keep their own phases',
   assert.equal(batches.length, 100);
   assert.ok(batches.every(({ length }) => length <= 25));
   assert.equal(batchedPhase(0.37, 3), 0.37);
+});
+
+test('routine probes wait for failures only among many groups, and for at most a quarter of the interval', () => {
+  const waits = [1, 10, 100, 500, 5_000].map((groups) => yieldOf(groups, 1_000));
+  assert.deepEqual(waits, [0, 0, 50, 250, 250]);
+  assert.deepEqual([yieldOf(1_000, 100), yieldOf(1_000, 5_000)], [25, 250]);
 });

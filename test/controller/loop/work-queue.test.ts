@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WorkQueue } from '../../../controller/loop/work-queue.ts';
+import { ManualTimers } from './manual-timers.ts';
 
 interface Bench {
   readonly queue: WorkQueue;
@@ -83,4 +84,47 @@ test('a closed queue ends what is under way and takes nothing more', async () =>
   finish('a');
   await closed;
   assert.deepEqual(begun, ['a']);
+});
+
+/** A queue on a clock that the test moves, and the keys in the order of their work. */
+function clocked() {
+  const begun: string[] = [];
+  const timers = new ManualTimers();
+  const queue = new WorkQueue(async (key) => void begun.push(key), timers);
+  const until = (time: number): Promise<string[]> => timers.moveTo(time).then(() => begun.splice(0));
+  return { queue, until };
+}
+
+test('a key that has just failed goes before routine work, which waits only once', async () => {
+  const { queue, until } = clocked();
+  queue.addRoutine('routine', 10, 250);
+  queue.addRoutine('failed', 10, 250);
+  queue.addAfter('deadline', 10);
+  queue.setFailing('failed', true);
+  assert.deepEqual(await until(10), ['failed', 'deadline']);
+  assert.deepEqual(await until(259), []);
+  assert.deepEqual(await until(260), ['routine']);
+});
+
+test('an event starts a key at once, although its routine work is waiting', async () => {
+  const { queue, until } = clocked();
+  queue.setFailing('failed', true);
+  queue.addRoutine('routine', 10, 250);
+  assert.deepEqual(await until(10), []);
+  queue.add('routine');
+  assert.deepEqual(await until(10), ['routine']);
+  assert.deepEqual(await until(260), []);
+});
+
+test('a failure that has ended, or has lasted for a second, delays nothing', async () => {
+  const { queue, until } = clocked();
+  queue.setFailing('lasting', true);
+  await until(900);
+  queue.setFailing('lasting', true);
+  queue.setFailing('ended', true);
+  queue.setFailing('ended', false);
+  queue.setFailing('deleted', true);
+  queue.forget('deleted');
+  queue.addRoutine('routine', 100, 250);
+  assert.deepEqual(await until(1_000), ['routine']);
 });
