@@ -39,7 +39,7 @@ export class BackupWatch {
 
   take(
     group: FailoverGroup,
-    { backups, currentPrimary, transition, drills, restores }: Status,
+    { backups, currentPrimary, transition, drills, restores, rollouts }: Status,
     nodes: ReadonlyMap<string, GroupNode>,
   ): Pick<Observation, 'backup' | 'backupDue'> {
     const { schedule, timeZone } = group.spec.backup ?? {};
@@ -54,6 +54,7 @@ export class BackupWatch {
       transition === undefined &&
       drills?.open === undefined &&
       restores?.open === undefined &&
+      rollouts?.open === undefined &&
       !mayDrill;
     const secrets = this.#secrets;
     if (secrets !== undefined && this.#pending === 0) {
