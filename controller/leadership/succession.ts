@@ -21,7 +21,7 @@ export interface Reach {
   readonly hosts: readonly string[];
 }
 
-export interface Candidate {
+interface Candidate {
   readonly identity: string;
   /** The node on whose machine it runs. */
   readonly node?: string | undefined;
