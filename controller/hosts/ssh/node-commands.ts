@@ -35,7 +35,13 @@ interface ScriptEnd {
   readonly foundAt: number;
 }
 
-/** Runs the node's script over the held connection, in the way that the host has it. */
+/**
+ * Runs the node's script over the held connection, in the way that the host has it.
+ *
+ * A command uses its own session if it is slow, needs input or finds the held channel busy. It is sent once: if the channel
+ * closes, the next probe shows the outcome. A timeout closes the channel, so a late reply cannot be mistaken for a new one.
+ * With an older or piped script, or with `MaxSessions 1`, each probe uses its own session.
+ */
 export class NodeCommands {
   readonly #connection: SshConnection;
   readonly #script: NodeScript;

@@ -1,6 +1,12 @@
 import { type Database, DatabaseFault } from './database.ts';
 
-/** `kind` is spec, status, lease, or controller/NAME. */
+/**
+ * The values of schema version 1, by `kind`:
+ * - `schema`, with an empty group: `{version}`. A release refuses a version that it does not know.
+ * - `spec` and `status`: see group-rows.ts. A deleted group keeps both rows, empty.
+ * - `lease`: the fields of a Kubernetes Lease.
+ * - `controller/NAME`: see roster.ts. Each controller rewrites its own every second.
+ */
 export interface RowKey {
   readonly group: string;
   readonly kind: string;
