@@ -165,11 +165,15 @@ function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
   return uptimeSeconds !== undefined && uptimeSeconds - loadingSeconds < 5 ? { uptimeSeconds } : {};
 }
 
-/** A replica that has discarded its replication state for a full resync shows the offset 1, whatever data it holds. */
+/**
+ * A replica that has discarded its replication state for a full resync shows the offset 1, whatever data it holds. So
+ * does one that has never had any, but its link has never been up either.
+ */
 const hasDiscardedState = (info: InfoFields): boolean =>
   info.get('slave_repl_offset') === '1' &&
   info.get('repl_backlog_active') === '0' &&
-  (natural(info, 'master_repl_offset') ?? 0) > 1;
+  ((natural(info, 'master_repl_offset') ?? 0) > 1 ||
+    natural(info, 'master_link_down_since_seconds') !== undefined);
 
 function backlog(info: InfoFields): { backlogStart?: number; resyncFailed?: true } {
   if (hasDiscardedState(info))

@@ -113,3 +113,27 @@ test('what is no plain Redis cannot be used, and says why', () => {
   assert.equal(view(nameless).state, 'unusable');
   assert.equal(view({}).state, 'unusable');
 });
+
+const withoutState = {
+  ...replica,
+  master_link_status: 'down',
+  slave_repl_offset: '1',
+  repl_backlog_active: '0',
+};
+
+for (const [what, fields, expected] of [
+  ['after writes', { master_link_down_since_seconds: '3' }, true],
+  [
+    'although nothing was written since its first sync',
+    { master_repl_offset: '0', master_link_down_since_seconds: '3' },
+    true,
+  ],
+  ['after a restart from a snapshot', { master_link_down_since_seconds: '-1' }, true],
+  [
+    'unless it has never had any',
+    { master_repl_offset: '0', master_link_down_since_seconds: '-1' },
+    undefined,
+  ],
+] as const)
+  test(`a replica without replication state has had a failed resync, ${what}`, () =>
+    assert.equal((view({ ...withoutState, ...fields }) as { resyncFailed?: true }).resyncFailed, expected));
