@@ -25,6 +25,7 @@ import type { Log } from '../../telemetry/log.ts';
 import { confirmsPrimary, FollowerProbe } from './follower-probe.ts';
 import { expectingSilence } from './leader-nodes.ts';
 import { PeerFindings } from './peer-findings.ts';
+import { secretMismatch, secretReport } from './secret-check.ts';
 
 export interface ContenderOptions {
   readonly mirror: Mirror;
@@ -45,6 +46,7 @@ export interface ContenderOptions {
 
 const commandTimeoutMs = 500;
 const reportMs = 1_000;
+const secretsMs = 4_000;
 const successionMs = 100;
 const nowhere: Reach = { redis: [], hosts: [] };
 
@@ -103,11 +105,14 @@ export class GroupContender {
   }
 
   async #keepReporting(name: string, signal: AbortSignal): Promise<void> {
-    for (let spec: unknown; !signal.aborted; ) {
+    for (let spec: unknown, checkedAt = 0; !signal.aborted; ) {
       const next = delay(reportMs, undefined, { signal }).catch(() => undefined);
-      const current = this.#options.store.get(this.#key)?.group.spec;
-      if (current !== spec) this.#member = { ...this.#member, node: await this.#ownNode() };
-      spec = current;
+      const group = this.#options.store.get(this.#key)?.group;
+      if (group !== undefined && (group.spec !== spec || performance.now() - checkedAt > secretsMs)) {
+        [spec, checkedAt] = [group.spec, performance.now()];
+        const found = { node: await this.#ownNode(), ...(await secretReport(group)) };
+        this.#member = { ...this.#member, ...found };
+      }
       if (this.isLeading) this.#probe.close();
       else await this.#follow();
       this.#member = { ...this.#member, hasDatabase: this.#options.hasDatabase() };
@@ -159,11 +164,20 @@ export class GroupContender {
       peers: this.#roster.peers(identity),
       now: performance.now(),
     });
-    let hasProbed = false;
+    // While a foreign controller has the servers, a peer could not probe them either.
+    let probe: 'pending' | 'made' | 'impossible' = 'pending';
     const timer = setInterval(() => {
       const stored = this.#options.store.get(key);
-      if (stored === undefined || !hasProbed || term.signal.aborted) return;
-      const next = succession.decide({ ...controllers(), spec: stored.group.spec, status: stored.status });
+      if (stored === undefined || probe !== 'made' || term.signal.aborted) return;
+      const { own, peers, now } = controllers();
+      const fit = peers.filter((peer) => secretMismatch(own, peer) === undefined);
+      const next = succession.decide({
+        own,
+        peers: fit,
+        now,
+        spec: stored.group.spec,
+        status: stored.status,
+      });
       if (next === undefined) return;
       log.write('info', 'handing over', { group: key, detail: `to ${next.to.identity}: ${next.why}` });
       term.handOver(next.to.identity);
@@ -179,10 +193,15 @@ export class GroupContender {
         // First, since clients wait for it.
         note(event);
         lines.note(event);
-        if (event.kind === 'decided') this.#sightings.note(event.situation);
-        if (event.kind === 'decided') this.#noteReach(reachOf(event.situation.observation));
-        else if (event.kind === 'fault' && !hasProbed) this.#noteReach(nowhere);
-        hasProbed ||= event.kind === 'decided' || event.kind === 'fault';
+        if (event.kind === 'decided') {
+          this.#sightings.note(event.situation);
+          this.#noteReach(reachOf(event.situation.observation));
+          probe = 'made';
+        } else if (event.kind === 'waiting') probe = 'impossible';
+        else if (event.kind === 'fault' && probe === 'pending') {
+          this.#noteReach(nowhere);
+          probe = 'made';
+        }
       },
     });
     clearInterval(timer);

@@ -3,6 +3,7 @@ import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { covers, type Peer } from '../../leadership/succession.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import type { Member } from '../../stores/postgres/roster.ts';
+import { secretMismatch } from './secret-check.ts';
 
 interface Controllers {
   readonly own: Member;
@@ -28,7 +29,9 @@ export class PeerFindings {
 
   #aboutPeers({ group: { spec }, status }: StoredGroup, { own, peers, now }: Controllers): Finding[] {
     const live = peers.filter(({ heardAt }) => now - heardAt < patienceMs);
-    const fit = live.filter(({ reach }) => covers(reach, own.reach));
+    const fit = live.filter(
+      (peer) => covers(peer.reach, own.reach) && secretMismatch(own, peer) === undefined,
+    );
     // Other findings report an unreachable node, and a peer behind a partition cannot reach this one.
     const isExcused = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
     this.#fitAt = Math.max(isExcused ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
@@ -52,8 +55,9 @@ export class PeerFindings {
     }
     const why =
       impaired.problem ??
+      secretMismatch(own, impaired) ??
       'It lacks access to Redis or SSH on a node. Compare /etc/understudy on both machines.';
-    const advice = say`The controller on ${subject} could not take over. ${risk} ${why} To copy missing secrets there, run: ${runOn(own.node ?? subject, 'understudy', 'setup')}`;
+    const advice = say`The controller on ${subject} could not take over. ${risk} ${why} To give it the leader's secrets, run on ${own.node ?? subject}: ${runOn(own.node ?? subject, 'understudy', 'setup')}`;
     return [{ reason: Reason.PeerControllerImpaired, subject, severity, ...advice }];
   }
 }

@@ -13,6 +13,10 @@ const memberSchema = z.object({
   hasDatabase: z.boolean().optional(),
   /** Why it cannot probe the group. */
   problem: z.string().optional(),
+  /** The fields of the spec whose secrets it cannot read. */
+  unreadable: z.array(z.string()).optional(),
+  /** Keyed hashes that show whether two controllers have the same Redis password. */
+  passwordTag: z.tuple([z.string(), z.string()]).optional(),
   /** It has shut down. */
   hasLeft: z.boolean().optional(),
 });

@@ -38,6 +38,11 @@ function after({ own, peer, spec, status = {}, seconds = 20 }: Case): string[] {
 
 const missing = { reason: 'PeerControllerMissing', subject: 'a', severity: 'critical' };
 const cases: readonly (readonly [string, Case, readonly string[]])[] = [
+  [
+    'a peer that lacks a secret is critical',
+    { peer: { unreadable: ['spec.notify[0].ntfy.urlFrom'] } },
+    ['critical PeerControllerImpaired a'],
+  ],
   ['two working controllers have no finding', {}, []],
   [
     'a silent peer on a node that is up is critical',

@@ -72,7 +72,7 @@ export async function shareChanges({ own, nodes }: Machines, sharing: Sharing): 
     const details = sharing.isChanging ? files : [...(await differing(node)).keys()];
     const apply = async (): Promise<void> => {
       const copies = await differing(node);
-      await checkOwnSecrets(sharing, copies);
+      await checkOwnSecrets(sharing, copies, own.name);
       await writeFiles(node, copies);
     };
     return details.length === 0
@@ -83,14 +83,19 @@ export async function shareChanges({ own, nodes }: Machines, sharing: Sharing): 
 }
 
 /** Outdated secrets must not replace the working ones of the other controller. */
-function checkOwnSecrets({ group, choice }: Sharing, copies: ReadonlyMap<string, string>): Promise<void> {
+function checkOwnSecrets(
+  { group, choice }: Sharing,
+  copies: ReadonlyMap<string, string>,
+  own: string,
+): Promise<void> {
   return withGroup(choice, async (access) => {
-    const { situation, recorded } = await lookBeforeChange(access);
+    const { situation, recorded, leader } = await lookBeforeChange(access);
     const password = (await secretFile(group.spec.redis.auth?.passwordFrom)) ?? '';
-    if (recorded.passwordRotation !== undefined && copies.has(password))
+    const isFollower = leader !== undefined && leader !== own;
+    if (recorded.passwordRotation !== undefined && copies.has(password) && isFollower)
       throw new UnderstudyError(
         'EditFailed',
-        'Redis accepts two passwords, so the current one is not known. End the rotation first: understudy rotate-password --finish',
+        `Redis accepts two passwords, and only the leader is sure to have the current one. Run the setup on ${leader}.`,
       );
     const { redis, hosts } = reachOf(situation.observation);
     const unreached = group.spec.nodes.filter(({ name }) => !redis.includes(name) || !hosts.includes(name));

@@ -57,8 +57,9 @@ export const setup: Section = {
       remedy: 'Start `understudy.service` there, and check that it uses the same database.',
     },
     PeerControllerImpaired: {
-      meaning: 'The second controller runs, but cannot reach a Redis or host that the leader reaches.',
-      remedy: 'Run `understudy setup` to copy missing secrets, or compare `/etc/understudy` on both nodes.',
+      meaning:
+        'The second controller runs, but lacks a secret, has another Redis password, or cannot reach what the leader reaches.',
+      remedy: 'Run `understudy setup` on the node whose secrets are right. It copies them to the other.',
     },
     DatabaseOnNode: {
       meaning: "The controllers' database runs on a node, so no controller can lead when that node dies.",
