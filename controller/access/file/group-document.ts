@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
@@ -95,7 +95,11 @@ function notFound(path: string, documents: readonly ReadDocument[], wanted?: str
     const first = `${path} has no group ${wanted}, only ${names.join(', ')}.${didYouMean(wanted, names)}`;
     return new UnderstudyError('GroupInvalid', [first, ...problems].join('\n'));
   }
-  const text = problems.length === 0 ? `${path} has no YAML file with a group.` : problems.join('\n');
+  const isMoved = path === serviceFolder && readdirSync(path).some((name) => name.endsWith('.moved'));
+  const moved = isMoved
+    ? ' One was moved into a database: run this on a node, or finish the move by repeating the setup.'
+    : '';
+  const text = problems.length === 0 ? `${path} has no YAML file with a group.${moved}` : problems.join('\n');
   return new UnderstudyError('GroupInvalid', text);
 }
 

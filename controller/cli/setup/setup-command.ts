@@ -35,6 +35,11 @@ export async function setupCommand(
       'A teardown was interrupted. Finish it first: understudy teardown',
     );
   const existing = await groupOfHosts(destinations, flags);
+  if (existing === undefined && flags.fileMode === true)
+    throw new UnderstudyError(
+      'BadUsage',
+      'There is no group to move. Name its database with --database-from FILE.',
+    );
   if (existing === undefined && destinations.length < 2)
     throw new UnderstudyError(
       'BadUsage',

@@ -12,7 +12,7 @@ export class DatabaseFault extends UnderstudyError {
   readonly state: string | undefined;
 
   constructor(why: string, { isUnknown = false, state }: { isUnknown?: boolean; state?: string } = {}) {
-    super('StoreUnavailable', `The database cannot be used: ${why.replace(/\.$/, '')}.`);
+    super('StoreUnavailable', `The database cannot be used: ${/[.;]$/.test(why) ? why : `${why}.`}`);
     this.isUnknown = isUnknown;
     this.state = state;
   }
@@ -74,6 +74,11 @@ export class Database {
 
   /** Throws UnderstudyError if the file was never readable. A pipe can be read only once. */
   async readConnectionString(): Promise<string> {
+    if (/postgres(ql)?:|password *=/.test(this.file))
+      throw new UnderstudyError(
+        'BadUsage',
+        '--database-from takes a file that holds the connection string, not the string itself.',
+      );
     const surroundings = { folder: process.cwd(), env: process.env };
     const text = await resolveSecret({ file: this.file }, { field: 'the database' }, surroundings).then(
       (secret) => secret.reveal(),

@@ -92,8 +92,21 @@ export class Table {
     );
   }
 
-  /** Creates the table if it is missing. That needs CREATE on one schema, and no other privilege. */
+  /** Rejects unless the table exists or may be created. That needs CREATE on one schema, and no other privilege. */
+  async checkCreatable(): Promise<void> {
+    const [found] = await this.database.run<{ allowed: boolean | null; role: string }>(
+      () => `SELECT to_regclass('understudy_state') IS NOT NULL OR has_schema_privilege(current_schema(), 'CREATE') AS allowed,
+        quote_ident(current_user) AS role`,
+    );
+    if (found?.allowed !== true)
+      throw new DatabaseFault(
+        `the role ${found?.role} has no schema for its table. As an administrator, run: CREATE SCHEMA AUTHORIZATION ${found?.role};`,
+      );
+  }
+
+  /** Creates the table if it is missing. */
   async create(): Promise<void> {
+    await this.checkCreatable();
     await this.database.run(
       () => `SELECT pg_advisory_xact_lock(hashtext('understudy_state'));
         CREATE TABLE IF NOT EXISTS understudy_state (

@@ -26,6 +26,7 @@ export async function checkMoveIn(
       'NotSupported',
       `The service also manages ${other.file}, and it uses either files or a database. Nothing was changed. Remove that group first, and set it up again afterwards: understudy teardown --group ${other.group.metadata.name}`,
     );
+  await withTable(database, (table) => table.checkCreatable());
   checkServersFree(await withTable(database, rowsIfAny), [group]);
   const view = await DatabaseView.open(database, undefined);
   view.close();
@@ -64,7 +65,12 @@ export function moveIn(
   return {
     on: thisMachine,
     summary: `Stop ${service}, and move the group into the database with its history and requests`,
-    details: [`keep its file as ${file}.moved`],
+    details: [
+      `keep its file as ${file}.moved`,
+      ...(group.spec.backup?.to.directory === undefined
+        ? []
+        : [`the backups in ${group.spec.backup.to.directory} stay here: set spec.backup.to to ssh or s3`]),
+    ],
     apply,
   };
 }

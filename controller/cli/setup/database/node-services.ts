@@ -3,12 +3,15 @@ import { withTable } from '../../../access/database/database-view.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { serviceDatabaseFile } from '../../../secrets/secret-path.ts';
 import { Database } from '../../../stores/postgres/database.ts';
+import { readGroupRows } from '../../../stores/postgres/group-rows.ts';
 import { membersIn } from '../../../stores/postgres/roster.ts';
+import { rowOf } from '../../../stores/postgres/stored-groups.ts';
 import type { Change } from '../changes.ts';
 import { service } from '../service.ts';
 import { type Machine, readFiles, writeFiles } from './machines.ts';
 
 const startSeconds = 60;
+const noticeMs = 15_000;
 
 const inspection = `systemctl show -p LoadState,ActiveState,UnitFileState ${service}
   started=$(systemctl show -P ExecMainStartTimestamp ${service})
@@ -71,14 +74,20 @@ export const stopChange = (node: Machine): Change => ({
 export function awaitControllers(database: string, group: string, nodes: readonly string[]): Promise<void> {
   return withTable(database, async (table) => {
     const deadline = performance.now() + startSeconds * 1_000;
-    for (;;) {
+    for (let presentAt: number | undefined; ; ) {
+      const rows = await table.list();
       const members = membersIn(
-        (await table.list()).filter(({ ageMs }) => ageMs < 5_000),
+        rows.filter(({ ageMs }) => ageMs < 5_000),
         group,
       );
       const missing = nodes.filter((name) => !members.some(({ node, hasLeft }) => node === name && !hasLeft));
-      if (missing.length === 0) return;
-      if (performance.now() > deadline)
+      const findings = readGroupRows(rowOf(rows, group, 'spec'), rowOf(rows, group, 'status'))?.status
+        .findings;
+      if (missing.length === 0) presentAt ??= performance.now();
+      // The leader needs a few seconds to notice that its peer is repaired.
+      const isImpaired = findings?.some(({ reason }) => reason.startsWith('PeerController')) === true;
+      if (presentAt !== undefined && (!isImpaired || performance.now() - presentAt > noticeMs)) return;
+      if (presentAt === undefined && performance.now() > deadline)
         throw new UnderstudyError(
           'Interrupted',
           `The controller on ${missing.join(', ')} has not reached the database after ${startSeconds} s. The connection string must work from every node. Check there: journalctl -u understudy -n 20`,

@@ -131,6 +131,22 @@ test('a server on this machine is recognised', async (t) => {
   assert.equal(await isDatabaseHere(mirror.table.database), true);
 });
 
+test('a role that may create nothing is told what to ask for', async (t) => {
+  const stage = await DatabaseStage.raise(servers());
+  t.after(() => stage.dispose());
+  await stage.sql('DROP SCHEMA public');
+  await assert.rejects(
+    stage.apply('one', group('one').spec),
+    /run: CREATE SCHEMA AUTHORIZATION understudy;$/,
+  );
+});
+
+test('a connection string in place of its file is not repeated', () =>
+  assert.rejects(
+    withTable('/root/postgres:/me:hunter2@127.0.0.1/db', async () => undefined),
+    ({ message }) => /takes a file/.test(message) && !message.includes('hunter2'),
+  ));
+
 test('a schema of a later release is not touched', async (t) => {
   const { stage, mirror } = await led(t);
   await stage.sql(

@@ -144,6 +144,10 @@ test('two controllers share a database', async (t) => {
           patience,
         );
         assert.match(String(shown.recordProblem), /The database cannot be used/);
+        assert.match(
+          JSON.stringify((await run('doctor', [3])).ailments),
+          /no failover\. The database cannot be used/,
+        );
         assert.equal((await run('pause', [1])).reason, 'StoreUnavailable');
       } finally {
         await servers().postgres.launch();
