@@ -150,6 +150,7 @@ export const Reason = {
   StoreUnavailable: 'StoreUnavailable',
   Unconnected: 'Unconnected',
   OtherController: 'OtherController',
+  ShardHandover: 'ShardHandover',
   SpecInvalid: 'SpecInvalid',
   FileSkipped: 'FileSkipped',
   CrdTooOld: 'CrdTooOld',

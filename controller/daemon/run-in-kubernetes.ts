@@ -13,6 +13,7 @@ import { LeaderElection } from '../stores/kubernetes/leader-election.ts';
 import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
 import { mayNamePrimary, whyNotReady } from '../stores/kubernetes/readiness.ts';
 import { Replica, type ReplicaTerms } from '../stores/kubernetes/replica.ts';
+import { leaseName, shardedName, shardOf } from '../stores/kubernetes/shards/shard.ts';
 import type { Log, LogLevel } from '../telemetry/log.ts';
 import { stderrLog } from '../telemetry/log.ts';
 import { Metrics } from '../telemetry/metrics.ts';
@@ -36,6 +37,8 @@ export interface ClusterRunOptions
   readonly kubeconfig?: string;
   /** Absent: the whole cluster. */
   readonly namespace?: string;
+  /** A label selector. Absent: all groups. */
+  readonly selector?: string;
   /** Where the Lease of the election is. Absent: the namespace of the pod. */
   readonly leaseNamespace?: string;
   /** The first part of this process's name in the election; absent: the host's name. */
@@ -44,11 +47,9 @@ export interface ClusterRunOptions
   readonly over?: ReplicaTerms['over'];
 }
 
-const leaseName = 'understudy-controller';
-
 /** Manages the groups of a cluster while this replica leads, until SIGTERM. Throws UnderstudyError. */
 export async function runInKubernetes(options: ClusterRunOptions): Promise<void> {
-  const { namespace, probeMs, over } = options;
+  const { namespace, selector, probeMs, over } = options;
   const log = stderrLog(options.logLevel);
   exitOnFault(log);
   const metrics = new Metrics();
@@ -66,6 +67,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     findingSources: await certificateFindings(options),
     performTask: (task, context) => performTask(task, context, { over: over ?? withoutLocalHosts }),
     namespace,
+    shard: selector === undefined ? undefined : shardOf(selector, ownNamespace),
     ownNamespace,
     identity,
     probeMs,
@@ -112,7 +114,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   standbyPage.start();
   const election = new LeaderElection(access, {
     namespace: ownNamespace,
-    name: leaseName,
+    name: shardedName(leaseName, selector),
     identity,
     tell: (event) => {
       logElection(log, event);

@@ -243,10 +243,11 @@ export class Controller {
       this.#options.notifier?.forget(key);
       this.#retiring.delete(key);
       this.#owners.forget(key);
-      await this.#leave(key);
+      if (store.handOver === undefined) await this.#leave(key);
       this.#groups.release(key);
       this.#queue.forget(key);
       tell({ kind: 'gone', key });
+      store.handOver?.(key);
       return;
     }
     const { status, version, generation, problem } = rejected;

@@ -45,6 +45,11 @@ export interface StorePort {
   claim(key: string): Promise<Outcome>;
   /** Lets a deleted group disappear: nothing of ours is left on its nodes. */
   letGo(key: string): Promise<Outcome>;
+  /**
+   * Only in a store whose groups can move to another controller. A group that disappears from it keeps everything on its
+   * nodes, and this is called after its last pass.
+   */
+  handOver?(key: string): void;
   /** Writes are atomic, and durable (fsync) once `done`. Refused with Conflict or StoreUnavailable; unknown when in doubt. */
   writeStatus(key: string, status: Status, version: string): Promise<Outcome>;
   stop(): Promise<void>;

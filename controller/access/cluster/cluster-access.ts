@@ -31,7 +31,7 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
   const path = `${collection}/${name}`;
   const get = (): Promise<KubeObject> => called(api, { method: 'GET', path });
   return {
-    ...stored(api, choice, name),
+    ...stored(api, choice, found),
     ...inForce(found),
     isRemote: true,
     secrets: new SecretReader(api),
@@ -58,15 +58,15 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
 export async function listCluster(choice: ClusterChoice): Promise<Listing> {
   const { namespace } = choice;
   const api = KubeAccess.from(choice.kubeconfig);
-  const documents = (await chosen(api, choice)).map(
-    ({ apiVersion, kind, spec, metadata: { name } }): ListedDocument => {
-      const document = stored(api, { ...choice, group: name }, name);
-      const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: { name, namespace } });
-      if (parsed.ok) return { ...document, parsed };
-      const problems = parsed.problems.map((problem) => ({ ...problem, file: document.location }));
-      return { ...document, parsed: { ok: false, problems } };
-    },
-  );
+  const documents = (await chosen(api, choice)).map((object): ListedDocument => {
+    const { apiVersion, kind, spec } = object;
+    const { name } = object.metadata;
+    const document = stored(api, { ...choice, group: name }, object);
+    const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: { name, namespace } });
+    if (parsed.ok) return { ...document, parsed };
+    const problems = parsed.problems.map((problem) => ({ ...problem, file: document.location }));
+    return { ...document, parsed: { ok: false, problems } };
+  });
   return { location: `namespace ${namespace}`, documents, whenEmpty: noGroup(namespace) };
 }
 
@@ -79,8 +79,10 @@ const noGroup = (namespace: string): string => `The namespace ${namespace} has n
 function stored(
   api: KubeAccess,
   { namespace, group, kubeconfig }: ClusterChoice,
-  name: string,
+  found: KubeObject,
 ): Omit<ListedDocument, 'parsed'> {
+  const { name } = found.metadata;
+  let latest = found;
   const config = kubeconfig === undefined ? '' : ` --kubeconfig ${shellWord(kubeconfig)}`;
   const path = `${collectionOf(namespace)}/${name}`;
   return {
@@ -88,10 +90,11 @@ function stored(
     commandOptions: `--namespace ${namespace}${group === undefined ? '' : ` --group ${name}`}${config}`,
     controllerAdvice: clusterAdvice(kubeconfig),
     record: async () => {
-      const { generation, status } = readGroupObject(await called(api, { method: 'GET', path }));
+      latest = await called(api, { method: 'GET', path });
+      const { generation, status } = readGroupObject(latest);
       return { generation, status };
     },
-    isControllerRunning: () => mayHaveLeader(api),
+    isControllerRunning: () => mayHaveLeader(api, latest),
   };
 }
 

@@ -10,6 +10,7 @@ interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions> {
   readonly logLevel: LogLevel;
   readonly kubernetes?: boolean;
   readonly namespace?: string;
+  readonly selector?: string;
   readonly kubeconfig?: string;
   readonly leaseNamespace?: string;
   readonly identity?: string;
@@ -22,6 +23,11 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
     .description('run the controller until it is stopped (SIGTERM); it logs to stderr')
     .option('--kubernetes', 'manage the groups in a Kubernetes cluster, with leader election among replicas')
     .option('-n, --namespace <name>', 'with --kubernetes: only the groups in this namespace')
+    .option(
+      '--selector <labels>',
+      'with --kubernetes: only the groups that match this label selector',
+      selector,
+    )
     .option(
       '--kubeconfig <file>',
       'with --kubernetes: kubeconfig file (default: same as kubectl, or the in-cluster service account)',
@@ -72,6 +78,12 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
 const place = (text: string): string => placeAt(text, '127.0.0.1');
 const placeForAll = (text: string): string => placeAt(text, '0.0.0.0');
 const places = (text: string): readonly string[] => text.split(',').map(place);
+
+/** The API server checks the syntax. An unset shell variable must not select every group. */
+function selector(text: string): string {
+  if (text.trim() !== '') return text;
+  throw new InvalidArgumentError('must be a label selector, such as shard=a.');
+}
 
 function hostNames(text: string): readonly string[] {
   const names = text.split(',').map((name) => name.trim());

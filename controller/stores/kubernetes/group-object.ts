@@ -3,10 +3,15 @@ import { validateFailoverGroup } from '../../../crd/parse.ts';
 import { partlyRead, readStatus } from '../../../crd/read-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { KubeObject } from './kube-access.ts';
+import { type Claim, claimOn } from './shards/claim.ts';
 import { fromStored } from './stored-status.ts';
 
 /** Keeps a deleted object until the leases are removed from its nodes. */
 export const finalizer = `${apiGroup}/leases`;
+
+/** The collection of the groups in a namespace, or in the whole cluster. */
+export const groupsPath = (namespace: string | undefined): string =>
+  `/apis/${apiGroup}/v1alpha1${namespace === undefined ? '' : `/namespaces/${namespace}`}/failovergroups`;
 
 /** A FailoverGroup as read from the API. */
 export interface GroupObject {
@@ -18,6 +23,7 @@ export interface GroupObject {
   readonly lastValidSpec: string | undefined;
   readonly finalizers: readonly string[];
   readonly deleting: boolean;
+  readonly claim: Claim;
   readonly document:
     | { readonly ok: true; readonly group: FailoverGroup }
     | { readonly ok: false; readonly problem: string };
@@ -46,6 +52,7 @@ export function readGroupObject(object: KubeObject): GroupObject {
     lastValidSpec,
     finalizers,
     deleting: typeof metadata.deletionTimestamp === 'string',
+    claim: claimOn(object),
     document: parsed.ok
       ? parsed
       : {

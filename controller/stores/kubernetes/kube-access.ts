@@ -25,6 +25,8 @@ export interface ApiCall {
   readonly body?: unknown;
   /** Of a PATCH. */
   readonly patch?: (typeof PatchType)[keyof typeof PatchType];
+  /** The Accept header. Absent: plain JSON. */
+  readonly accept?: string;
   /** Absent: the access's own. */
   readonly timeoutMs?: number;
 }
@@ -195,12 +197,13 @@ export class KubeAccess {
     query = {},
     body,
     patch,
+    accept = 'application/json',
     timeoutMs = this.#timeoutMs,
   }: ApiCall): Promise<ResponseContext> {
     const url = new URL(this.#server + path);
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, String(value));
     const context = new RequestContext(url.toString(), HttpMethod[method]);
-    context.setHeaderParam('Accept', 'application/json');
+    context.setHeaderParam('Accept', accept);
     context.setHeaderParam('User-Agent', 'understudy');
     if (body !== undefined) {
       context.setHeaderParam('Content-Type', patch ?? 'application/json');

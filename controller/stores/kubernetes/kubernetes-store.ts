@@ -4,14 +4,13 @@ import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../ports/store.ts';
 import { ApiFault } from './api-fault.ts';
-import { finalizer, type GroupObject, readGroupObject, withSpec } from './group-object.ts';
+import { finalizer, type GroupObject, groupsPath, readGroupObject, withSpec } from './group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
 import { PrunedStatuses } from './pruned-statuses.ts';
 import { Reflector, type ReflectorTerms } from './reflector.ts';
+import type { Annotations, Claim } from './shards/claim.ts';
 import { toStored } from './stored-status.ts';
 import { crowded, nothingThere, outcomeOf } from './write-outcomes.ts';
-
-const root = '/apis/understudy.dev/v1alpha1';
 
 /** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */
 const writesAtOnce = 16;
@@ -45,7 +44,8 @@ export class KubernetesStore implements StorePort {
   readonly #known = new Map<string, Known>();
   /** The version of our last write, by key, until the watch reports it. Events that arrive before that are older. */
   readonly #awaited = new Map<string, string>();
-  readonly #flights = new Map<string, Flight>();
+  /** The writes in progress and their keys. A shard's claim may be written during a pass. */
+  readonly #flights = new Map<Flight, string>();
   readonly #writtenAt = new Map<string, number>();
   #dropsSpec = false;
   readonly #pruned = new PrunedStatuses();
@@ -55,12 +55,17 @@ export class KubernetesStore implements StorePort {
   #started: Promise<void> | undefined;
   #listening = 0;
 
-  /** Without `namespace`, the store has the groups of the whole cluster. */
-  constructor(access: KubeAccess, namespace?: string, onFault?: NonNullable<ReflectorTerms['onFault']>) {
+  /** Without `namespace`, the store has the groups of the whole cluster. `selector` limits them by label. */
+  constructor(
+    access: KubeAccess,
+    namespace?: string,
+    onFault?: NonNullable<ReflectorTerms['onFault']>,
+    selector?: string,
+  ) {
     this.#access = access;
     this.#reflector = new Reflector(access, {
-      path:
-        namespace === undefined ? `${root}/failovergroups` : `${root}/namespaces/${namespace}/failovergroups`,
+      path: groupsPath(namespace),
+      ...(selector === undefined ? {} : { query: { labelSelector: selector } }),
       onChange: (key, object) => this.#take(key, object),
       ...(onFault === undefined ? {} : { onFault }),
     });
@@ -147,7 +152,7 @@ export class KubernetesStore implements StorePort {
 
   async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
     const [namespace, name] = key.split('/');
-    const path = `${root}/namespaces/${namespace}/failovergroups/${name}/status`;
+    const path = `${groupsPath(namespace)}/${name}/status`;
     const metadata = { name, namespace, resourceVersion: version };
     const object = this.#reflector.get(key);
     if (object === undefined || version === '') return nothingThere(key);
@@ -198,9 +203,22 @@ export class KubernetesStore implements StorePort {
     // The server accepts no new finalizers on an object that is being deleted.
     if (finalizers.length === object.finalizers.length || (object.deleting && finalizers.includes(finalizer)))
       return { kind: 'done' };
+    return this.#patchMetadata(key, { resourceVersion: object.version, finalizers });
+  }
+
+  claimOn(key: string): Claim | undefined {
+    return this.#known.get(key)?.object.claim;
+  }
+
+  /** Refused with Conflict unless the object still has that version. */
+  annotate(key: string, annotations: Annotations, version: string): Promise<Outcome> {
+    return this.#patchMetadata(key, { resourceVersion: version, annotations });
+  }
+
+  #patchMetadata(key: string, metadata: object): Promise<Outcome> {
     const [namespace, name] = key.split('/');
-    const path = `${root}/namespaces/${namespace}/failovergroups/${name}`;
-    const body = { metadata: { resourceVersion: object.version, finalizers } };
+    const path = `${groupsPath(namespace)}/${name}`;
+    const body = { metadata };
     return this.#write(key, () => this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge }));
   }
 
@@ -218,7 +236,7 @@ export class KubernetesStore implements StorePort {
 
   async #send(key: string, send: () => Promise<KubeObject>): Promise<Outcome> {
     const flight: Flight = { seen: new Set(), listed: false };
-    this.#flights.set(key, flight);
+    this.#flights.set(flight, key);
     try {
       this.#takeAnswer(key, await send(), flight);
       return { kind: 'done' };
@@ -226,7 +244,7 @@ export class KubernetesStore implements StorePort {
       if (cause instanceof ApiFault) return outcomeOf(cause, key);
       throw cause;
     } finally {
-      this.#flights.delete(key);
+      this.#flights.delete(flight);
     }
   }
 
@@ -252,11 +270,11 @@ export class KubernetesStore implements StorePort {
 
   #take(key: string, object: KubeObject | undefined): void {
     const version = object?.metadata.resourceVersion;
-    const flight = this.#flights.get(key);
-    flight?.seen.add(version);
+    const flights = [...this.#flights].flatMap(([flight, of]) => (of === key ? [flight] : []));
+    for (const { seen } of flights) seen.add(version);
     const awaited = this.#awaited.get(key);
     if (this.#reflector.isListing) {
-      if (flight !== undefined) flight.listed = true;
+      for (const flight of flights) flight.listed = true;
     } else if (awaited !== undefined && object !== undefined) {
       if (awaited === version) this.#awaited.delete(key);
       return;

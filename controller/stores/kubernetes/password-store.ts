@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { StorePort } from '../../ports/store.ts';
 import { ApiFault } from './api-fault.ts';
 import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
+import { shardedName } from './shards/shard.ts';
 
-const secretName = 'understudy-passwords';
 const timeoutMs = 2_000;
 const retryMs = 10_000;
 const maxPasswords = 5;
@@ -16,6 +16,8 @@ type Entry = z.infer<typeof entrySchema>;
 interface PasswordStoreOptions {
   /** The controller's own namespace. */
   readonly namespace: string;
+  /** Each shard has its own Secret, since it removes the passwords of groups that it does not see. */
+  readonly selector?: string | undefined;
   readonly store: Pick<StorePort, 'keys' | 'get'>;
   readonly onFault: (fault: ApiFault) => void;
 }
@@ -88,6 +90,10 @@ export class PasswordStore {
     return this.#queued;
   }
 
+  get #name(): string {
+    return shardedName('understudy-passwords', this.#options.selector);
+  }
+
   get #collection(): string {
     return `/api/v1/namespaces/${this.#options.namespace}/secrets`;
   }
@@ -95,11 +101,11 @@ export class PasswordStore {
   async #load(): Promise<Record<string, string>> {
     const path = this.#collection;
     const secret: KubeObject = await this.#access
-      .call({ method: 'GET', path: `${path}/${secretName}`, timeoutMs })
+      .call({ method: 'GET', path: `${path}/${this.#name}`, timeoutMs })
       .catch((cause: unknown) => {
         if (!(cause instanceof ApiFault) || cause.code !== 'NotFound') throw cause;
         // The manifests create it. This serves a controller that runs with an administrator's kubeconfig.
-        const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: secretName } };
+        const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: this.#name } };
         return this.#access.call({ method: 'POST', path, body, timeoutMs });
       });
     this.isLate ||= this.#hasFailed;
@@ -114,7 +120,7 @@ export class PasswordStore {
     const changed = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
     if (changed.length === 0) return;
     const body = { data: Object.fromEntries(changed.map((key) => [key, after[key] ?? null])) };
-    const path = `${this.#collection}/${secretName}`;
+    const path = `${this.#collection}/${this.#name}`;
     await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge, timeoutMs });
     this.#data = after;
   }

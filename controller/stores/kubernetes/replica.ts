@@ -19,10 +19,15 @@ import { KubernetesSecrets } from './kubernetes-secrets.ts';
 import { KubernetesStore } from './kubernetes-store.ts';
 import { withoutLocalHosts } from './no-local-hosts.ts';
 import { PasswordStore } from './password-store.ts';
+import { ClaimApi } from './shards/claim-api.ts';
+import type { Shard } from './shards/shard.ts';
+import { ShardStore } from './shards/shard-store.ts';
 
 export interface ReplicaTerms {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
+  /** Absent: all groups, without claims. */
+  readonly shard?: Shard | undefined;
   /** Where passwords are kept for the next leader. Absent: they are not. */
   readonly ownNamespace?: string;
   readonly identity: string;
@@ -54,6 +59,8 @@ export class Replica {
   readonly #recorder: EventRecorder;
   readonly #publisher: EndpointPublisher;
   #events: GroupEvents;
+  /** Of the current or last term. */
+  #shardStore: ShardStore | undefined;
 
   constructor(access: KubeAccess, terms: ReplicaTerms) {
     const { namespace, metrics } = terms;
@@ -62,7 +69,7 @@ export class Replica {
     this.faults = new FaultLog(terms.log);
     const note = (resource: string) => (fault: Parameters<FaultLog['note']>[1]) =>
       this.faults.note(resource, fault);
-    this.store = new KubernetesStore(access, namespace, note('failovergroups'));
+    this.store = new KubernetesStore(access, namespace, note('failovergroups'), terms.shard?.selector);
     metrics.mirror('failovergroups', this.store);
     this.secrets = new KubernetesSecrets(access, note('secrets'));
     this.#recorder = new EventRecorder(access, {
@@ -71,7 +78,7 @@ export class Replica {
     });
     this.#events = new GroupEvents(this.#recorder, this.store);
     this.#publisher = new EndpointPublisher(access, {
-      store: this.store,
+      store: { get: (key) => (this.#shardStore ?? this.store).get(key) },
       namespace,
       tell: (key, news) => this.#events.tell(key, news),
       onFault: note('endpoints'),
@@ -99,12 +106,14 @@ export class Replica {
       this.#events.note(event);
     };
     const secrets = this.secrets;
-    const connect = over(connectGroups({ secrets, commandTimeoutMs, connectionPrefix: controllerPrefix }));
+    const direct = over(connectGroups({ secrets, commandTimeoutMs, connectionPrefix: controllerPrefix }));
+    this.#shardStore = this.#shardStoreFor(term);
+    const connect = this.#shardStore?.guard(direct) ?? direct;
     this.#publisher.lead(term);
     const passwords = this.#passwordStore();
     secrets.refresh(passwords);
     const { performTask, findingSources = [] } = this.#terms;
-    const store = new GuardedStore(this.store, term);
+    const store = this.#shardStore ?? new GuardedStore(this.store, term);
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
       onEnd: () => passwords?.stop(),
@@ -112,11 +121,22 @@ export class Replica {
     this.#publisher.resign();
   }
 
+  #shardStoreFor(term: Term): ShardStore | undefined {
+    const { shard, namespace, log } = this.#terms;
+    if (shard === undefined) return undefined;
+    const api = new ClaimApi(this.#access, shard, namespace);
+    return new ShardStore({
+      ...{ shard, store: this.store, api, term, log },
+      onFault: (fault) => this.faults.note('failovergroups', fault),
+    });
+  }
+
   #passwordStore(): PasswordStore | undefined {
     const { ownNamespace: namespace, log } = this.#terms;
     if (namespace === undefined) return undefined;
     return new PasswordStore(this.#access, {
       namespace,
+      selector: this.#terms.shard?.selector,
       store: this.store,
       onFault: ({ message }) =>
         log.write('warn', 'passwords not saved', {

@@ -16,6 +16,10 @@ export const blocked: Section = {
         'Another controller or group already manages these Redis servers, so this one changes nothing.',
       remedy: 'Stop one controller or delete one group; the other then takes over.',
     },
+    ShardHandover: {
+      meaning: 'The previous shard has not released the group.',
+      remedy: 'Wait 25 s.',
+    },
     FailoverIsManual: {
       meaning: '`failover.mode` is `Manual`, so a failover needs your request.',
       remedy: 'When the primary is down, run `understudy switchover NODE`.',

@@ -1,0 +1,65 @@
+import type { Leadership } from '../../../leadership/leadership.ts';
+import { ApiFault } from '../api-fault.ts';
+import { groupsPath } from '../group-object.ts';
+import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
+import { type Claim, claimOn, heldBy, released } from './claim.ts';
+import type { Shard } from './shard.ts';
+
+/** A write takes effect within this time (ms), or never. */
+export const writeMs = 5_000;
+/** The next shard's challenge usually conflicts with the first attempt. */
+const releaseAttempts = 3;
+
+/** The requests about claims that must not rely on the mirror. Rejects with ApiFault. */
+export class ClaimApi {
+  readonly #access: Pick<KubeAccess, 'call'>;
+  readonly #shard: Shard;
+  readonly #namespace: string | undefined;
+
+  constructor(access: Pick<KubeAccess, 'call'>, shard: Shard, namespace: string | undefined) {
+    this.#access = access;
+    this.#shard = shard;
+    this.#namespace = namespace;
+  }
+
+  /** The claims on the groups that match the selector, by uid. */
+  async matching(): Promise<ReadonlyMap<string, Claim>> {
+    const claims = await this.#list(this.#namespace, { labelSelector: this.#shard.selector });
+    return new Map(claims.map((claim) => [claim.uid, claim]));
+  }
+
+  /**
+   * Releases a group that no longer matches. The write is conditional on a version outside the shard, so it cannot undo
+   * a later claim, however late it arrives.
+   */
+  async release(key: string, term: Leadership): Promise<void> {
+    const [namespace, name] = key.split('/');
+    const named = { fieldSelector: `metadata.name=${name}` };
+    const path = `${groupsPath(namespace)}/${name}`;
+    for (let attempt = 1; ; attempt += 1) {
+      const [claim] = await this.#list(namespace, named);
+      if (claim?.holder !== this.#shard.id) return;
+      const matching = await this.#list(namespace, { ...named, labelSelector: this.#shard.selector });
+      if (matching.length > 0 || term.leftMs() < writeMs) return;
+      const body = { metadata: { resourceVersion: claim.version, annotations: heldBy(released) } };
+      try {
+        await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge });
+        return;
+      } catch (cause) {
+        if (!(cause instanceof ApiFault) || cause.code !== 'Conflict' || attempt === releaseAttempts)
+          throw cause;
+      }
+    }
+  }
+
+  /** A list without a resourceVersion is a quorum read. */
+  async #list(namespace: string | undefined, query: Readonly<Record<string, string>>): Promise<Claim[]> {
+    const { items } = await this.#access.call<{ readonly items: readonly KubeObject[] | null }>({
+      method: 'GET',
+      path: groupsPath(namespace),
+      query,
+      accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1',
+    });
+    return (items ?? []).map(claimOn);
+  }
+}
