@@ -9,6 +9,9 @@ imagePullSecrets: []
 # cluster: manage groups in all namespaces. namespace: only in the release's namespace.
 scope: cluster
 
+# Manage only the groups that match this label selector. Install one release per shard, each in its own namespace.
+selector: ""
+
 crds:
   # The CRD and the user roles are cluster-wide: turn this off in all releases but one. Uninstalling keeps the CRD.
   enabled: true

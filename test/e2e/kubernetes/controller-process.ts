@@ -15,6 +15,7 @@ export interface ControllerTerms {
   readonly leaseNamespace: string;
   /** Only this one's groups; absent: the whole cluster. */
   readonly namespace?: string;
+  readonly selector?: string;
   readonly identity: string;
   /** The loopback address that its connections come from, so that what they did is known to be its doing. */
   readonly address?: string;
@@ -75,6 +76,7 @@ export class ControllerProcess {
       ...['run', '--kubernetes', '--kubeconfig', terms.kubeconfig, '--identity', terms.identity],
       ...['--lease-namespace', terms.leaseNamespace, '--http', '127.0.0.1:0'],
       ...(terms.namespace === undefined ? [] : ['--namespace', terms.namespace]),
+      ...(terms.selector === undefined ? [] : ['--selector', terms.selector]),
       ...(terms.probeMs === undefined ? [] : ['--probe-ms', String(terms.probeMs)]),
     ];
     const marked = terms.address === undefined ? [] : ['--import', sourceAddress];

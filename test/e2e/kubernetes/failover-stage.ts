@@ -236,8 +236,12 @@ export class FailoverStage {
   }
 
   /** Started here, ended with the stage. `through`: a proxy to the API server. */
-  controller(identity: string, options: { kubeconfig?: string; leaseNamespace?: string } = {}) {
+  controller(
+    identity: string,
+    options: { kubeconfig?: string; leaseNamespace?: string; selector?: string } = {},
+  ) {
     const controller = ControllerProcess.start({
+      ...options,
       kubeconfig: options.kubeconfig ?? this.kubeconfig,
       leaseNamespace: options.leaseNamespace ?? this.namespace,
       namespace: this.namespace,

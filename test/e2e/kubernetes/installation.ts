@@ -55,6 +55,11 @@ export class Installation {
     );
   }
 
+  /** Of objects that something else has rendered, such as Helm. */
+  static of(server: ApiServer, objects: readonly KubeObject[]): Installation {
+    return new Installation(server, objects);
+  }
+
   get text(): string {
     return this.objects.map((object) => JSON.stringify(object)).join('\n');
   }
@@ -80,7 +85,8 @@ export class Installation {
       await this.#server.kubectl(['create', 'namespace', this.namespace]);
     // A kubectl as old as the server does not know the CEL rules.
     await this.#server.kubectl(['apply', '--validate=false', '-f', '-'], this.text);
-    await this.#server.established(this.crd);
+    if (this.objects.some(({ kind }) => kind === 'CustomResourceDefinition'))
+      await this.#server.established(this.crd);
   }
 
   get crd(): string {
@@ -116,17 +122,19 @@ export class Installation {
     const variables = new Map(env.map(({ name, valueFrom }) => [name, fields[valueFrom.fieldRef.fieldPath]]));
     const flags = new Map(
       args.map((arg) => {
-        const [flag = '', value = ''] = arg
+        const [flag = '', ...value] = arg
           .replace(/\$\((\w+)\)/g, (_, name) => variables.get(name) ?? '')
           .split('=');
-        return [flag, value];
+        return [flag, value.join('=')];
       }),
     );
-    const known = ['run', '--kubernetes', '--http', '--identity', '--namespace'];
+    const known = ['run', '--kubernetes', '--http', '--identity', '--namespace', '--selector'];
     const strange = [...flags.keys()].filter((flag) => !known.includes(flag));
     if (strange.length > 0) throw new Error(`the Deployment has arguments that no test starts: ${strange}`);
     const namespace = flags.get('--namespace');
+    const selector = flags.get('--selector');
     return {
+      ...(selector === undefined ? {} : { selector }),
       kubeconfig: await this.#accountKubeconfig(),
       identity: flags.get('--identity') ?? '',
       leaseNamespace: variables.get('POD_NAMESPACE') ?? '',

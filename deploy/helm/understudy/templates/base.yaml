@@ -1,4 +1,4 @@
-{{ include "understudy.manifest" (list . (printf "overlays/%s/controller-role.yaml" .Values.scope)) }}
+{{ include "understudy.controllerRole" . }}
 {{- /* Every resource of the base that has no template of its own. */}}
 {{- $base := include "understudy.manifest" (list . "base/kustomization.yaml") | fromYaml }}
 {{- range without $base.resources "failovergroups.understudy.dev.yaml" "user-roles.yaml" "deployment.yaml" }}

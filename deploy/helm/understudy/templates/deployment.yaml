@@ -9,6 +9,10 @@
   {{- $args = append $args "--namespace=$(POD_NAMESPACE)" }}
 {{- end }}
 
+{{- with .Values.selector }}
+  {{- $args = append $args (print "--selector=" .) }}
+{{- end }}
+
 {{- if .Values.sentinel.enabled }}
   {{- $args = append $args "--sentinel=[::]:26379" }}
   {{- $_ := set $container "ports" (append $container.ports (dict "name" "sentinel" "containerPort" 26379 "protocol" "TCP")) }}
