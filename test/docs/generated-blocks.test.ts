@@ -9,7 +9,7 @@ import { read, root } from './pages.ts';
 
 const writersByPage: Record<string, Record<string, () => string>> = {
   'docs/design/failover.md': { analysis: analysisRows },
-  'docs/design/switchover.md': { 'hand-over': handOverDiagram },
+  'docs/reference/handover.md': { 'hand-over': handOverDiagram },
 };
 
 for (const [page, writers] of Object.entries(writersByPage))
