@@ -11,6 +11,8 @@ export interface StoreTerms {
   readonly secrets: Pick<SecretsPort, 'read'>;
   /** A folder on this machine; absent: where the spec says. */
   readonly to?: string | undefined;
+  /** Give up within seconds, not minutes. */
+  readonly isProbe?: boolean;
 }
 
 /** Opens the place of the group's backups for as long as `work` needs it. Throws UnderstudyError. */
@@ -24,7 +26,7 @@ export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) =
 }
 
 /** Each group has a folder of its own. */
-export async function storeOf({ group, secrets, to }: StoreTerms): Promise<BackupStore> {
+export async function storeOf({ group, secrets, to, isProbe }: StoreTerms): Promise<BackupStore> {
   const target: BackupSpec['to'] | undefined = to === undefined ? group.spec.backup?.to : { directory: to };
   const { name, namespace } = group.metadata;
   const folder = namespace === undefined ? name : `${namespace}.${name}`;
@@ -50,11 +52,14 @@ export async function storeOf({ group, secrets, to }: StoreTerms): Promise<Backu
     return (await secrets.read(source, at)).current.reveal().trim();
   };
   const { S3Store } = await import('./s3-store.ts');
-  return new S3Store({
-    endpoint,
-    region,
-    accessKeyId: await read('accessKeyIdFrom'),
-    secretAccessKey: await read('secretAccessKeyFrom'),
-    prefix: `${folder}/`,
-  });
+  return new S3Store(
+    {
+      endpoint,
+      region,
+      accessKeyId: await read('accessKeyIdFrom'),
+      secretAccessKey: await read('secretAccessKeyFrom'),
+      prefix: `${folder}/`,
+    },
+    isProbe === true ? { silenceMs: 3_000, firstRetryMs: 100 } : {},
+  );
 }

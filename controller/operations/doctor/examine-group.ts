@@ -17,6 +17,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { fileAdvice } from '../../render/controller-advice.ts';
 import { Looker } from '../look.ts';
 import { refusedClients } from '../redis-clients.ts';
+import { backupStoreAilments } from './backup-store-check.ts';
 import { machineExam } from './machine-exam.ts';
 
 type Context = Omit<TaskContext, 'say' | 'signal'>;
@@ -63,7 +64,11 @@ export async function examineGroup(
     refusedLogins: status.passwordRotation === undefined ? await refusedLogins(all) : [],
     openSecrets: await openSecrets(document),
   };
-  return examine(patient, (await checkSecrets(document, context.secrets)).map(secretAilment));
+  const [secretProblems, storeAilments] = await Promise.all([
+    checkSecrets(document, context.secrets),
+    context.runBy === 'controller' ? backupStoreAilments(document, context.secrets) : [],
+  ]);
+  return examine(patient, [...secretProblems.map(secretAilment), ...storeAilments]);
 }
 
 const secretSubjects: Readonly<Record<SecretProblem['kind'], string>> = {
