@@ -1,4 +1,4 @@
-import { newPasswordAnnotation, restoreAnnotation } from '../../../crd/annotations.ts';
+import { newPasswordAnnotation, restoreAnnotation, rolloutAnnotation } from '../../../crd/annotations.ts';
 import { annotate } from './document-edit.ts';
 import type { FieldPlan } from './field-plan.ts';
 
@@ -21,6 +21,7 @@ const request = (annotation: string, expired: string, says: RegExp): FieldPlan =
 
 export const requestPlans: readonly FieldPlan[] = [
   request(restoreAnnotation, '{"time":"2020-01-01T00:00:00Z","backup":"latest"}', /must be JSON/),
+  request(rolloutAnnotation, '2020-01-01T00:00:00Z', /must be the time of the request/),
   request(
     newPasswordAnnotation,
     `sha256:${'0'.repeat(64)} 2020-01-01T00:00:00Z`,
