@@ -94,7 +94,7 @@ async function inDatabase({ found, machines, others, flags }: Context, database:
   if (isMoving && usesDatabase())
     throw new UnderstudyError(
       'BadUsage',
-      `This machine uses a database, so it ignores ${file}. Store that file with understudy apply -f, and delete it.`,
+      `This machine uses a database, so it ignores ${file}. Delete that file after you have run: understudy apply -f ${file}`,
     );
   if (found.database === undefined) await checkMoveIn(found, database, others);
   const after = { file, group, database };
