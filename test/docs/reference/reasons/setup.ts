@@ -54,7 +54,7 @@ export const setup: Section = {
     },
     PeerControllerMissing: {
       meaning: 'With a database, no second controller has reported for 15 s although its node is up.',
-      remedy: 'Start `understudy.service` there, and check that it uses the same database.',
+      remedy: 'Run `systemctl start understudy` there, and check that it uses the same database.',
     },
     PeerControllerImpaired: {
       meaning:
