@@ -150,6 +150,11 @@ const leaseSchema = z
       .describe(
         'Once the lease has expired, Redis refuses writes even if a replica outside the group acknowledges them',
       ),
+    killAfterSeconds: seconds
+      .optional()
+      .describe(
+        'How long after the lease has expired the units are killed. Absent: an older node script, which may take longer',
+      ),
   })
   .describe("The node's lease as last observed. Its watchdog stops the units in a network partition");
 

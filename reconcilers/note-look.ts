@@ -15,7 +15,8 @@ import { heldByReplicas } from './facts/replication/held-by-replicas.ts';
 import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
 import { cpuNow, processNow } from './facts/witness-memory.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
-import { watchDoubtNow } from './fencing/lease.ts';
+import { lastRenewalNow, watchDoubtNow } from './fencing/lease.ts';
+import { receptionNow } from './fencing/reception.ts';
 import { replicaContactNow } from './fencing/replica-contact.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastOutOfMemory } from './findings/redis-limits.ts';
@@ -82,8 +83,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     ...roleNow(node, begunAt),
     preserving: preservingAfterLook(before.preserving, node, now),
     closed: closedNow(before.closed, node, now),
-    // The end of a lease is counted from now, since this look itself has sent a renewal.
     hostSilentSince: isHostHeard ? undefined : (before.hostSilentSince ?? now),
+    lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
     ...watchDoubtNow(node),
     // This look renewed the leases of the hosts that had answered the previous look.
@@ -103,6 +104,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     lostSyncAt: !isSynced && before.inSyncSince !== undefined ? now : before.lostSyncAt,
     aloneSince: isAlone ? (before.aloneSince ?? now) : undefined,
     replicaContact: replicaContactNow(node, others, now),
+    reception: receptionNow(node, others, now),
     lostSince: lostSince(group, node),
     quietAt: lastQuiet(node, now),
     heldByReplicas: heldByReplicas(group, node),

@@ -247,5 +247,5 @@ function unconnected(cause: unknown): Finding {
 function wiringOf({ spec }: FailoverGroup): string {
   const { nodes, redis, ssh, units, failover } = spec;
   const names = units.map(({ name }) => name);
-  return JSON.stringify([nodes, redis, ssh, names, failover.leaseSeconds]);
+  return JSON.stringify([nodes, redis, ssh, names, failover.leaseSeconds, failover.killAfterSeconds]);
 }

@@ -36,10 +36,9 @@ export class Observer {
     const begunAt = this.#clock.now();
     const mayRecall = this.#count % completeEvery !== 0;
     this.#count += 1;
-    const seen = await Promise.all(
-      [...nodes].map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) })),
-    );
-    return { begunAt, nodes: eachServerOnce(seen) };
+    const looks = [...nodes].map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) }));
+    const askedAt = this.#clock.now();
+    return { begunAt, askedAt, nodes: eachServerOnce(await Promise.all(looks)) };
   }
 
   async #node(
@@ -48,12 +47,13 @@ export class Observer {
   ): Promise<NodeObservation> {
     const { name, host, hasController } = node;
     const none: HostView = { state: 'none' };
-    const [redis, machine] = await Promise.all([
-      this.#look<RedisView>(`${name}/redis`, () => node.redis.observe(mayRecall)),
+    const timed = (redis: RedisView) => ({ redis, redisAt: this.#clock.now() });
+    const [{ redis, redisAt }, machine] = await Promise.all([
+      this.#look<RedisView>(`${name}/redis`, () => node.redis.observe(mayRecall)).then(timed),
       host === undefined ? none : this.#look<HostView>(`${name}/host`, () => host.observe(lease)),
     ]);
     const place = hasController === true ? { hasController } : {};
-    return { name, redis, host: machine, ...place, ...this.#files?.take(node, { redis }) };
+    return { name, redis, redisAt, host: machine, ...place, ...this.#files?.take(node, { redis }) };
   }
 
   async #look<T extends { readonly state: string }>(

@@ -57,7 +57,7 @@ export interface CopiedFile {
 export interface HostPort {
   /**
    * Reads the state of the group's units and of Redis's own unit, and the epoch. With `lease`, the same round trip renews
-   * the dead-man lease. Never rejects, and takes a limited time.
+   * the dead-man lease, counted from the moment of this call. Never rejects, and takes a limited time.
    */
   observe(lease?: LeaseTerms): Promise<HostView>;
   /** done only when every unit runs, its gate open; a unit that does already is left alone. */

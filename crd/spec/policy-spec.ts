@@ -64,6 +64,13 @@ export const failoverSpec = z.strictObject({
     .describe(
       'A node that has not heard from the controller for this many seconds, and has no connected replica, stops its units and refuses writes. 0 turns this off; otherwise at least 5.',
     ),
+  killAfterSeconds: wholeSeconds
+    .min(2)
+    .max(3)
+    .optional()
+    .describe(
+      'When a lease has expired, units that have not stopped after this many seconds are killed. 2 or 3; absent: 3.',
+    ),
 });
 
 export const switchoverSpec = z.strictObject({

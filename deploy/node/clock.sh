@@ -7,6 +7,15 @@ hundredths() { # SECONDS[.FRACTION]: $hundredths
   case $1 in *.*) fraction=${1#*.}00 ;; *) fraction=00 ;; esac
   hundredths=$((${1%%.*} * 100 + 1${fraction%"${fraction#??}"} - 100))
 }
+in_seconds() { # HUNDREDTHS: $seconds
+  seconds=$((100 + $1 % 100))
+  seconds=$(($1 / 100)).${seconds#1}
+}
+time_until() { # UPTIME: $left, both in hundredths of a second
+  uptime_now
+  hundredths "$up"
+  left=$(($1 - hundredths))
+}
 # Whether the first comes before the second; both in seconds.
 is_before() {
   local before

@@ -62,5 +62,5 @@ disarm() {
   systemd stop -- "$watch" 2>/dev/null
   [ ! -r "$run/terms" ] || read -r _ _ _ _ units <"$run/terms"
   allow_restarts $units
-  rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all"
+  rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all" "$run/kills-on-time" "$run/extended"
 }

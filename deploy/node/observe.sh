@@ -24,7 +24,7 @@ check_data() { # PID: $data, a line when it is another one
 # Units that root did not name are shown, too: one that runs here must not be started anywhere else.
 observe() { # REDISUNIT UNIT... [--lease UNTIL BOOT EPOCH]
   local strange names count properties shown place n watches watch_pid data mains environments
-  local cpu blocks lease terms watched refusing_pid taken ended free line copies gate_lines
+  local cpu blocks lease terms watched refusing_pid timely_pid deadline taken ended free line copies gate_lines
   local address
   need unit "${1-}" 'the unit of Redis'
   strange=''
@@ -79,7 +79,7 @@ END
   if [ $watches = yes ] && [ -r "$run/terms" ]; then
     if [ "${1-}" = --lease ] && [ "$3" = "$boot" ] && [ "$4" -ge "$epoch_here" ]; then renew "$2"; else read_lease; fi
     uptime_now
-    read -r terms _ <"$run/terms"
+    read -r terms deadline _ <"$run/terms"
     # Seeing other terms than its own, the controller arms it again.
     ! runs_replaced_script "$watch_pid" || terms=0
     watched=expired
@@ -91,6 +91,10 @@ END
     refusing_pid=none
     [ ! -r "$run/refuses-all" ] || read -r refusing_pid <"$run/refuses-all" || :
     [ "$refusing_pid" != "$watch_pid" ] || lease="$lease refuses-all"
+    # Only a round trip to a replica extends its lease, and it kills the programs so many seconds after the end.
+    timely_pid=none
+    [ ! -r "$run/kills-on-time" ] || read -r timely_pid <"$run/kills-on-time" || :
+    [ "$timely_pid" != "$watch_pid" ] || lease="$lease kills-after=$deadline"
   fi
   find_address
   taken=''

@@ -30,7 +30,7 @@ ask_by_cli() { # USER COMMAND...
   [ ! -s "$run/ca" ] || set -- --cacert "$run/ca" "$@"
   [ ! -e "$run/ca" ] || set -- --tls "$@"
   command -v redis-cli >/dev/null || cli=valkey-cli
-  $limiter 1 $cli ${REDISCLI_AUTH:+--no-auth-warning} "$@"
+  $limiter "${redis_seconds:-1}" $cli ${REDISCLI_AUTH:+--no-auth-warning} "$@"
 }
 # The watchdog's fallback. It has no TLS, and prints only the strings of a reply.
 ask_by_bash() { # USER COMMAND...

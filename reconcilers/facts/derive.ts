@@ -38,6 +38,7 @@ export function derive(situation: Situation): GroupFacts {
     memory,
     now,
     begunAt: observation.begunAt ?? now,
+    askedAt: observation.askedAt ?? now,
     held: heldUnits(situation),
     drained: drainedNodes(situation),
     heartbeats: observation.heartbeats ?? [],
@@ -93,7 +94,7 @@ interface Surroundings {
 
 /** The facts that follow from the look alone. */
 function looked(
-  { name, redis, host, hasController, startsAs }: NodeObservation,
+  { name, redis, redisAt, host, hasController, startsAs }: NodeObservation,
   spec: NodeSpec | undefined,
   { looks, spec: group }: Surroundings,
 ): NodeFacts {
@@ -111,6 +112,7 @@ function looked(
     name,
     spec,
     redis,
+    redisAt,
     host,
     runsOutsideUnit: false,
     isLeaving: host.state === 'answers' && host.leaving !== undefined,

@@ -24,6 +24,8 @@ export interface NodeFacts {
   /** undefined: the node was taken out of the spec, and the record still names it. */
   readonly spec: NodeSpec | undefined;
   readonly redis: RedisView;
+  /** When (ms) that answer had arrived; undefined: by the end of the look. */
+  readonly redisAt: number | undefined;
   /** Without Redis's unit where that does not run it. */
   readonly host: HostView;
   /** Its Redis is not run by spec.redis.unit, or was not when it last answered. */
@@ -71,6 +73,8 @@ export interface GroupFacts {
   readonly now: number;
   /** When the look began (ms). */
   readonly begunAt: number;
+  /** By when (ms) it had asked every host. */
+  readonly askedAt: number;
   /** The group's units that an operator keeps stopped. */
   readonly held: readonly HeldUnit[];
   /** Nodes that an operator wants to switch off. */

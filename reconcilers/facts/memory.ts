@@ -72,6 +72,18 @@ export interface Pace {
 /** For each other node: the last time (ms) that it may have acknowledged this node's writes, and whether it certainly stopped. */
 export type ReplicaContact = Readonly<Record<string, { readonly until: number; readonly isOver: boolean }>>;
 
+/** For each other node: since when (ms) it has received nothing of this node's replication stream, and where it stands in it. */
+export type Reception = Readonly<
+  Record<string, { readonly until: number; readonly position?: History | 'unknown' }>
+>;
+
+/** The last renewal that a silent host may have received: when (ms) it began at the latest, and on which terms. */
+export interface LastRenewal {
+  readonly at: number;
+  readonly seconds: number;
+  readonly killAfterSeconds: number;
+}
+
 /** A change on a node that the controller did not make. `name` is the unit or the setting. */
 export interface ManualChange {
   readonly kind: 'stop' | 'start' | 'promote' | 'set';
@@ -112,6 +124,8 @@ export interface NodeMemory extends WitnessMemory {
   /** For a primary that refuses writes alone: when (ms) it last had no acknowledgement. Cleared after a while. */
   readonly quietAt?: number | undefined;
   readonly replicaContact?: ReplicaContact | undefined;
+  readonly reception?: Reception | undefined;
+  readonly lastRenewal?: LastRenewal | undefined;
   /** How fast its replication stream grows, and from where that is measured. */
   readonly pace?: Pace | undefined;
   /** The primary that it was last seen to hear as a replica, and when it last did (ms). */

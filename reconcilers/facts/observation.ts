@@ -187,6 +187,8 @@ export interface LeaseView {
    * scripts only set min-replicas-to-write 1, and then such a replica keeps writes going.
    */
   readonly refusesAll?: boolean;
+  /** The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a looser bound. */
+  readonly killAfterSeconds?: number;
 }
 
 /** A copy of a node's data on its host's disk. */
@@ -245,6 +247,8 @@ export interface NodeObservation {
   /** The controller runs on this node's machine, though the spec does not say so. */
   readonly hasController?: boolean;
   readonly redis: RedisView;
+  /** When (ms) that answer had arrived. Absent: by the end of the look. */
+  readonly redisAt?: number;
   readonly host: HostView;
   /**
    * The last `replicaof` in its Redis's config files, such as '10.0.0.1 6379', or 'no one'. Only in the one look after the
@@ -317,6 +321,8 @@ export interface BackupReport {
 export interface Observation {
   /** When the look began (ms): what it found was so already then, or soon after. */
   readonly begunAt?: number;
+  /** By when (ms) every host had been asked: the renewals of this look last from then at the latest. */
+  readonly askedAt?: number;
   readonly nodes: readonly NodeObservation[];
   /** What the controller's other parts report about this group. */
   readonly findings?: readonly Finding[];

@@ -1,45 +1,15 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
-import type { NodeFacts } from '../facts/group-facts.ts';
-import type { Memory, NodeMemory } from '../facts/memory.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
 import { longestUnseenMs, nodeMemory } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
+import { lastReception } from './reception.ts';
 import { lastReplicaContact } from './replica-contact.ts';
-
-/**
- * The longest times (ms) that the steps of a node's watch can take (deploy/understudy-node, `watch`). Their sum is the longest
- * time that a unit can outlive its lease.
- */
-export const leaseTimes = {
-  /** The round trip of a renewal may have taken this long. */
-  slackMs: 1_000,
-  /** A replica or a controller that was heard this long ago may count as there: for 3 s, and for two more looks that fail. */
-  heardMs: 7_000,
-  /** The time between two looks of the watch: a pause of a second, and a second for Redis to answer. */
-  lookMs: 2_000,
-  /** Units that have not ended by then are killed. */
-  stopDeadlineMs: 3_000,
-  killMs: 1_000,
-} as const;
-
-/** A replica counts as attached for so long (ms) after its last word. */
-const attachedMs = 3_000;
-
-/**
- * How long (ms) a node's watch goes on after the last word of a replica. One that was still there when the lease had run out
- * may be restarting while the controller is away, so it has as long as a lease lasts to come back.
- */
-export function replicaPatienceMs(
-  lease: { readonly seconds: number; readonly endsAt: number },
-  heardAt: number,
-): number {
-  const outlivedIt = heardAt + attachedMs >= lease.endsAt;
-  return outlivedIt ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
-}
-
-const endingMs = leaseTimes.lookMs + leaseTimes.stopDeadlineMs + leaseTimes.killMs;
+import type { Watchdog } from './watchdog-times.ts';
+import { endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
 
 export interface LeaseRenewal {
   readonly seconds: number;
@@ -92,25 +62,51 @@ export function watchDoubtNow({
   return { runBesideHost, mayLackWatch: isAnotherRun || mayLackWatch };
 }
 
-/** Until when (ms) the watch may go on because of a replica that it last heard then. */
-function goesOnUntil({ recorded, memory }: NodeFacts, heardAt: number): number {
-  const seconds = recorded?.lease?.seconds ?? 0;
-  const { hostHeardAt, leaseTold } = memory;
-  // The lease lasts at least from the last look that renewed it. Nothing is known of one that another process renewed.
-  const endsAt = hostHeardAt === undefined || leaseTold === undefined ? 0 : hostHeardAt + seconds * 1000;
-  return heardAt + replicaPatienceMs({ seconds, endsAt }, heardAt);
+/**
+ * For a silent host. The first look that it missed may have delivered a renewal, on the terms of the spec. A renewal of another
+ * process is only known to be older than the end of that look.
+ */
+export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: NodeFacts): LastRenewal {
+  return (
+    memory.lastRenewal ?? {
+      at: memory.hostSilentSince ?? (memory.hostAnswers === true ? askedAt : now),
+      seconds: spec.failover.leaseSeconds,
+      killAfterSeconds: killAfterSecondsOf(spec.failover),
+    }
+  );
 }
 
+/** The terms that a silent node's watchdog may have: those on record, or longer ones that were sent to it last. */
+function watchdogOf({ recorded, memory: { lastRenewal } }: NodeFacts): Watchdog {
+  const { seconds = 0, killAfterSeconds } = recorded?.lease ?? {};
+  return {
+    seconds: Math.max(seconds, lastRenewal?.seconds ?? 0),
+    killAfterSeconds: killAfterSeconds && Math.max(killAfterSeconds, lastRenewal?.killAfterSeconds ?? 0),
+  };
+}
+
+/** Until when (ms) the watch may go on because of a replica that it last heard then. */
+function goesOnUntil(node: NodeFacts, heardAt: number): number {
+  const watchdog = watchdogOf(node);
+  const { hostHeardAt, leaseTold } = node.memory;
+  // The lease lasts at least from the last look that renewed it. Nothing is known of one that another process renewed.
+  const endsAt = hostHeardAt === undefined || leaseTold === undefined ? 0 : hostHeardAt + leaseTold * 1000;
+  const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
+  return heardAt + replicaPatienceMs({ ...watchdog, endsAt }, heardAt) + slackMs;
+}
+
+/** The last time (ms) that a replica may have heard the node, by its own word or by its offset. */
+const lastHeard = (node: NodeFacts, now: number): number =>
+  Math.max(lastReplicaContact(node, now), lastReception(node, now));
+
 /**
- * When (ms) the node's lease has certainly expired. undefined: no watch ran there, or the host answers and reports its lease
- * itself.
+ * When (ms) the controller's last renewal has certainly run out. undefined: no watch ran there, or the host answers and reports
+ * its lease itself.
  */
 function runsOutAt(node: NodeFacts): number | undefined {
-  const since = node.memory.hostSilentSince;
-  const lease = node.recorded?.lease;
-  if (since === undefined || lease === undefined || !isWatched(node)) return undefined;
-  if (node.host.state === 'answers') return undefined;
-  return since + lease.seconds * 1000 + leaseTimes.slackMs;
+  const { hostSilentSince, lastRenewal } = node.memory;
+  if (hostSilentSince === undefined || !isWatched(node) || node.host.state === 'answers') return undefined;
+  return (lastRenewal?.at ?? hostSilentSince) + watchdogOf(node).seconds * 1000 + leaseTimes.slackMs;
 }
 
 /**
@@ -131,7 +127,7 @@ export function refusesWritesAt(node: NodeFacts, now: number): number | undefine
   // While the controller reaches the node's Redis, the watch allows writes as if a replica were attached.
   const { redisDownSince = now } = node.memory;
   const asked = redisDownSince + longestUnseenMs + leaseTimes.heardMs;
-  return Math.max(at, asked, goesOnUntil(node, lastReplicaContact(node, now))) + endingMs;
+  return Math.max(at, asked, goesOnUntil(node, lastHeard(node, now))) + endingMs(watchdogOf(node));
 }
 
 /** Time (ms) until the node certainly refuses writes; 0 when it does already. */
@@ -146,8 +142,11 @@ export function refusesWritesInMs(node: NodeFacts, now: number): number | undefi
  */
 export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined {
   const at = runsOutAt(node);
-  // A replica that has heard nothing for long may still acknowledge: a broken wire can heal in one direction first.
+  // Until no node is its replica, one may hear it again and extend its lease.
   const { aloneSince } = node.memory;
   if (at === undefined || aloneSince === undefined) return undefined;
-  return Math.max(0, Math.max(at, goesOnUntil(node, aloneSince)) + endingMs - now);
+  const watchdog = watchdogOf(node);
+  // An older script also counts a replica that hears nothing, but whose acknowledgements arrive.
+  const heardAt = watchdog.killAfterSeconds === undefined ? aloneSince : lastHeard(node, now);
+  return Math.max(0, Math.max(at, goesOnUntil(node, heardAt)) + endingMs(watchdog) - now);
 }

@@ -50,7 +50,7 @@ function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): numbe
 }
 
 /** Whether the node is silent and its Redis may still be running. */
-function isMissing({ data, redis, host, off }: NodeFacts): boolean {
+export function isMissing({ data, redis, host, off }: NodeFacts): boolean {
   if (data !== undefined) return false;
   const unit = host.state === 'answers' ? host.redisUnit?.state : undefined;
   if (redis.state === 'refused' && (unit === 'stopped' || unit === 'failed')) return false;

@@ -54,12 +54,13 @@ function lagOf(
 function leaseOf({ host, memory, recorded }: NodeFacts, leaseSeconds: number): Pick<NodeStatus, 'lease'> {
   if (host.state !== 'answers') return recorded?.lease === undefined ? {} : { lease: recorded.lease };
   if (host.lease === undefined) return {};
-  const { state, refusesAll } = host.lease;
+  const { state, refusesAll, killAfterSeconds } = host.lease;
   const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
   // Until a look has announced a shorter lease to the node, the longer one lasts there.
   const announced = memory.leaseTold === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
   const refusal = refusesAll === true ? { refusesAll } : {};
-  return { lease: { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal } };
+  const kill = killAfterSeconds === undefined ? {} : { killAfterSeconds };
+  return { lease: { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal, ...kill } };
 }
 
 function picture(node: NodeFacts): NodeStatus {

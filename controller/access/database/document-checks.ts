@@ -16,9 +16,19 @@ export function secretSourcesIn(value: unknown, path = 'spec'): (readonly [strin
   });
 }
 
-/** A spec in a database must mean the same on every machine. Throws UnderstudyError. */
+/** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
+const shortestLeaseSeconds = 10;
+
+/** A spec in a database must mean the same on every machine, and allow for an election. Throws UnderstudyError. */
 export function checkPortable({ spec }: FailoverGroup, location: string): void {
+  const { leaseSeconds } = spec.failover;
+  const isShort = spec.units.length > 0 && leaseSeconds > 0 && leaseSeconds < shortestLeaseSeconds;
   const problems = [
+    ...(isShort
+      ? [
+          `spec.failover.leaseSeconds is ${leaseSeconds}, so the programs would stop while the controllers elect a leader. Remove that line, or set at least ${shortestLeaseSeconds}.`,
+        ]
+      : []),
     ...spec.nodes.flatMap(({ local }, index) =>
       local === undefined
         ? []

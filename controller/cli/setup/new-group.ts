@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { formatProblem, parseFailoverGroup } from '../../../crd/parse.ts';
 import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
+import { lanLines } from '../../../reconcilers/adopt/lan-settings.ts';
 import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
-import type { SurveyedHost } from '../../../reconcilers/adopt/surveyed-host.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -12,7 +12,7 @@ import { ExitCode } from '../exit-code.ts';
 import type { CommandOutcome } from '../outcome.ts';
 import type { AdminLogin, Session } from './admin-logins.ts';
 import { groupsFolder, secretsFolder, textOf } from './local-files.ts';
-import { type ServiceGroup, serviceGroups } from './service-group.ts';
+import { databaseOf, type ServiceGroup, serviceGroups } from './service-group.ts';
 import type { SetupFlags } from './setup-options.ts';
 
 const fixedBySetup = ['restarts-itself', 'starts-at-boot'];
@@ -71,7 +71,10 @@ export async function newGroup(
   }
   if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
   await checkFree(groupsFolder, hosts);
-  return drafted(groupName(flags.name ?? flags.group, hosts), hosts, terms, await serviceGroups(flags));
+  const name = groupName(flags.name ?? flags.group, hosts);
+  // With a controller on each node, the lease has to outlast an election.
+  const text = groupDraft(name, hosts) + (databaseOf(flags) === undefined ? lanLines : '');
+  return drafted(name, text, terms, await serviceGroups(flags));
 }
 
 function argumentsOf({ places }: SurveyTerms, { name, identity, port, passwordFrom }: SetupFlags): string[] {
@@ -84,7 +87,7 @@ function argumentsOf({ places }: SurveyTerms, { name, identity, port, passwordFr
 
 async function drafted(
   name: string,
-  hosts: readonly SurveyedHost[],
+  text: string,
   terms: SurveyTerms,
   others: readonly ServiceGroup[],
 ): Promise<DraftedGroup> {
@@ -98,7 +101,7 @@ async function drafted(
   const stored = (await textOf(`${secretsFolder}/redis-password`)).trim();
   const isTaken =
     others.length > 0 || (stored !== '' && stored !== (terms.password ?? (await passwordAt(terms, 0))));
-  const draft = groupDraft(name, hosts)
+  const draft = text
     .replaceAll('/run/credentials/understudy.service', secretsFolder)
     .replace('/redis-password', isTaken ? `/${name}-redis-password` : '$&');
   const parsed = parseFailoverGroup(draft, file);

@@ -7,7 +7,7 @@ import { findingsOf } from '../../render/conditions.ts';
 import { headlineText, isReady } from '../../render/headline.ts';
 import type { GroupDocument, Look } from '../../render/look.ts';
 import type { LastRecord } from '../../render/record-text.ts';
-import { statusText } from '../../render/status-text.ts';
+import { downtimeOf, statusText } from '../../render/status-text.ts';
 import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { OutputOptions } from '../outcome.ts';
@@ -76,6 +76,7 @@ function statusDocument(look: Look): object {
     findings: findingsOf(look),
     recordProblem,
     leader: look.leader,
+    worstDowntime: downtimeOf(look),
     observation: {
       currentPrimary: decision.verdict.current,
       analysis: decision.verdict.analysis,

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { leaseTimes } from '../../../reconcilers/fencing/lease.ts';
+import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
 
@@ -31,8 +31,8 @@ export interface LeaseOrder {
 }
 
 /**
- * The last peers say how patient the watch may be: how long (s) after the last word of a replica it acts
- * (replicaPatienceMs), and that three looks in a row may fail. To an older script they are replicas that never come.
+ * The last peers are marks: the longest time (s) by which a replica extends the lease, and, for the script of c86ff7c, that
+ * three checks in a row may fail. To an older script they are replicas that never come.
  */
 const patience = (seconds: number): string[] => [
   ...(seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : []),

@@ -137,11 +137,13 @@ function number(text: string | undefined, shape: RegExp): number | undefined {
   return text !== undefined && shape.test(text) ? Number(text) : undefined;
 }
 
-/** `STATE UNTIL TERMS [refuses-all]` */
+/** `STATE UNTIL TERMS [refuses-all] [kills-after=SECONDS]` */
 function leaseOf(text: string | undefined): NodeLook['lease'] | undefined {
   const [word = '', , terms, ...facts] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;
   const refusal = facts.includes('refuses-all') ? { refusesAll: true } : {};
-  return terms === undefined || terms === '-' ? { state } : { state, terms, ...refusal };
+  const seconds = /^kills-after=(\d+)$/.exec(facts.at(-1) ?? '')?.[1];
+  const kill = seconds === undefined ? {} : { killAfterSeconds: Number(seconds) };
+  return terms === undefined || terms === '-' ? { state } : { state, terms, ...refusal, ...kill };
 }

@@ -1,4 +1,4 @@
-import type { HostView, LeaseView } from '../../../reconcilers/facts/observation.ts';
+import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import type { LeaseTerms } from '../../ports/host.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { type LeaseOptions, type LeaseOrder, leaseOrder } from './lease-order.ts';
@@ -79,8 +79,10 @@ export class NodeWitness {
     const order = leaseOrder(renewal.lease, watched, this.#options.script.version);
     if (lease.state === 'absent' || lease.terms !== order.terms || !this.#isToldByUs) {
       const isArmed = await this.#arm(renewal, order, deadline);
-      // Until the next look tells of the new watch, it counts as one like the last.
-      return this.#view(first.look, isArmed ? { ...lease, state: 'armed' } : lease);
+      // Until the next look tells of the new watch, it counts as one like the last; with other terms, as one of the slowest.
+      const { killAfterSeconds: _seconds, ...slowest } = lease;
+      const next = lease.terms === order.terms ? lease : slowest;
+      return this.#view(first.look, isArmed ? { ...next, state: 'armed' } : next);
     }
     if (first.isRenewed) return this.#view(first.look, lease);
     // Nothing was known of the node's time until now.
@@ -147,14 +149,12 @@ export class NodeWitness {
     return !('state' in asked) && asked.reply.kind === 'done';
   }
 
-  #view(look: NodeLook, { state, refusesAll }: LeaseView): HostView {
+  #view(look: NodeLook, { terms: _terms, ...lease }: NodeLook['lease']): HostView {
     const { uptime: _time, lease: _before, ...facts } = look;
     return {
       state: 'answers',
       ...facts,
-      ...(this.#options.lease === undefined && state === 'absent'
-        ? {}
-        : { lease: { state, ...(refusesAll === true ? { refusesAll } : {}) } }),
+      ...(this.#options.lease === undefined && lease.state === 'absent' ? {} : { lease }),
     };
   }
 }

@@ -695,6 +695,12 @@ spec:
                           message: leaseSeconds must be 0 (off) or at least 5
                       minimum: 0
                       maximum: 2592000
+                    killAfterSeconds:
+                      description: "When a lease has expired, units that have not stopped after this many seconds are killed. 2 or 3; absent: 3."
+                      type: integer
+                      format: int32
+                      minimum: 2
+                      maximum: 3
                 switchover:
                   description: How to switch over on request.
                   type: object
@@ -3067,6 +3073,10 @@ spec:
                           refusesAll:
                             description: Once the lease has expired, Redis refuses writes even if a replica outside the group acknowledges them
                             type: boolean
+                          killAfterSeconds:
+                            description: "How long after the lease has expired the units are killed. Absent: an older node script, which may take longer"
+                            type: number
+                            minimum: 0
                       units:
                         description: The units of the group on this node
                         type: array

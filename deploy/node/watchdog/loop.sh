@@ -1,4 +1,4 @@
-# Closes Redis and stops the programs when the lease has expired and no replica is attached.
+# Closes Redis and stops the programs when the lease has expired.
 
 # Neither a full /run nor a stalled journal may hold up the watchdog. A reader may find a note empty for a moment.
 note() { printf '%s\n' "$2" 2>/dev/null >"$run/$1"; } # NAME TEXT
@@ -10,15 +10,13 @@ tell_state() {
   note state "$1"
 }
 
-# Whether the lease lasts so long still. Slow work is not begun in its last 3 s: the check at its end must not be late.
+# Whether the controller's renewal lasts so long still. Slow work is not begun in its last 3 s: the check at its end must not be late.
 has_time() { # HUNDREDTHS
-  local now
+  local left
   read_lease
-  uptime_now
-  hundredths "$up"
-  now=$hundredths
   hundredths "$until"
-  [ "$hundredths" -ge $((now + $1)) ]
+  time_until "$hundredths"
+  [ $left -ge "$1" ]
 }
 
 # Looks up every 30 s what may be unavailable once the lease has expired.
@@ -31,61 +29,72 @@ learn() { # UNIT...
   ! has_time 150 || learn_aliases "$@"
 }
 
-# Redis comes first, for one second. After that it is retried in the background, so that it cannot delay the kill.
-fence_self() { # DEADLINE UNIT...
-  local kill_at retry=''
-  uptime_now
-  hundredths "$up"
-  kill_at=$((hundredths + $1 * 100))
+# Redis comes first. If that takes long it is retried in the background, so that it cannot delay the kill.
+fence_self() { # KILL_AT UNIT...; KILL_AT in hundredths of a second
+  local kill_at="$1" retry='' patience=1 stop_patience=2 permit_patience=0.9 left
   shift
-  within 1 refuse_writes || { retry_refuse_writes & retry=$!; }
+  time_until "$kill_at"
+  [ $left -ge 280 ] || patience=0.5 stop_patience=1 permit_patience=0.4
+  within $patience refuse_writes || { retry_refuse_writes & retry=$!; }
   stop_programs "$kill_at" "$@"
   [ -n "$retry" ] && ! wait "$retry" && [ $close_failed = no ] || return 0
   close_failed=yes
   log "Redis on port $redis_port could not be told to refuse writes: it is down, timed out or rejects the credentials. Retrying."
 }
 
-# A look may fail because Redis or its replica was held up for a moment: three in a row count. A replica that was still
-# there when the lease had run out may be restarting while the controller is away: it has as long as the lease lasts. A
-# controller that does not allow for that leaves out the last peers, which to older scripts are replicas that never come.
-is_attached() { # $misses, $heard: when a look last found a replica
-  local looked
-  hundredths "$up"
-  looked=$hundredths
-  if replica_attached; then misses=0 heard=$looked; else misses=$((misses + 1)); fi
+# The lease ends with the controller's renewal or a replica's extension, whichever is later.
+find_end() { # $ends_at and $left, in hundredths of a second
+  read_lease
   hundredths "$until"
-  [ $misses -lt $looks ] || { [ $heard -ge $hundredths ] && [ $((looked - heard)) -lt $grace ]; }
+  ends_at=$((hundredths > extended_to ? hundredths : extended_to))
+  time_until $ends_at
 }
 
-# One look of the watch: is there a lease, or at least a replica?
-watch_once() {
-  local looks grace peers deadline redis_port units
-  read -r _ deadline redis_port peers units <"$run/terms" || return 0
-  set -- $units
-  looks=1 grace=0
-  case $peers in *,0.0.0.0:3) looks=3 peers=${peers%,*} ;; esac
-  # A replica counts as attached for 3 s after its last word.
-  case $peers in *,0.0.0.0:*) grace=$(((${peers##*:} - 3) * 100)) peers=${peers%,*} ;; esac
-  if has_time 1; then
-    tell_state armed
-    if [ -e "$run/refusing" ] && has_time 300 && replica_attached; then allow_writes; else learn "$@"; fi
-    # Its last seconds count: at its end the three looks are over.
-    if [ $looks = 1 ] || has_time 500; then misses=0; else is_attached || :; fi
-  elif is_attached; then
-    tell_state carrying-on
-    [ $misses != 0 ] || [ ! -e "$run/refusing" ] || allow_writes
-  else
-    tell_state expired
-    fence_self "$deadline" "$@"
+# No question outlasts the lease, so its end is never noticed late.
+look_for_replica() { # Fails unless a replica has extended the lease.
+  local redis_seconds=1 seconds
+  find_end
+  if [ "$state" != expired ] && [ $left -lt 100 ]; then
+    [ $left -ge 10 ] || return 1
+    in_seconds $left
+    redis_seconds=$seconds
   fi
+  extend_lease
+}
+
+watch_once() { # $rest: the pause (s) before the next check
+  local terms deadline redis_port peers units longest='' ends_at left seconds is_extended=no
+  rest=1
+  read -r terms deadline redis_port peers units <"$run/terms" || return 0
+  set -- $units
+  # The last peers are marks (controller/hosts/ssh/lease-order.ts).
+  peers=${peers%,0.0.0.0:3}
+  case $peers in *,0.0.0.0:*) longest=${peers##*:} peers=${peers%,*} ;; esac
+  [ "$state" != none ] || recall_extension
+  if [ -e "$run/refusing" ] || ! has_time 500; then ! look_for_replica || is_extended=yes; fi
+  find_end
+  if [ $left -le 0 ]; then
+    # A program that is started after the end gets the same time to stop.
+    [ "$state" != expired ] || ends_at=$((ends_at - left))
+    tell_state expired
+    fence_self $((ends_at + deadline * 100)) "$@"
+    return 0
+  fi
+  if has_time 1; then tell_state armed; else tell_state carrying-on; fi
+  if [ $is_extended = yes ] && [ $left -ge 300 ] && [ -e "$run/refusing" ]; then allow_writes; else learn "$@"; fi
+  ! has_time 350 || return 0
+  find_end
+  in_seconds $((left > 50 ? 50 : left > 0 ? left : 1))
+  rest=$seconds
 }
 watch() {
-  local limiter=within patience=1 aliases='' stop_accepted close_failed
-  local state=none redis_host=127.0.0.1 learn_at=0 misses=2 heard=-1000000
+  local limiter=within patience=1 aliases='' stop_accepted close_failed rest
+  local state=none redis_host=127.0.0.1 learn_at=0 extended_to=0 samples='' sampled_id=''
   # For observe: a watch that an older script started is another process.
   note refuses-all "$$"
+  note kills-on-time "$$"
   while [ -r "$run/terms" ]; do
     watch_once
-    pause 1
+    pause "$rest"
   done
 }

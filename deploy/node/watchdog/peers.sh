@@ -1,4 +1,4 @@
-# Decides whether a replica of the group is attached, for the watchdog.
+# Tells the group's own replicas from others, for the watchdog.
 
 # Where each peer's Redis comes from when it replicates: a machine with two addresses may use the one that the spec
 # does not have. "PEER ADDRESS" in $run/origins.
@@ -49,22 +49,4 @@ is_peer() { # IP PORT
     [ ! -r "$run/addresses" ] || while read -r address _; do [ "$address" != "$1" ] || return 0; done <"$run/addresses"
   done
   return 1
-}
-
-# Whether one of the group's replicas acknowledged within the last 3 s: then nobody was promoted.
-replica_attached() {
-  local answer attached line ip port
-  answer=$(ask_redis info replication) || return 1
-  attached=no
-  while IFS= read -r line; do
-    line=${line%"$cr"}
-    case $line in slave[0-9]*:*,state=online,*) ;; *) continue ;; esac
-    # Whole seconds; negative: it has never acknowledged.
-    case $line, in *,lag=[0-2],*) ;; *) continue ;; esac
-    ip=${line#*ip=} port=${line#*,port=}
-    is_peer "${ip%%,*}" "${port%%,*}" && attached=yes
-  done <<END
-$answer
-END
-  [ $attached = yes ]
 }

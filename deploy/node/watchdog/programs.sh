@@ -35,7 +35,7 @@ find_running() { # UNIT...: $running; fails if there is none
 # Fails if systemd has not accepted the stop.
 request_stop() { # UNIT...
   local pids
-  within 0.9 withdraw "$@"
+  within "$permit_patience" withdraw "$@"
   systemd stop --no-block -- "$@"
   # 5: one of them is not loaded.
   case $? in 0 | 5) return 0 ;; esac
@@ -69,7 +69,7 @@ stop_programs() { # KILL_AT UNIT...; KILL_AT in hundredths of a second. Sets $st
       "When the controller is back, it starts them on the right node. If the controller is lost and no other node runs them, run: sh $0 take-over $group"
   fi
   stop_accepted=yes
-  within 2 request_stop "$@" || stop_accepted=no
+  within "$stop_patience" request_stop "$@" || stop_accepted=no
   while find_running "$@" && ! has_time 1; do
     hundredths "$up"
     [ "$hundredths" -lt "$kill_at" ] || { kill_programs "$@"; break; }

@@ -47,6 +47,6 @@ relay_until_status() {
 }
 
 pause() { # SECONDS, at most 1
-  within 1.2 sleep "$1"
+  case $1 in 1) within 1.2 sleep 1 ;; *) within 0.9 sleep "$1" ;; esac
   case $? in 0 | 124) ;; *) within "$1" tail -f /dev/null ;; esac
 }

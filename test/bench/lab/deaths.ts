@@ -1,4 +1,5 @@
-import { leaseTimes } from '../../../reconcilers/fencing/lease.ts';
+import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
+import { endingMs, leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.ts';
@@ -38,22 +39,20 @@ export async function benchCrashes(lab: Lab, runs: number): Promise<DeathFigures
   });
 }
 
-const unreachableAfterSeconds = 2;
+const { unreachableAfterSeconds, leaseSeconds, killAfterSeconds } = lanFailover;
 
-/** The time until a lease has provably ended, beyond the lease itself: the slack of a renewal, and the watch's own work. */
-const endingSeconds =
-  (leaseTimes.slackMs + leaseTimes.lookMs + leaseTimes.stopDeadlineMs + leaseTimes.killMs) / 1000;
+/** The time until a lease has provably ended, beyond the lease itself: the drift of a clock, and the watchdog's own work. */
+const endingSeconds = (leaseTimes.slackMs + endingMs({ seconds: leaseSeconds, killAfterSeconds })) / 1000;
 
-/** Power loss of the primary's machine; it comes back before the next one. */
+/** Power loss of the primary's machine; it comes back before the next one. The settings are those that `setup` writes. */
 export async function benchPowerLosses(
   lab: Lab,
   runs: number,
   by: 'fence' | 'lease',
 ): Promise<PowerLossFigures> {
-  const leaseSeconds = by === 'lease' ? 10 : 0;
   const options: GroupOptions = {
     isFencedOutOfBand: by === 'fence',
-    failover: { unreachableAfterSeconds, leaseSeconds },
+    failover: lanFailover,
   };
   return onStage(lab, options, async (stage) => {
     await stage.keepRedisDown();

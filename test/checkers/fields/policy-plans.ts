@@ -61,6 +61,15 @@ const policies: readonly FieldPlan[] = [
     ],
   ),
   plain('failover.leaseSeconds', [0, 9, 60], [...numbers(30 * day), [4, /at least 5/], [1, /at least 5/]]),
+  plain(
+    'failover.killAfterSeconds',
+    [2, 3],
+    [
+      [1, /at least 2/],
+      [4, /at most 3/],
+      [2.5, /whole/],
+    ],
+  ),
   plain('switchover.catchUpTimeoutSeconds', [1, 30], [...numbers(30 * day), [2.5, /whole/]]),
   plain('switchover.trialSeconds', [0, 30], [...numbers(30 * day), [2.5, /whole/]]),
   plain('switchover.shutdownHoldSeconds', [0, 60], [...numbers(300), [2.5, /whole/]]),

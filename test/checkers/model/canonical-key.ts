@@ -394,8 +394,14 @@ class KeyWriter {
     for (const held of node.heldByReplicas ?? []) this.#lastSeen(held);
     // While it answers, each look tells anew who hears it.
     if (node.redisDownSince !== undefined)
-      for (const { until, isOver } of Object.values(node.replicaContact ?? {}))
-        this.#put(this.#silence(until, longest.heard), isOver ? 1 : 0);
+      for (const [other, { until, isOver }] of Object.entries(node.replicaContact ?? {})) {
+        const received = Math.max(until, node.reception?.[other]?.until ?? 0);
+        this.#put(
+          this.#silence(until, longest.heard),
+          this.#silence(received, longest.heard),
+          isOver ? 1 : 0,
+        );
+      }
     if (node.heard !== undefined)
       this.#put('h', this.#names.indexOf(node.heard.of.split(':')[0] ?? ''), this.#longAgo(node.heard.at));
     if (node.unitStarts !== undefined) {

@@ -329,7 +329,7 @@ export class ModelHostPort extends HostDouble {
       epoch: host.epoch,
       lease: {
         state: this.#leaseState(host.leaseUntil),
-        ...(host.leaseUntil === undefined ? {} : { refusesAll: true }),
+        ...(host.leaseUntil === undefined ? {} : { refusesAll: true, killAfterSeconds: 2 }),
       },
       ...(host.copies.length === 0 ? {} : { copies: host.copies }),
     };

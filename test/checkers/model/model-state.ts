@@ -113,6 +113,7 @@ export function specFor(
       cooldownSeconds: 6,
       fencing: 'Required',
       leaseSeconds: scope.leaseSeconds,
+      killAfterSeconds: 2,
     },
     switchover: { catchUpTimeoutSeconds: 2, trialSeconds: 20 },
     failback: { policy: 'Manual', stableSeconds: 3 },

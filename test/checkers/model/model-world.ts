@@ -1,5 +1,4 @@
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
-import { replicaPatienceMs } from '../../../reconcilers/fencing/lease.ts';
 import type { AddressHold } from '../../support/world/held-address.ts';
 import { answersClients, freshHold, holdBeside, mayShare } from '../../support/world/held-address.ts';
 import { logIn } from '../../support/world/sim-guard.ts';
@@ -250,9 +249,8 @@ export class ModelWorld {
     return this.now < this.#goesOnUntil(this.host(name));
   }
 
-  #goesOnUntil({ name, leaseSeconds: seconds, leaseUntil: endsAt = 0 }: ModelHost): number {
-    const heardAt = Math.max(0, ...this.get(name).acknowledgedAt.values());
-    return heardAt + replicaPatienceMs({ seconds, endsAt }, heardAt);
+  #goesOnUntil({ name }: ModelHost): number {
+    return Math.max(0, ...this.get(name).acknowledgedAt.values()) + extensionMs;
   }
 
   /** At the latest moment that is allowed to it: what holds for that holds for any earlier one. */
@@ -434,7 +432,9 @@ export class ModelWorld {
 }
 
 /** deploy/understudy-node: a look of the watch (2 s), the deadline of a stop (3 s), the kill (1 s). */
-const watchEndsWithinMs = 6_000;
+const watchEndsWithinMs = 3_000;
+/** By how much a replica extends a short lease (deploy/node/watchdog/extension.sh). */
+const extensionMs = 5_000;
 
 function sameData(one: SimData, other: SimData): boolean {
   return (

@@ -44,7 +44,7 @@ export const breaks: readonly Break[] = [
   {
     name: 'the dead-man bound forgets how long the watch may take',
     file: '/reconcilers/fencing/lease.ts',
-    from: 'return Math.max(0, Math.max(at, goesOnUntil(node, aloneSince)) + endingMs - now);',
+    from: 'return Math.max(0, Math.max(at, goesOnUntil(node, heardAt)) + endingMs(watchdog) - now);',
     to: 'return Math.max(0, at - now);',
     foundAs: ['S1'],
   },

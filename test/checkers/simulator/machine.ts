@@ -1,4 +1,4 @@
-import { leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/lease.ts';
+import { endingMs, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { AddressHold } from '../../support/world/held-address.ts';
 import { freshHold } from '../../support/world/held-address.ts';
 
@@ -43,18 +43,19 @@ export interface Machine {
   refusesStarts: boolean;
   /** How much sooner (ms) than it may its watch acts. */
   readonly watchHaste: number;
+  /** undefined: it has the node script of c86ff7c. */
+  readonly killAfterSeconds: number | undefined;
 }
-
-const { lookMs, stopDeadlineMs, killMs } = leaseTimes;
-export const watchLongestMs = lookMs + stopDeadlineMs + killMs;
 
 interface Make {
   readonly units: readonly string[];
   readonly watchHaste: number;
   readonly isWarm?: boolean;
+  readonly watchdog?: 'older' | 'usual' | 'fast';
 }
 
-export function freshMachine(name: string, { units, watchHaste, isWarm = false }: Make): Machine {
+export function freshMachine(name: string, make: Make): Machine {
+  const { units, watchHaste, isWarm = false, watchdog = 'usual' } = make;
   const fresh: SimUnit = { state: 'stopped', stubborn: false, kind: 'ready', restarts: 0, lives: 0 };
   const own = units.map((unit): [string, SimUnit] => {
     const hold = freshHold(unit);
@@ -74,6 +75,7 @@ export function freshMachine(name: string, { units, watchHaste, isWarm = false }
     leavingSeenAt: 0,
     refusesStarts: false,
     watchHaste,
+    killAfterSeconds: { older: undefined, usual: 3, fast: 2 }[watchdog],
   };
 }
 
@@ -81,11 +83,11 @@ export function freshMachine(name: string, { units, watchHaste, isWarm = false }
 export function watchEndsAt(machine: Machine, heardAt: number): number {
   if (!machine.powered || machine.leaseUntil === undefined) return Number.POSITIVE_INFINITY;
   const from = Math.max(machine.leaseUntil, goesOnUntil(machine, heardAt));
-  return from + watchLongestMs - machine.watchHaste;
+  return from + Math.max(0, endingMs({ ...machine, seconds: machine.leaseSeconds }) - machine.watchHaste);
 }
 
 /** Until when its watch goes on because of a replica that acknowledged at `heardAt` for the last time. */
 export const goesOnUntil = (
-  { leaseSeconds: seconds, leaseUntil: endsAt = 0 }: Machine,
+  { leaseSeconds: seconds, leaseUntil: endsAt = 0, killAfterSeconds }: Machine,
   heardAt: number,
-): number => heardAt + replicaPatienceMs({ seconds, endsAt }, heardAt);
+): number => heardAt + replicaPatienceMs({ seconds, endsAt, killAfterSeconds }, heardAt);

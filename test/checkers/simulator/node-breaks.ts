@@ -14,7 +14,7 @@ export const nodeBreaks: readonly NodeBreak[] = [
     name: "programs start before an isolated primary's lease has expired",
     scenario: 'the primary is cut off from everything, and the standby takes over (leader on the standby)',
     file: '/reconcilers/fencing/lease.ts',
-    from: 'return Math.max(0, Math.max(at, goesOnUntil(node, aloneSince)) + endingMs - now);',
+    from: 'return Math.max(0, Math.max(at, goesOnUntil(node, heardAt)) + endingMs(watchdog) - now);',
     to: 'return 0;',
     foundAs: 'S1',
   },
@@ -54,7 +54,7 @@ export const nodeBreaks: readonly NodeBreak[] = [
   {
     name: "a node's watchdog ignores its replica",
     scenario: 'the database is down, and nothing stops or moves (leader on the primary)',
-    file: '/reconcilers/fencing/lease.ts',
+    file: '/reconcilers/fencing/watchdog-times.ts',
     from: 'return outlivedIt ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;',
     to: 'return Number.NEGATIVE_INFINITY;',
     foundAs: 'downtime',

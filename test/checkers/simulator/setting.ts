@@ -42,6 +42,8 @@ export interface Setting {
   readonly fullSyncMs: number;
   /** How much sooner (ms) than it may the watch on a node acts. */
   readonly watchHaste: number;
+  /** older: the node script of c86ff7c. fast: killAfterSeconds is 2. Absent: usual. */
+  readonly watchdog?: 'older' | 'usual' | 'fast';
   /** The shortest way (ms) between a controller and a node. */
   readonly wayMs: number;
   /** How often a message is lost, or comes late. */
@@ -93,6 +95,7 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
     replicationMs,
     fullSyncMs,
     watchHaste,
+    watchdog: new Chance(seed, 'watchdog').pick(['older', 'usual', 'fast'] as const),
     wayMs,
     messageFaults,
   };
@@ -102,6 +105,7 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
 export function specOf(setting: Setting): FailoverGroup['spec'] {
   const { names, units, hasHosts, leaseSeconds, cooldownSeconds, maxLagBytes, mode } = setting;
   const spec = simSpec(names, leaseSeconds);
+  const kill = setting.watchdog === 'fast' ? { killAfterSeconds: 2 } : {};
   const host = (name: string) => (hasHosts ? { ssh: { host: name, port: 22, user: 'root' } } : {});
   return {
     ...spec,
@@ -111,7 +115,7 @@ export function specOf(setting: Setting): FailoverGroup['spec'] {
       name,
       ...(setting.isWarm === true && name !== simAddressUnit ? { standby: 'Warm' } : {}),
     })),
-    failover: { ...spec.failover, mode, leaseSeconds, cooldownSeconds, maxLagBytes },
+    failover: { ...spec.failover, mode, leaseSeconds, cooldownSeconds, maxLagBytes, ...kill },
   } as FailoverGroup['spec'];
 }
 

@@ -289,6 +289,7 @@ export class SimHostPort extends HostDouble {
     for (const [name, unit] of machine.units)
       if (this.#terms.units.includes(name)) units.push(ownUnitView(name, unit));
     machine.leavingSeenAt = this.#terms.network.time.now;
+    const { leaseUntil, killAfterSeconds } = machine;
     return {
       state: 'answers',
       ...(machine.leaving === undefined ? {} : { leaving: machine.leaving }),
@@ -296,7 +297,10 @@ export class SimHostPort extends HostDouble {
       redisUnit: this.#redisUnit(),
       units,
       epoch: machine.epoch,
-      lease: { state: this.#leaseState(machine) },
+      lease: {
+        state: this.#leaseState(machine),
+        ...(leaseUntil === undefined || killAfterSeconds === undefined ? {} : { killAfterSeconds }),
+      },
     };
   }
 

@@ -1,4 +1,4 @@
-import { leaseTimes } from '../../../reconcilers/fencing/lease.ts';
+import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { answersClients, holdBeside } from '../../support/world/held-address.ts';
 import { logIn, removeGuards } from '../../support/world/sim-guard.ts';
 import { receivedWrites, resynced } from '../../support/world/sim-integrity.ts';
@@ -34,6 +34,7 @@ type StageOptions = Pick<
   | 'replicationMs'
   | 'fullSyncMs'
   | 'watchHaste'
+  | 'watchdog'
   | 'isWarm'
   | 'isUnguarded'
 >;

@@ -163,8 +163,8 @@ export const undone: readonly Undone[] = [
     scenario:
       'a program that is taken out of the spec, and comes back into it after a switchover, runs on one node alone',
     file: '/controller/loop/connected-groups.ts',
-    from: 'JSON.stringify([nodes, redis, ssh, names, failover.leaseSeconds])',
-    to: 'JSON.stringify([nodes, redis, ssh, failover.leaseSeconds])',
+    from: 'JSON.stringify([nodes, redis, ssh, names, failover.leaseSeconds, failover.killAfterSeconds])',
+    to: 'JSON.stringify([nodes, redis, ssh, failover.leaseSeconds, failover.killAfterSeconds])',
   },
   {
     scenario: 'a switchover to a program that loads for 15 s and then crashes is rolled back once',

@@ -56,6 +56,15 @@ const refused = {
     { redis: { auth: { passwordFrom: { secret: { name: 'redis', key: 'password' } } } } },
     /passwordFrom\.secret needs Kubernetes/,
   ],
+  'a lease that is shorter than an election': [
+    {
+      nodes: elsewhere.map((node) => ({ ...node, ssh: { host: node.name } })),
+      ssh: { privateKeyFrom: { file: '/key' }, knownHostsFrom: { file: '/known-hosts' } },
+      units: [{ name: 'bot.service' }],
+      failover: { leaseSeconds: 5 },
+    },
+    /leaseSeconds is 5, so the programs would stop/,
+  ],
   'a local host': [
     { nodes: elsewhere.map((node) => ({ ...node, local: { directory: `/${node.name}` } })) },
     /nodes\[0\]\.local/,

@@ -50,7 +50,10 @@ echo "$*" >"$state/units/$unit/ExecStart"
 echo loaded >"$state/units/$unit/LoadState"
 echo active >"$state/units/$unit/ActiveState"`;
 
-/** Listens on what the file \`listens\` names (127.0.0.1 without it); \`silent\`: takes the connection and says nothing. */
+/**
+ * Listens on what the file \`listens\` names (127.0.0.1 without it); \`silent\`: takes the connection and says nothing.
+ * In \`replication\`, @now is an offset that grows every second, and @before the one of a second earlier.
+ */
 const redisCli = `
 echo "redis-cli $*" >>"$state/log"
 echo "\${REDISCLI_AUTH-}" >>"$state/passwords"
@@ -60,7 +63,9 @@ here=$(cat "$state/listens" 2>/dev/null || echo 127.0.0.1)
 case "$*" in *"-h $here -p 6379 "*) ;; *) exit 1 ;; esac
 case $* in
   *'info server') cat "$state/server" 2>/dev/null || echo redis_version:7.0.15 ;;
-  *'info replication') cat "$state/replication" ;;
+  *'info replication')
+    read -r up _ <"$state/../root/proc/uptime"
+    sed "s/@now/\${up%.*}/; s/@before/$((\${up%.*} - 1))/" "$state/replication" ;;
   *'client list type normal') cat "$state/clients" 2>/dev/null ;;
   *role) cat "$state/role" ;;
   *'config get masteruser') echo masteruser ;;
@@ -74,7 +79,7 @@ esac`;
 const sleep = `
 root=$state/../root
 read -r up _ <"$root/proc/uptime"
-case $1 in 1) step=100 ;; 0.2) step=20 ;; *) step=5 ;; esac
+case $1 in 1) step=100 ;; 0.2) step=20 ;; 0.[0-9][0-9]) step=$((1\${1#0.} - 100)) ;; *) step=5 ;; esac
 now=$((\${up%.*}\${up#*.} + step))
 echo "\${now%??}.\${now#"\${now%??}"} 5.00" >"$root/proc/uptime"
 seen=none

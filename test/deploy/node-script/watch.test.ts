@@ -7,16 +7,19 @@ const equity = 'quantshift-equity.service';
 const crypto = 'quantshift-crypto.service';
 const run = `root/run/understudy/${group}`;
 const peers = '10.92.3.28:6379,ct102:6380';
-/** With the mark of a controller that allows for three looks. */
-const patient = `${peers},0.0.0.0:3`;
+/** The peers of a lease of 5 s, and of 15 s. */
+const short = `${peers},0.0.0.0:3`;
+const long = `${peers},0.0.0.0:15,0.0.0.0:3`;
 
 const replica = (fields: string) =>
-  `role:master\r\nconnected_slaves:1\r\nslave0:${fields}\r\nmaster_replid:ab\r\n`;
-const acked = 'ip=10.92.3.28,port=6379,state=online,offset=42,lag=1';
+  `role:master\r\nconnected_slaves:1\r\nslave0:${fields}\r\nmaster_replid:ab\r\nmaster_repl_offset:@now\r\n`;
+const acked = 'ip=10.92.3.28,port=6379,state=online,offset=@now,lag=1';
 
 interface Watched {
   readonly until?: string;
   readonly peers?: string;
+  /** How long (s) after the end of the lease the units are killed. */
+  readonly deadline?: number;
   /** What happens at an uptime, in hundredths of a second: sh, in the stage's folder. */
   readonly after?: Readonly<Record<number, string>>;
   /** Takes what the watch says. */
@@ -27,7 +30,10 @@ interface Watched {
 
 /** Runs the watch from uptime 1000 and tells the states that it went through: `SECONDS STATE`. */
 async function watch(stage: NodeStage, { until = '1002', after = {}, end = 1006, ...rest }: Watched = {}) {
-  await stage.put(`${run}/terms`, `abc1 3 6379 ${rest.peers ?? peers} ${equity} ${crypto}\n`);
+  await stage.put(
+    `${run}/terms`,
+    `abc1 ${rest.deadline ?? 3} 6379 ${rest.peers ?? peers} ${equity} ${crypto}\n`,
+  );
   await stage.put(`${run}/lease`, `${until}\n`);
   await stage.put(`${run}/login`, 'default\nsecret\n');
   for (const unit of [equity, crypto]) await stage.put(`${run}/permits/${unit}`, '');
@@ -74,7 +80,7 @@ onShells('the watch', (stage) => {
 
   it('carries on without a lease while a replica acknowledges', async () => {
     await set(replica(acked));
-    assert.deepEqual(await watch(stage()), ['1001 armed', '1003 carrying-on']);
+    assert.deepEqual(await watch(stage()), ['1000.5 armed', '1002.5 carrying-on']);
     await ran();
     assert.ok(await stage().hasPermit(equity));
     assert.deepEqual(await configSets(), []);
@@ -93,9 +99,11 @@ onShells('the watch', (stage) => {
 
   const noReplicas: Readonly<Record<string, string>> = {
     'none is attached': 'role:master\r\nconnected_slaves:0\r\n',
-    'it lags by 3 s': replica(acked.replace('lag=1', 'lag=3')),
-    'it lags by 12 s': replica(acked.replace('lag=1', 'lag=12')),
-    'it never acknowledged': replica(acked.replace('lag=1', 'lag=-1')),
+    'its acknowledgements arrive, but it receives nothing': replica(acked.replace('@now', '1000')),
+    'it never acknowledged': replica(acked.replace('@now,lag=1', '0,lag=-1')),
+    'its offset is no number': replica(acked.replace('@now', '9e9')),
+    'Redis keeps changing its history': replica(acked).replace('replid:ab', 'replid:@now'),
+    'Redis is a replica itself': replica(acked).replace('role:master', 'role:slave'),
     'it is still syncing': replica(acked.replace('online', 'wait_bgsave')),
     'it is of no peer': replica(acked.replace('10.92.3.28', '10.92.3.29')),
     'its port is of no peer': replica(acked.replace('6379', '6390')),
@@ -105,7 +113,7 @@ onShells('the watch', (stage) => {
   for (const [why, replication] of Object.entries(noReplicas))
     it(`ends the units and refuses writes when no replica counts: ${why}`, async () => {
       await set(replication);
-      assert.deepEqual(await watch(stage(), { end: 1004 }), ['1001 armed', '1003 expired']);
+      assert.deepEqual(await watch(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
       await ended();
       assert.ok(!(await stage().hasPermit(equity)));
       assert.ok(!(await stage().hasPermit(crypto)));
@@ -116,8 +124,7 @@ onShells('the watch', (stage) => {
   const counted: Readonly<Record<string, string>> = {
     'in the form of Redis 7': replica(acked),
     'in the form of Valkey 8': replica(`${acked},type=replica`),
-    'with a lag of 0': replica(acked.replace('lag=1', 'lag=0')),
-    'with a lag of 2': replica(acked.replace('lag=1', 'lag=2')),
+    'that is a second behind': replica(acked.replace('@now', '@before')),
     'after another that does not count': replica(`${acked.replace('28', '99')}\r\nslave1:${acked}`),
     'known by its name': replica(acked.replace('10.92.3.28,port=6379', '10.92.3.77,port=6380')),
     'announcing its name': replica(acked.replace('10.92.3.28,port=6379', 'ct102,port=6380')),
@@ -128,7 +135,7 @@ onShells('the watch', (stage) => {
       await stage().put('state/hosts', '10.92.3.77   STREAM ct102\n10.92.3.77   DGRAM\n');
       assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), [
         '1001 armed',
-        '1006 carrying-on',
+        '1005.5 carrying-on',
       ]);
       await ran();
     });
@@ -139,7 +146,7 @@ onShells('the watch', (stage) => {
     const after = { 100300: 'rm state/hosts; : >state/log' };
     assert.deepEqual(await watch(stage(), { until: '1005', end: 1008, after }), [
       '1001 armed',
-      '1006 carrying-on',
+      '1005.5 carrying-on',
     ]);
     assert.deepEqual(
       (await stage().called()).filter((line) => line.startsWith('getent')),
@@ -150,83 +157,89 @@ onShells('the watch', (stage) => {
   it('looks no name up when all peers are addresses', async () => {
     await set(replica(acked));
     const alone = { until: '1005', end: 1008, peers: '10.92.3.28:6379' };
-    assert.deepEqual(await watch(stage(), alone), ['1001 armed', '1006 carrying-on']);
+    assert.deepEqual(await watch(stage(), alone), ['1001 armed', '1005.5 carrying-on']);
     assert.deepEqual(
       (await stage().called()).filter((line) => line.startsWith('getent')),
       [],
     );
   });
 
-  it('asks nothing shortly before the end of the lease: its look is on time', async () => {
+  it('looks nothing up shortly before the end of the lease: its check is on time', async () => {
     await set(replica(acked));
     await watch(stage(), { until: '1002.5', end: 1002 });
-    assert.deepEqual(await stage().called(), []);
+    assert.deepEqual(
+      (await stage().called()).filter((line) => !line.endsWith('info replication')),
+      [],
+    );
   });
 
-  const hold = { 100200: 'touch state/silent' };
   const release = 'rm -f state/silent';
+  const stubborn = () =>
+    stage().unit(equity, 'active', {
+      'on-stop': 'echo deactivating >ActiveState',
+      'on-kill': '[ -e killed-at ] || cat ../../../root/proc/uptime >killed-at; echo failed >ActiveState',
+    });
+  const killedAt = async () =>
+    Number.parseFloat((await stage().get(`state/units/${equity}/killed-at`)) ?? '');
 
-  it('ends nothing because Redis was held up for two looks', async () => {
+  it('ends nothing because Redis was held up for two seconds', async () => {
     await set(replica(acked));
-    const after = { ...hold, 100400: release };
-    assert.deepEqual(await watch(stage(), { after, peers: patient, end: 1008 }), [
-      '1001 armed',
-      '1003 carrying-on',
+    const after = { 100200: 'touch state/silent', 100400: release };
+    assert.deepEqual(await watch(stage(), { after, peers: short, end: 1012 }), [
+      '1000.5 armed',
+      '1002.5 carrying-on',
     ]);
     await ran();
     assert.ok(await stage().hasPermit(equity));
   });
 
-  it('ends the units after three failed looks in a row', async () => {
-    await set(replica(acked));
-    await stage().unit(equity, 'active', {
-      'on-stop': 'echo deactivating >ActiveState',
-      'on-kill': 'cat ../../../root/proc/uptime >killed-at; echo failed >ActiveState',
+  /** The controller's renewal lasts until 1002. The last sample that the replica passes is taken half a second before its end. */
+  const lastWords = [
+    ['a short lease', short, 1006, 3, 1005.5 + 5 + 3],
+    ['a short lease whose units have 2 s to stop', short, 1006, 2, 1005.5 + 5 + 2],
+    ['the lease of a controller that sends no marks', peers, 1006, 3, 1005.5 + 5 + 3],
+    ['a long lease, before the renewal has run out', long, 1002, 3, 1001.5 + 7 + 3],
+    ['a long lease, after the renewal has run out', long, 1006, 3, 1005.5 + 15 + 3],
+  ] as const;
+  for (const [what, marked, last, deadline, expected] of lastWords)
+    it(`counts from the last offset that a replica received, whatever it acknowledges later: ${what}`, async () => {
+      await set(replica(acked));
+      await stubborn();
+      await stage().put('state/later', replica(acked.replace('@now', String(last))));
+      const after = { [last * 100]: 'cp state/later state/replication' };
+      await watch(stage(), { after, peers: marked, deadline, end: Math.ceil(expected) + 1 });
+      assert.equal(await killedAt(), expected);
     });
-    assert.deepEqual(await watch(stage(), { after: hold, peers: patient, end: 1012 }), [
-      '1001 armed',
-      '1003 carrying-on',
-      '1004.2 expired',
-    ]);
-    const at = Number.parseFloat((await stage().get(`state/units/${equity}/killed-at`)) ?? '');
-    assert.ok(at >= 1007 && at <= 1007.25, String(at));
-  });
 
-  it('ends the units with the lease when the last looks before had failed already', async () => {
-    await set('');
-    assert.deepEqual(await watch(stage(), { peers: patient }), ['1001 armed', '1003 expired']);
-    await ended();
+  it('counts an acknowledgement that arrives late from when its data was sent', async () => {
+    await set(replica(acked.replace('@now', '0')));
+    await stubborn();
+    await stage().put('state/later', replica(acked.replace('@now', '1001')));
+    const after = { 100400: 'cp state/later state/replication' };
+    await watch(stage(), { after, peers: short, until: '1004.5', end: 1010 });
+    assert.equal(await killedAt(), 1000 + 5 + 3);
   });
 
   it('gives a replica as long as the lease lasts to come back', async () => {
     await set(replica(acked));
-    const restart = { 100600: hold[100200], 101400: release };
-    const lasting = { peers: `${peers},0.0.0.0:15,0.0.0.0:3` };
-    assert.deepEqual(await watch(stage(), { ...lasting, after: restart, end: 1018 }), [
-      '1001 armed',
-      '1003 carrying-on',
+    const restart = { 100600: 'touch state/silent', 101400: release };
+    assert.deepEqual(await watch(stage(), { peers: long, after: restart, end: 1022 }), [
+      '1000.5 armed',
+      '1002.5 carrying-on',
     ]);
     await ran();
   });
 
-  it('ends the units when the replica stays away for longer than the lease lasts', async () => {
-    await set(replica(acked));
-    const leave = { 100600: ': >state/replication' };
-    const lasting = { peers: `${peers},0.0.0.0:15,0.0.0.0:3` };
-    assert.deepEqual(await watch(stage(), { ...lasting, after: leave, end: 1024 }), [
-      '1001 armed',
-      '1003 carrying-on',
-      '1018 expired',
-    ]);
-    await ended();
-  });
-
-  it('begins to count again after a look that went well', async () => {
-    await set(replica(acked));
-    const after = { ...hold, 100400: release, 100500: 'touch state/silent', 100700: release };
-    await watch(stage(), { after, peers: patient, end: 1010 });
-    await ran();
-  });
+  for (const [terms, state] of [
+    ['abc1', 'carrying-on'],
+    ['other', 'expired'],
+  ])
+    it(`is ${state} after its own restart, with an extension under the terms ${terms}`, async () => {
+      await set('');
+      await stage().put(`${run}/extended`, `${terms} 100400\n`);
+      const [first] = await watch(stage(), { until: '990', end: 1002 });
+      assert.match(first ?? '', new RegExp(` ${state}$`));
+    });
 
   it('knows a replica that comes from the second address of its machine', async () => {
     await set(replica(acked.replace('10.92.3.28', '10.8.0.2')));
@@ -234,7 +247,10 @@ onShells('the watch', (stage) => {
       'state/replicates-from-10.92.3.28',
       'id=3 addr=10.92.3.27:6379 laddr=10.8.0.2:41234 fd=8 name= flags=M\n',
     );
-    assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), ['1001 armed', '1006 carrying-on']);
+    assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), [
+      '1001 armed',
+      '1005.5 carrying-on',
+    ]);
     await ran();
   });
 
@@ -283,7 +299,7 @@ onShells('the watch', (stage) => {
 
   it('sets nothing on a replica', async () => {
     await set('role:slave\r\n', 'slave');
-    assert.deepEqual(await watch(stage(), { end: 1004 }), ['1001 armed', '1003 expired']);
+    assert.deepEqual(await watch(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
     await ended();
     assert.deepEqual(await configSets(), []);
   });
@@ -291,7 +307,7 @@ onShells('the watch', (stage) => {
   it('ends the units too when Redis hangs', async () => {
     await set(replica(acked));
     await stage().put('state/silent', '');
-    assert.deepEqual(await watch(stage(), { end: 1004 }), ['1001 armed', '1003 expired']);
+    assert.deepEqual(await watch(stage(), { end: 1004 }), ['1000.5 armed', '1003 expired']);
     await ended();
   });
 
@@ -328,7 +344,7 @@ onShells('the watch', (stage) => {
     await set('');
     const after = { 100500: `echo 1100 >${run}/lease` };
     assert.deepEqual(await watch(stage(), { after, end: 1008 }), [
-      '1001 armed',
+      '1000.5 armed',
       '1003 expired',
       '1006 armed',
     ]);
@@ -344,9 +360,9 @@ onShells('the watch', (stage) => {
     await stage().put('state/later', replica(acked));
     const after = { 100500: 'cp state/later state/replication' };
     assert.deepEqual(await watch(stage(), { after, end: 1008 }), [
-      '1001 armed',
+      '1000.5 armed',
       '1003 expired',
-      '1006 carrying-on',
+      '1006.5 carrying-on',
     ]);
     await ended();
   });
@@ -368,7 +384,7 @@ onShells('the watch', (stage) => {
   it('leaves a setting alone that the controller has changed since', async () => {
     await set('');
     await stage().put('state/later', replica(acked));
-    const after = { 100500: 'cp state/later state/replication; echo 0 >state/min-replicas' };
+    const after = { 100500: 'cp state/later state/replication', 100600: 'echo 0 >state/min-replicas' };
     await watch(stage(), { after, end: 1008 });
     assert.deepEqual(
       (await configSets()).filter((line) => line.endsWith(' 1')),
@@ -401,6 +417,9 @@ onShells('the watch', (stage) => {
     await set(replica(acked));
     await stage().put('state/listens', '10.92.3.27');
     await stage().put('state/own-addresses', '192.168.1.5 10.92.3.27\n');
-    assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), ['1001 armed', '1006 carrying-on']);
+    assert.deepEqual(await watch(stage(), { until: '1005', end: 1008 }), [
+      '1001 armed',
+      '1005.5 carrying-on',
+    ]);
   });
 });

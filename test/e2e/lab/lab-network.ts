@@ -113,6 +113,17 @@ export class LabNetwork {
     for (const node of redisHosts) await this.#settleIfPlugged(node);
   }
 
+  /** Drops this share of the packets that arrive at the controller and at each Redis host, until the result is called. */
+  async losePackets(share: number): Promise<() => Promise<void>> {
+    const rule = `INPUT ! -i lo -m statistic --mode random --probability ${share} -j DROP`.split(' ');
+    const everywhere = async (verb: string): Promise<void> => {
+      for (const name of ['controller', ...redisHosts.map((node) => node.name)])
+        await run(['nsenter', `--net=${this.#paths.namespace(name)}`, 'iptables', verb, ...rule]);
+    };
+    await everywhere('-A');
+    return () => everywhere('-D');
+  }
+
   async #settleIfPlugged(node: LabNode): Promise<void> {
     if (existsSync(this.#paths.namespace(node.name))) await this.#settle(node);
   }

@@ -188,6 +188,11 @@ export class Lab {
     await this.#network.split(false);
   }
 
+  /** Drops this share of all packets, until the result is called. Needs iptables. */
+  losePackets(share: number): Promise<() => Promise<void>> {
+    return this.#network.losePackets(share);
+  }
+
   /** Power loss, of a frozen host too. What it had written is kept, even unsynced: it is in this machine's page cache. */
   async kill(node: string): Promise<void> {
     const found = findNode(node);

@@ -27,6 +27,7 @@ import { redisKilled } from './cases/redis-killed.ts';
 import { redisRestarted } from './cases/redis-restarted.ts';
 import { redisStopped } from './cases/redis-stopped.ts';
 import { rollingReboot } from './cases/rolling-reboot.ts';
+import { roughConditions } from './cases/rough-conditions.ts';
 import { sshdDead } from './cases/sshd-dead.ts';
 import { staleRestart } from './cases/stale-restart.ts';
 import { switchoverToCrashLoop, switchoverToLateCrash, unitCrashLoops } from './cases/unit-crash-loops.ts';
@@ -38,6 +39,7 @@ import type { Scenario } from './scenario.ts';
 
 /** Every scenario. They are begun in this order: first those that take long, so that none is waited for alone. */
 export const catalogue: readonly Scenario[] = [
+  roughConditions,
   ...brokenCommands,
   interruptedUninstall,
   interruptedUpgrade,

@@ -1,3 +1,4 @@
+import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
 import type { Lab } from '../lab/lab.ts';
 import { findNode, hypervisorNode } from '../lab/lab-nodes.ts';
 
@@ -29,9 +30,8 @@ export const address = { ip: '10.92.3.30/32', also: ['fd00:92::30/128'], interfa
 
 /** Short waits: a scenario shall take seconds. */
 const failover = {
-  unreachableAfterSeconds: 2,
+  ...lanFailover,
   stoppedGraceSeconds: 1,
-  leaseSeconds: 5,
   cooldownSeconds: 0,
 };
 

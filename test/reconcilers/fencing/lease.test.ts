@@ -22,20 +22,29 @@ interface Silence {
   /** and since when the last replica may have acknowledged to it. */
   readonly replica?: number;
   readonly recorded?: Partial<NodeStatus>;
+  readonly memory?: NodeMemory;
 }
 
-function silentNode({ host, redis = host, replica, recorded = {} }: Silence) {
+function silentNode({ host, redis = host, replica, recorded = {}, ...rest }: Silence) {
   const contact = replica === undefined ? 0 : replica;
   const memory: NodeMemory = {
     hostSilentSince: before(host),
     redisDownSince: before(redis),
     replicaContact: { ct101: { until: before(contact), isOver: true } },
+    reception: { ct101: { until: before(contact) } },
     ...(replica === undefined ? {} : { aloneSince: before(replica) }),
+    ...rest.memory,
   };
   return nodeOf(groupOf({ nodes: { ct100: { ...silentFor(host), memory, recorded } } }), 'ct100');
 }
 
 const armed = { state: 'armed', seconds: 15 } as const;
+const usual = { lease: { ...armed, killAfterSeconds: 3 } };
+const fast = { lease: { ...armed, seconds: 5, killAfterSeconds: 2 } };
+const promotedNow = { aloneSince: now };
+const sent = (seconds: number, killAfterSeconds: number) => ({
+  lastRenewal: { at: before(1), seconds, killAfterSeconds },
+});
 
 /** The lease lasts 15 s. Then: seconds until ct100 surely refuses writes, and until no program can run there. */
 const ends: readonly (readonly [string, Silence, number | undefined, number | undefined])[] = [
@@ -73,6 +82,48 @@ const ends: readonly (readonly [string, Silence, number | undefined, number | un
     { host: 60, replica: 60, recorded: { outsideReplica: true } },
     0,
     0,
+  ],
+  [
+    'it fell silent just now, and its watchdog kills on time',
+    { host: 0, replica: 0, recorded: usual },
+    20,
+    20,
+  ],
+  ['it fell silent just now, with a short lease', { host: 0, replica: 0, recorded: fast }, 11.5, 9],
+  [
+    'its replica last received something 5 s ago, and was promoted just now',
+    { host: 5, replica: 5, recorded: fast, memory: promotedNow },
+    6.5,
+    4,
+  ],
+  [
+    'its replica was promoted just now, and an older script may have counted it until then',
+    { host: 5, replica: 5, recorded: { lease: { ...armed, seconds: 5 } }, memory: promotedNow },
+    9.5,
+    13,
+  ],
+  [
+    'its replica seemed idle, but its offset moved just before the promotion',
+    {
+      host: 30,
+      replica: 30,
+      recorded: fast,
+      memory: { ...promotedNow, reception: { ct101: { until: now } } },
+    },
+    9,
+    9,
+  ],
+  [
+    'the last renewal was sent a second before the probe timed out',
+    { host: 0, replica: 30, redis: 30, recorded: fast, memory: sent(5, 2) },
+    8,
+    8,
+  ],
+  [
+    'longer terms were sent to it, and the answer was lost',
+    { host: 0, replica: 30, redis: 30, recorded: fast, memory: sent(15, 3) },
+    19,
+    19,
   ],
 ];
 

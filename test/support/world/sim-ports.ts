@@ -339,7 +339,9 @@ class SimHostPort extends HostDouble {
       epoch: host.epoch,
       lease: {
         state: this.#leaseState(host.leaseUntil),
-        ...(host.leaseUntil === undefined || this.#world.hasOldWatches ? {} : { refusesAll: true }),
+        ...(host.leaseUntil === undefined || this.#world.hasOldWatches
+          ? {}
+          : { refusesAll: true, killAfterSeconds: 3 }),
       },
       ...(host.copies.length === 0 ? {} : { copies: host.copies }),
       ...(host.copying === undefined ? {} : { copying: { state: 'running' } }),

@@ -1,5 +1,6 @@
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
-import { leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/lease.ts';
+import type { Watchdog } from '../../../reconcilers/fencing/watchdog-times.ts';
+import { endingMs, leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { AddressHold } from './held-address.ts';
 import { answersClients, freshHold, holdBeside, mayShare } from './held-address.ts';
 import { logIn } from './sim-guard.ts';
@@ -273,9 +274,13 @@ export class World {
     return this.now < this.#goesOnUntil(this.host(name));
   }
 
-  #goesOnUntil({ name, leaseSeconds: seconds, leaseUntil: endsAt = 0 }: SimHost): number {
-    const heardAt = this.#peersHeardAt(this.get(name));
-    return heardAt + replicaPatienceMs({ seconds, endsAt }, heardAt);
+  #watchdog({ leaseSeconds: seconds }: SimHost): Watchdog {
+    return this.hasOldWatches ? { seconds } : { seconds, killAfterSeconds: 3 };
+  }
+
+  #goesOnUntil(host: SimHost): number {
+    const heardAt = this.#peersHeardAt(this.get(host.name));
+    return heardAt + replicaPatienceMs({ ...this.#watchdog(host), endsAt: host.leaseUntil ?? 0 }, heardAt);
   }
 
   #peersHeardAt({ acknowledgedAt }: SimRedis): number {
@@ -288,8 +293,7 @@ export class World {
     if (!host.powered || host.leaseUntil === undefined) return;
     const redis = this.get(host.name);
     const heard = this.#goesOnUntil(host);
-    const { lookMs, stopDeadlineMs, killMs } = leaseTimes;
-    if (this.now < Math.max(host.leaseUntil, heard) + lookMs + stopDeadlineMs + killMs) return;
+    if (this.now < Math.max(host.leaseUntil, heard) + endingMs(this.#watchdog(host))) return;
     for (const unit of host.units.values()) if (isPastGate(unit)) this.#end(unit);
     // A second primary that a controller has closed is left at that.
     const isClosed = Number(redis.config['min-replicas-to-write']) > 1000 && !this.hasOldWatches;

@@ -1,5 +1,5 @@
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/failover-group.ts';
-import { leaseTimes } from '../../../../reconcilers/fencing/lease.ts';
+import { killAfterSecondsOf } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { Secret } from '../../../ports/secret.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -83,7 +83,7 @@ export async function reachBySsh(
 function leaseOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): LeaseOptions | undefined {
   if (spec.failover.leaseSeconds === 0 || spec.units.length === 0) return undefined;
   const peers = spec.nodes.flatMap(({ name, redis }) => (name === node.name ? [] : redis));
-  const stopDeadlineSeconds = leaseTimes.stopDeadlineMs / 1000;
+  const stopDeadlineSeconds = killAfterSecondsOf(spec.failover);
   const seconds = spec.failover.leaseSeconds;
   return { ...login, seconds, redisPort: node.redis.port, peers, stopDeadlineSeconds };
 }

@@ -307,7 +307,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'reconcilers/fencing/lease.ts',
-        find: 'Math.max(at, asked, goesOnUntil(node, lastReplicaContact(node, now))) + endingMs',
+        find: 'Math.max(at, asked, goesOnUntil(node, lastHeard(node, now))) + endingMs(watchdogOf(node))',
         replace: 'at',
       },
     ],
@@ -319,9 +319,25 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'reconcilers/fencing/lease.ts',
-        find: 'if (at === undefined || aloneSince === undefined) return undefined;\n  return Math.max(0, Math.max(at, goesOnUntil(node, aloneSince))',
-        replace:
-          'if (at === undefined) return undefined;\n  return Math.max(0, Math.max(at, goesOnUntil(node, aloneSince ?? 0))',
+        find: 'if (at === undefined || aloneSince === undefined) return undefined;',
+        replace: 'if (at === undefined) return undefined;',
+      },
+      {
+        file: 'reconcilers/fencing/lease.ts',
+        find: '? aloneSince : lastHeard(node, now);',
+        replace: '? 0 : 0;',
+      },
+    ],
+  },
+  {
+    name: 'forgets that a replica has extended the lease',
+    breaks: 'S1',
+    world: after(2, ['cut @host-a', 'pull a'], alone),
+    edits: [
+      {
+        file: 'reconcilers/fencing/lease.ts',
+        find: '? aloneSince : lastHeard(node, now);',
+        replace: '? aloneSince : 0;',
       },
     ],
   },

@@ -1,0 +1,70 @@
+# Extends the lease while a replica of the group receives the replication stream: that replica has not been promoted.
+#
+# Each check samples the primary's offset. A replica that acknowledges a higher one has heard from the primary since that
+# sample, so the extension counts from the sample. A late or one-way acknowledgement therefore adds nothing.
+
+# $offset and $id of a primary, and $acknowledged: the highest offset of a replica of the group.
+read_offsets() {
+  local answer line ip port at
+  answer=$(ask_redis info replication) || return 1
+  offset='' id='' acknowledged=0
+  while IFS= read -r line; do
+    line=${line%"$cr"}
+    case $line in
+      role:slave) return 1 ;;
+      master_replid:*) id=${line#*:} ;;
+      master_repl_offset:*) offset=${line#*:} ;;
+      slave[0-9]*:*,state=online,*)
+        ip=${line#*ip=} port=${line#*,port=} at=${line#*,offset=}
+        at=${at%%,*}
+        case $at in '' | *[!0-9]*) continue ;; esac
+        [ "$at" -le "$acknowledged" ] || ! is_peer "${ip%%,*}" "${port%%,*}" || acknowledged=$at
+        ;;
+    esac
+  done <<END
+$answer
+END
+  case $offset in '' | *[!0-9]*) return 1 ;; esac
+}
+
+# The controller relies on these figures (reconcilers/fencing/watchdog-times.ts). After the controller's own renewal has run
+# out, a replica gets $longest seconds, enough for a restart.
+end_of_extension() { # SAMPLED_AT: $end, both in hundredths of a second
+  hundredths "$until"
+  if [ -z "$longest" ]; then
+    end=$(($1 + 500))
+  elif [ "$1" -lt "$hundredths" ]; then
+    end=$(($1 + 700))
+  else
+    end=$(($1 + longest * 100))
+  fi
+}
+
+# $samples: OFFSET:TIME of those that no replica has passed yet. Fails unless $extended_to has grown.
+extend_lease() {
+  local asked_at offset id acknowledged sample open='' end before=$extended_to
+  uptime_now
+  hundredths "$up"
+  asked_at=$hundredths
+  read_offsets || return 1
+  [ "$id" = "$sampled_id" ] || samples='' sampled_id=$id
+  for sample in $samples; do
+    end_of_extension "${sample#*:}"
+    if [ "${sample%:*}" -lt "$acknowledged" ]; then
+      [ $end -le "$extended_to" ] || extended_to=$end
+    elif [ $end -gt "$asked_at" ] && [ "${sample%:*}" != "$offset" ]; then
+      open="$open $sample"
+    fi
+  done
+  samples="$open $offset:$asked_at"
+  [ "$extended_to" -gt "$before" ] || return 1
+  note extended "$terms $extended_to"
+}
+
+# A watchdog that systemd has restarted goes on with the last extension, if the terms are the same.
+recall_extension() {
+  local of to
+  { read -r of to <"$run/extended"; } 2>/dev/null || return 0
+  case $to in '' | *[!0-9]*) return 0 ;; esac
+  [ "$of" != "$terms" ] || extended_to=$to
+}
