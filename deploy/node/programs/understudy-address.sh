@@ -54,12 +54,15 @@ lease_left() {
 # It is never the source of a connection that this host makes. Of a host that is frozen the kernel would go on answering for
 # it: so it takes the address away soon after the lease, unless that is renewed. The first one counts: a network may lack IPv6.
 add() {
-  local left how address
+  local left how address deadline=3 lifetime
   left=$(lease_left)
-  [ "${left:-0}" -gt 4 ] || left=4
+  # No later than the watchdog would kill a program.
+  [ ! -r "$run/terms" ] || read -r _ deadline _ <"$run/terms"
+  case $deadline in 2) lifetime=6 ;; *) deadline=3 lifetime=8 ;; esac
+  [ $((${left:-0} + deadline)) -le $lifetime ] || lifetime=$((left + deadline))
   for address; do
     case $address in *:*) how=nodad ;; *) how='' ;; esac
-    echo "address replace $address dev $interface $how valid_lft $((left + 4)) preferred_lft 0"
+    echo "address replace $address dev $interface $how valid_lft $lifetime preferred_lft 0"
   done | ip -force -batch - 2>/dev/null || is_there "$1" || exit 1
 }
 # Asks the network which other machine has the address, and prints "IP MAC". It asks as nobody, so that no cache changes.

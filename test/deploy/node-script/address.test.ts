@@ -20,6 +20,7 @@ const commands: Readonly<Record<string, string>> = {
     while read -r what verb address rest; do
       case "$verb $rest" in
         'replace dev eth0'*)
+          echo "$rest" >"$state/added"
           if grep -qsxF "$address" "$state/refused"; then
             refused=1
           else
@@ -107,6 +108,20 @@ onShells('the holder of the address', (stage) => {
       await stage().put('state/role', 'master\n');
       await hold(stage(), '');
       assert.equal(readFileSync(join(stage().folder, 'state/addresses'), 'utf8'), held);
+    });
+
+  for (const [deadline, until, seconds] of [
+    [3, '1015.00', 18],
+    [2, '1005.00', 7],
+    [3, '990.00', 8],
+    [2, '990.00', 6],
+  ] as const)
+    it(`lets the kernel remove it after ${seconds} s, with a lease until ${until} and ${deadline} s to stop`, async () => {
+      await stage().put(`root/run/understudy/${group}/terms`, `abc ${deadline} 6379 - unit\n`);
+      await stage().put(`root/run/understudy/${group}/lease`, `${until}\n`);
+      await stage().put('state/role', 'master\n');
+      await hold(stage());
+      assert.match((await stage().get('state/added')) ?? '', new RegExp(` valid_lft ${seconds} `));
     });
 
   it('goes on with IPv4 where the network has no IPv6', async () => {

@@ -116,9 +116,12 @@ export class LabNetwork {
   /** Drops this share of the packets that arrive at the controller and at each Redis host, until the result is called. */
   async losePackets(share: number): Promise<() => Promise<void>> {
     const rule = `INPUT ! -i lo -m statistic --mode random --probability ${share} -j DROP`.split(' ');
+    const namespaces = ['controller', ...redisHosts.map(({ name }) => name)]
+      .map((name) => this.#paths.namespace(name))
+      .filter((namespace) => existsSync(namespace));
     const everywhere = async (verb: string): Promise<void> => {
-      for (const name of ['controller', ...redisHosts.map((node) => node.name)])
-        await run(['nsenter', `--net=${this.#paths.namespace(name)}`, 'iptables', verb, ...rule]);
+      for (const namespace of namespaces)
+        await run(['nsenter', `--net=${namespace}`, 'iptables', verb, ...rule]);
     };
     await everywhere('-A');
     return () => everywhere('-D');
