@@ -1,8 +1,8 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, Status } from '../../crd/status.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
-import { type WorstDowntime, worstDowntime } from '../../reconcilers/fencing/worst-downtime.ts';
 import { conditionsOf, findingsOf } from './conditions.ts';
+import { downtimeText } from './downtime.ts';
 import { type Headline, headlinesOf } from './headline.ts';
 import type { Look } from './look.ts';
 import { nodeTable } from './node-table.ts';
@@ -27,7 +27,7 @@ export function statusText(look: Look, page: Page): string {
   const blocks = [
     [title, ...headlineLines(look, page)],
     nodeTable(look, page.paint),
-    downtimeLines(look, page),
+    downtimeText(look).flatMap((text) => wrap(text, page.columns).map((line) => page.paint.dim(line))),
     findingLines(findingsOf(look), page),
     conditionLines(conditionsOf(look), page),
     ...programs.map((section) => sectionLines(section, page)),
@@ -51,28 +51,6 @@ function headlineLines(look: Look, page: Page): string[] {
     ...lines,
     ...also.flatMap((text) => wrap(text, page.columns)).map((line) => page.paint.yellow(line)),
   ];
-}
-
-/** Only while a failover would succeed: otherwise there is no bound. */
-function downtimeLines(look: Look, { columns, paint }: Page): string[] {
-  const worst = downtimeOf(look);
-  if (worst === undefined) return [];
-  const { node, fenceSeconds, leaseSeconds } = worst;
-  const byFence = `${fenceSeconds} s plus the time of its fence`;
-  const both = leaseSeconds === undefined ? byFence : `${byFence}, or ${leaseSeconds} s if that fails`;
-  const time = fenceSeconds === undefined ? `${leaseSeconds} s` : both;
-  return wrap(`If ${node} loses power, the programs start elsewhere within ${time}.`, columns).map((line) =>
-    paint.dim(line),
-  );
-}
-
-export function downtimeOf(look: Look): WorstDowntime | undefined {
-  const isReady = conditionsOf(look).some(
-    ({ type, status }) => type === 'FailoverReady' && status === 'True',
-  );
-  return isReady && look.controllerRunning
-    ? worstDowntime(look.document.group.spec, look.recorded)
-    : undefined;
 }
 
 function coloured({ level }: Headline, line: string, paint: Paint): string {

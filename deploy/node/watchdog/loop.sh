@@ -71,7 +71,7 @@ watch_once() { # $rest: the pause (s) before the next check
   peers=${peers%,0.0.0.0:3}
   case $peers in *,0.0.0.0:*) longest=${peers##*:} peers=${peers%,*} ;; esac
   [ "$state" != none ] || recall_extension
-  if [ -e "$run/refusing" ] || ! has_time 500; then ! look_for_replica || is_extended=yes; fi
+  if [ -e "$run/refusing" ] || ! has_time 800; then ! look_for_replica || is_extended=yes; fi
   find_end
   if [ $left -le 0 ]; then
     # A program that is started after the end gets the same time to stop.

@@ -1,0 +1,27 @@
+import { type WorstDowntime, worstDowntime } from '../../reconcilers/fencing/worst-downtime.ts';
+import { conditionsOf } from './conditions.ts';
+import type { Look } from './look.ts';
+
+/** Only while a failover would succeed: otherwise there is no bound. */
+export function downtimeOf(look: Look): WorstDowntime | undefined {
+  const isReady = conditionsOf(look).some(
+    ({ type, status }) => type === 'FailoverReady' && status === 'True',
+  );
+  return isReady && look.controllerRunning
+    ? worstDowntime(look.document.group.spec, look.recorded)
+    : undefined;
+}
+
+/** One sentence, or none. */
+export function downtimeText(look: Look): string[] {
+  const worst = downtimeOf(look);
+  if (worst === undefined) return [];
+  const election = look.leader === undefined ? '' : ' An election comes on top if the leader runs there.';
+  return [`If ${worst.node} loses power, the programs start elsewhere within ${timeText(worst)}.${election}`];
+}
+
+function timeText({ fenceSeconds, leaseSeconds }: WorstDowntime): string {
+  if (fenceSeconds === undefined) return `${leaseSeconds} s`;
+  const byFence = `${fenceSeconds} s plus the time of its fence`;
+  return leaseSeconds === undefined ? byFence : `${byFence}, or by its lease after ${leaseSeconds} s`;
+}
