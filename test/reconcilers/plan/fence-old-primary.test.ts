@@ -21,6 +21,7 @@ const silent = (seconds: number, memory: NodeMemory = {}, recorded = {}) => ({
     redisDownSince: before(seconds),
     redisHeardAt: before(seconds),
     replicaContact: { ct101: { until: before(seconds), isOver: true } },
+    reception: { ct101: { until: before(seconds) } },
     ...memory,
   },
 });
