@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { remoteText } from '../hosts/ssh/remote-text.ts';
+import { firstError } from '../ports/error-code.ts';
 import type { Reply } from '../ports/redis-node.ts';
 import type { Secret } from '../ports/secret.ts';
 import { type SignOfLife, unreadable } from '../ports/sign-of-life.ts';
@@ -119,6 +120,6 @@ const longest = 200;
 const plain = (text: string): string => remoteText(text).slice(0, longest);
 
 const wordsOf = (cause: unknown): string => {
-  const message = cause instanceof AggregateError ? String(cause.errors[0]?.message) : undefined;
-  return message ?? (cause instanceof Error ? cause.message : String(cause));
+  const error = firstError(cause);
+  return error instanceof Error ? error.message : String(error);
 };

@@ -1,13 +1,14 @@
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import { firstError } from '../../ports/error-code.ts';
 import { RedisReason } from '../refusals.ts';
 
 /** Every view of a Redis that gave no usable answer. */
 export type NoAnswer = Exclude<RedisView, { state: 'answers' }>;
 
-/** The code of a failed system call, such as ECONNREFUSED. An attempt over IPv4 and IPv6 has several errors. */
-function codeOf(error: unknown): string | undefined {
+/** The code of a failed system call, such as ECONNREFUSED. */
+function codeOf(cause: unknown): string | undefined {
+  const error = firstError(cause);
   if (!(error instanceof Error)) return undefined;
-  if (error instanceof AggregateError) return error.errors.map(codeOf).find((code) => code !== undefined);
   return 'code' in error && typeof error.code === 'string' ? error.code : undefined;
 }
 

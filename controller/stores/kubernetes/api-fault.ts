@@ -1,3 +1,5 @@
+import { firstError } from '../../ports/error-code.ts';
+
 /** Every way in which a request to the API server can fail. */
 export type ApiFaultCode =
   | 'NotFound'
@@ -86,8 +88,7 @@ export function faultOfNoAnswer(cause: unknown, what: string): ApiFault {
 
 /** The code of an error or of its cause: undici wraps the socket's error in its own. */
 function codeIn(cause: unknown): string | undefined {
-  for (let error = cause; error instanceof Error; error = error.cause) {
-    if (error instanceof AggregateError && error.errors.length > 0) return codeIn(error.errors[0]);
+  for (let error = firstError(cause); error instanceof Error; error = firstError(error.cause)) {
     const code: unknown = (error as NodeJS.ErrnoException).code;
     if (typeof code === 'string') return code;
   }

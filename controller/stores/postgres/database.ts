@@ -1,7 +1,7 @@
 import PQueue from 'p-queue';
 import type { Client, QueryResult } from 'pg';
 import { connectPostgres } from '../../heartbeats/postgres/connect.ts';
-import { codeOf } from '../../ports/error-code.ts';
+import { codeOf, firstError } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';
 
@@ -116,7 +116,7 @@ export class Database {
       if (this.#isClosed) this.#disconnect();
       return client;
     } catch (cause) {
-      const fault = new DatabaseFault((cause as Error).message || codeOf(cause));
+      const fault = new DatabaseFault((firstError(cause) as Error).message || codeOf(cause));
       this.#refusal = { at: performance.now(), fault };
       throw fault;
     }
