@@ -13,7 +13,7 @@ import { benchCrash } from './crash.ts';
 import { benchEmptyRestart } from './empty-restart.ts';
 import { benchHandover } from './handover.ts';
 import { benchPatches } from './kubernetes/patches.ts';
-import { benchLab } from './lab/bench-lab.ts';
+import { benchLab, benchLabPartitions } from './lab/bench-lab.ts';
 import { benchSoak } from './lab/soak.ts';
 import { benchWarm } from './lab/warm.ts';
 import { resultTable } from './result-table.ts';
@@ -37,6 +37,11 @@ interface ScaleFlags {
   atRest?: boolean;
   profiles?: string;
   json?: boolean;
+}
+
+interface LabFlags extends Flags {
+  cutSeconds: number;
+  only?: 'partition';
 }
 
 interface BenchResult {
@@ -122,12 +127,15 @@ function program(): Command {
     });
   bench
     .command('lab')
-    .description('switchovers, crashes and power losses on real hosts (root)')
+    .description('switchovers, crashes, power losses and partitions on real hosts (root)')
     .option('--runs <number>', 'runs of each', positiveInteger, 10)
+    .option('--cut-seconds <number>', 'how long a partition lasts', positiveInteger, 30)
+    .addOption(new Option('--only <figure>', 'only this figure').choices(['partition']))
     .option('--json', 'one JSON document as the last line')
-    .action(async (flags: { runs: number; json?: boolean }) =>
-      print(await benchLab(flags.runs, tell), flags),
-    );
+    .action(async ({ runs, cutSeconds, ...flags }: LabFlags) => {
+      const run = flags.only === undefined ? benchLab : benchLabPartitions;
+      print(await run({ runs, cutSeconds }, tell), flags);
+    });
   bench
     .command('warm')
     .description('how long programs that load for a while are gone, with and without a warm standby (root)')

@@ -1,5 +1,6 @@
 import { benchCrashes, benchPowerLosses, type DeathFigures, type PowerLossFigures } from './deaths.ts';
 import { inLab } from './lab-stage.ts';
+import { benchPartitions, type PartitionResult, type PartitionTerms } from './partitions.ts';
 import { benchSwitchovers, type SwitchoverFigures, switchContenders } from './switchovers.ts';
 
 export interface LabResult {
@@ -7,10 +8,14 @@ export interface LabResult {
   readonly contenders: Readonly<Record<string, SwitchoverFigures>>;
   readonly crash: DeathFigures;
   readonly powerLoss: Readonly<Record<'withFence' | 'withLease', PowerLossFigures>>;
+  readonly partition: PartitionResult;
 }
 
-/** Real hosts: switchovers beside the runbook's own script, and the deaths of Redis and of a machine. */
-export async function benchLab(runs: number, progress: (line: string) => void): Promise<LabResult> {
+/** Real hosts: switchovers beside the runbook's own script, the deaths of Redis and of a machine, and partitions. */
+export async function benchLab(
+  { runs, cutSeconds }: PartitionTerms,
+  progress: (line: string) => void,
+): Promise<LabResult> {
   return inLab(progress, async (lab) => {
     const contenders: Record<string, SwitchoverFigures> = {};
     for (const [name, contender] of Object.entries(switchContenders)) {
@@ -24,6 +29,14 @@ export async function benchLab(runs: number, progress: (line: string) => void): 
     progress(`power loss, fenced: ${JSON.stringify(withFence)}`);
     const withLease = await benchPowerLosses(lab, losses, 'lease');
     progress(`power loss, lease: ${JSON.stringify(withLease)}`);
-    return { bench: 'lab', contenders, crash, powerLoss: { withFence, withLease } };
+    const partition = await benchPartitions(lab, { runs: losses, cutSeconds });
+    return { bench: 'lab', contenders, crash, powerLoss: { withFence, withLease }, partition };
   });
+}
+
+export function benchLabPartitions(
+  terms: PartitionTerms,
+  progress: (line: string) => void,
+): Promise<Pick<LabResult, 'bench' | 'partition'>> {
+  return inLab(progress, async (lab) => ({ bench: 'lab', partition: await benchPartitions(lab, terms) }));
 }
