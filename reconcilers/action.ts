@@ -78,6 +78,14 @@ export type Effect =
       /** The node has replica-read-only no: as a replica it would accept writes, and drop them with its next resync. */
       readonly makeReadOnly?: boolean;
     }
+  /** Closes a replica's stalled link to `to`. Redis reconnects by itself, with a partial resync. */
+  | {
+      readonly kind: 'reconnectReplica';
+      readonly node: string;
+      readonly to: string;
+      /** If the replica lacks more than this by now, the link stays: the backlog might not suffice. */
+      readonly maxLagBytes: number;
+    }
   | {
       readonly kind: 'startUnits';
       readonly node: string;

@@ -4,6 +4,7 @@ import { handOver } from './hand-over.ts';
 import { refused } from './outcomes.ts';
 import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
 import { preserve } from './preserve.ts';
+import { reconnectReplica } from './reconnect-replica.ts';
 import { loadBackup, promoteRestored } from './restore.ts';
 import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
 import {
@@ -40,6 +41,8 @@ export async function executeAction(
       return promote(node, action, epoch);
     case 'repoint':
       return withNode(reach, action.to, (to) => repoint(node, to, { ...action, epoch }));
+    case 'reconnectReplica':
+      return withNode(reach, action.to, (to) => reconnectReplica(node, to, { ...action, epoch }));
     case 'startUnits':
       return startUnits(reach, node, { start: action, epoch, done });
     case 'stopUnits':

@@ -97,6 +97,14 @@ class GuardedRedis implements RedisNodePort {
     return this.#barred() ?? this.#inner.dropClients();
   }
 
+  async dropLink(): Promise<Outcome> {
+    return this.#barred() ?? this.#inner.dropLink?.() ?? notAsked;
+  }
+
+  async dropReplica(address: string): Promise<Outcome> {
+    return this.#barred() ?? this.#inner.dropReplica?.(address) ?? notAsked;
+  }
+
   async persistConfig(): Promise<Outcome> {
     return this.#barred() ?? this.#inner.persistConfig();
   }
@@ -222,6 +230,10 @@ class GuardedHost implements HostPort {
     if (this.#inner.readCopy === undefined)
       throw new UnderstudyError('NotSupported', 'This host gives no copies.');
     return this.#inner.readCopy(path);
+  }
+
+  async reaches(peer: Endpoint): Promise<boolean> {
+    return this.#inner.reaches?.(peer) ?? false;
   }
 
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {

@@ -19,6 +19,7 @@ import type { RestoreWork } from '../restore/restore-work.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
 import { ConfigFileRoles } from './config-file-roles.ts';
 import { Observer } from './observe.ts';
+import { PathProbes } from './path-probes.ts';
 import { phaseOf } from './probe-phase.ts';
 import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
 import { refuseSharedHosts } from './shared-hosts.ts';
@@ -184,7 +185,7 @@ export class ConnectedGroups {
       wiring,
       secretsVersion,
       nodes: new Map(nodes.map((node) => [node.name, node])),
-      observer: new Observer(clock, new ConfigFileRoles(clock)),
+      observer: new Observer(clock, new ConfigFileRoles(clock), new PathProbes(clock)),
       programs: known?.programs ?? new ProgramWatch(clock, readHeartbeat),
       drills: known?.drills ?? new DrillWatch(clock),
       backups: known?.backups ?? new BackupWatch(clock, secrets),

@@ -8,6 +8,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { LeaseTerms } from '../ports/host.ts';
 import type { ConfigFileRoles } from './config-file-roles.ts';
+import type { PathProbes } from './path-probes.ts';
 
 /** How long (ms) a look waits for a Redis or host that was silent last time, so that it does not delay the others. */
 const graceForSilentMs = 20;
@@ -19,13 +20,15 @@ const completeEvery = 5;
 export class Observer {
   readonly #clock: Clock;
   readonly #files: ConfigFileRoles | undefined;
+  readonly #paths: PathProbes | undefined;
   #count = 0;
   readonly #looks = new Map<string, Look<{ readonly state: string }>>();
 
-  /** `files`: left out where there is only one look. */
-  constructor(clock: Clock, files?: ConfigFileRoles) {
+  /** `files`, `paths`: left out where there is only one look. */
+  constructor(clock: Clock, files?: ConfigFileRoles, paths?: PathProbes) {
     this.#clock = clock;
     this.#files = files;
+    this.#paths = paths;
   }
 
   /** `leases`: the leases that this look renews, by node. */
@@ -36,10 +39,11 @@ export class Observer {
     const begunAt = this.#clock.now();
     const mayRecall = this.#count % completeEvery !== 0;
     this.#count += 1;
+    const all = [...nodes];
     const seen = await Promise.all(
-      [...nodes].map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) })),
+      all.map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) })),
     );
-    return { begunAt, nodes: eachServerOnce(seen) };
+    return { begunAt, nodes: eachServerOnce(this.#paths?.take(all, seen) ?? seen) };
   }
 
   async #node(

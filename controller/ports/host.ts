@@ -90,6 +90,8 @@ export interface HostPort {
   copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>>;
   /** What the machine is like, by the names that deploy/understudy-node gives (examine). Hosts of older versions lack this call. */
   examine?(peers: readonly Endpoint[]): Promise<Reply<readonly string[]>>;
+  /** Whether the machine can open a TCP connection to this address within a second. False also if it cannot say. Never rejects. */
+  reaches?(peer: Endpoint): Promise<boolean>;
   /** The programs there that are connected to a Redis on these ports. */
   clients?(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>>;
   /** The last lines that a unit of the group wrote. */

@@ -41,6 +41,10 @@ export interface RedisNodePort {
   promote(): Promise<Outcome>;
   /** CLIENT KILL TYPE normal, then TYPE pubsub; the calling connection stays. */
   dropClients(): Promise<Outcome>;
+  /** Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one. */
+  dropLink?(): Promise<Outcome>;
+  /** Closes the connection of the replica at this `ip:port`, if there is one. */
+  dropReplica?(address: string): Promise<Outcome>;
   /** CONFIG REWRITE; refused with reason NoConfigFile when the server was started without one. */
   persistConfig(): Promise<Outcome>;
   /** Lets only these nodes connect as guarded replicas, until the server restarts. Refused if its run ID has changed. */

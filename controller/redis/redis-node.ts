@@ -17,6 +17,7 @@ import { BriefLook } from './probe/brief-look.ts';
 import { LastLook } from './probe/last-look.ts';
 import { Look } from './probe/look.ts';
 import { RedisReason, refused, unknown } from './refusals.ts';
+import { dropLink, killReplica } from './replication-link.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import { type Answer, type Command, garbledView, textOf } from './transport/connection.ts';
 import { Deadline } from './transport/deadline.ts';
@@ -152,6 +153,14 @@ export class RedisNode implements RedisNodePort {
 
   dropClients(): Promise<Outcome> {
     return this.#change(killClients, ['client', 'KILL', 'TYPE', 'pubsub']);
+  }
+
+  dropLink(): Promise<Outcome> {
+    return dropLink((commands) => this.#send(commands, 'onlyAsLookedAt'));
+  }
+
+  dropReplica(address: string): Promise<Outcome> {
+    return this.#change(killReplica(address));
   }
 
   persistConfig(): Promise<Outcome> {

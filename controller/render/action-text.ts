@@ -15,6 +15,8 @@ export function actionText(action: Action): string {
       return action.beforePromotion === true
         ? `Make ${action.node} a replica of ${action.to}, so that it cannot return to the old primary.`
         : `Make ${action.node} a replica of ${action.to}${action.wasPrimary ? ' and disconnect its clients' : ''}.`;
+    case 'reconnectReplica':
+      return `Close ${action.node}'s stalled replication link, so that it reconnects to ${action.to}.`;
     case 'startUnits':
       return `Start ${action.units.join(', ')} on ${action.node}${proofText(action)}.`;
     case 'stopUnits':

@@ -29,6 +29,7 @@ main() {
       need unit "$1" 'the unit of Redis'
       examine "$@"
       ;;
+    reach) tell_reached 1 "$@" ;;
     clients)
       for word; do need number "$word" 'a port'; done
       tell_clients "$@"

@@ -2,7 +2,7 @@
 
 # What the machine is like, a line each. A question that it cannot answer has no line.
 examine() { # REDISUNIT PEER...
-  local data reached peer line key value
+  local data line key value
   file() { [ ! -r "$root$2" ] || { read -r line <"$root$2" && printf '%s %s\n' "$1" "$line"; }; }
   printf 'now %s\n' "$(date +%s)"
   file overcommit /proc/sys/vm/overcommit_memory
@@ -18,11 +18,18 @@ examine() { # REDISUNIT PEER...
     printf 'package %s\n' "$(apt-cache policy redis-server 2>/dev/null | sed -n 's/^ *\(Installed\|Candidate\): //p' | tr '\n' ' ')"
   fi
   shift
+  tell_reached 2 "$@"
+}
+# Whether this machine can open a TCP connection to each peer.
+tell_reached() { # SECONDS PEER...
+  local seconds reached peer
+  seconds=$1
+  shift
   for peer; do
     case $peer in *[!A-Za-z0-9.:_-]* | '') bad 'a peer is not valid' ;; esac
     reached=no
     # shellcheck disable=SC2016
-    ! timeout 2 bash -c 'exec 3<>"/dev/tcp/$1/$2"' bash "${peer%:*}" "${peer##*:}" 2>/dev/null || reached=yes
+    ! timeout "$seconds" bash -c 'exec 3<>"/dev/tcp/$1/$2"' bash "${peer%:*}" "${peer##*:}" 2>/dev/null || reached=yes
     printf 'reaches %s %s\n' "$peer" "$reached"
   done
 }

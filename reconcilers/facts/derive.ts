@@ -93,7 +93,7 @@ interface Surroundings {
 
 /** The facts that follow from the look alone. */
 function looked(
-  { name, redis, host, hasController, startsAs }: NodeObservation,
+  { name, redis, host, hasController, startsAs, reachesPrimary }: NodeObservation,
   spec: NodeSpec | undefined,
   { looks, spec: group }: Surroundings,
 ): NodeFacts {
@@ -120,6 +120,7 @@ function looked(
     replica,
     follows,
     hearsPrimary,
+    reachesPrimary: reachesPrimary === true,
     inSyncWith: isSynced ? follows : undefined,
     integrity: undefined,
     hasOutsideReplica: false,

@@ -40,6 +40,8 @@ export interface NodeFacts {
   readonly follows: string | undefined;
   /** Whether it heard its primary a moment ago. The link's state is no proof: it stays up for a minute after a power loss. */
   readonly hearsPrimary: boolean;
+  /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
+  readonly reachesPrimary: boolean;
   /** The primary that it hears and whose data it holds, up to the lag that is tolerated. */
   readonly inSyncWith: string | undefined;
   /** Whether it applied every write up to its offset. */

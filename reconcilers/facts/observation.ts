@@ -93,6 +93,8 @@ export interface PrimaryView extends RedisData {
   readonly state: 'answers';
   readonly role: 'primary';
   readonly replicas: readonly AttachedReplica[];
+  /** Its replication backlog: the first offset in it, and `repl-backlog-size`. Absent while it has none. */
+  readonly backlog?: { readonly start: number; readonly bytes: number };
 }
 
 export interface ReplicaView extends RedisData {
@@ -251,6 +253,8 @@ export interface NodeObservation {
    * host was asked, about once a minute.
    */
   readonly startsAs?: string;
+  /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
+  readonly reachesPrimary?: boolean;
 }
 
 /** The last word of the source that shows whether a program works. */

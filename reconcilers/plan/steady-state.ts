@@ -18,6 +18,7 @@ import { unsavedWrites } from './settings/config-files.ts';
 import { newPasswordActions } from './settings/new-password.ts';
 import { rotationActions } from './settings/password-rotation.ts';
 import { configActions, refusedSetting } from './settings/redis-config.ts';
+import { reconnectStalled } from './stalled-links.ts';
 import { askWhetherOff, switchOn } from './switched-off.ts';
 
 /** Why programs wait for a node that does not answer. */
@@ -28,6 +29,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts): Plan {
   const stops = stopElsewhere(group, primary);
   const start = startBeside(group, primary, stops);
   const replicas = makeReplicas(group, primary);
+  const stalled = reconnectStalled(group, primary);
   const unfinished = unfinishedSteps(group, primary);
   const settings = configActions(group, primary, replicas.actions);
   // A restore leaves the primary closed, and programs must be able to write when they start.
@@ -56,11 +58,12 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts): Plan {
   );
   const blocked = uncopied ?? refusedSetting(group);
   const units = start.blocked === undefined ? undefined : blockedBy(start.blocked);
-  const waits = [units?.retryInMs, replicas.retryInMs].filter((ms) => ms !== undefined);
+  const waits = [units?.retryInMs, replicas.retryInMs, stalled.retryInMs].filter((ms) => ms !== undefined);
   return {
     actions: [
       ...arranged,
       ...unsavedWrites(group, arranged),
+      ...stalled.actions,
       ...others,
       ...warmStandbys(group, primary),
       ...rehearsals(group, primary),

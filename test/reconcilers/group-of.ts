@@ -61,6 +61,7 @@ export const machine = (
 export interface NodeTerms {
   readonly redis?: RedisView;
   readonly host?: HostView;
+  readonly reachesPrimary?: boolean;
   readonly memory?: NodeMemory;
   readonly recorded?: Partial<NodeStatus>;
 }
@@ -137,6 +138,7 @@ export function groupOf(terms: GroupTerms = {}): GroupFacts {
         name,
         redis: nodes[name]?.redis ?? (isFirst(name) ? primaryView() : replicaOf('ct100')),
         host: nodes[name]?.host ?? machine(isFirst(name) ? 'running' : 'stopped'),
+        reachesPrimary: nodes[name]?.reachesPrimary === true,
       })),
     },
     memory: {

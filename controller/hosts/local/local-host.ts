@@ -9,9 +9,10 @@ import type {
   Rehearsed,
   RoleAtStart,
 } from '../../ports/host.ts';
-import type { Reply } from '../../ports/redis-node.ts';
+import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { acceptEpoch, readEpoch } from './accepted-epoch.ts';
+import { acceptsConnection } from './accepts-connection.ts';
 import { bootId, uptimeSeconds } from './boot.ts';
 import { declarationsOf } from './declarations.ts';
 import { holdingFolder } from './folder-lock.ts';
@@ -230,6 +231,10 @@ export class LocalHost implements HostPort {
 
   async signOfLife(source: HostSource): Promise<Reply<SignOfLife>> {
     return source.kind === 'file' ? touched(source.path) : answers(source.url);
+  }
+
+  reaches(peer: Endpoint): Promise<boolean> {
+    return acceptsConnection(peer);
   }
 
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {

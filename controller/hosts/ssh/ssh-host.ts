@@ -44,6 +44,7 @@ const limits = {
   order: 15,
   copy: 600,
   examine: 20,
+  reach: 2,
   readCopy: 3_600,
   role: 1,
   sign: 5,
@@ -117,6 +118,12 @@ export class SshHost implements HostPort {
   async examine(peers: readonly Endpoint[]): Promise<Reply<readonly string[]>> {
     const words = [this.#options.redisUnit, ...peers.map(({ host, port }) => `${host}:${port}`)];
     return this.#ask('examine', words, limits.examine);
+  }
+
+  /** An installed script of an older version refuses the verb. */
+  async reaches({ host, port }: Endpoint): Promise<boolean> {
+    const asked = await this.#ask('reach', [`${host}:${port}`], limits.reach);
+    return asked.kind === 'done' && asked.value.includes(`reaches ${host}:${port} yes`);
   }
 
   async clients(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>> {

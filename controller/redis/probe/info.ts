@@ -1,5 +1,6 @@
 import type {
   AttachedReplica,
+  PrimaryView,
   RedisData,
   RedisView,
   ReplicaView,
@@ -43,6 +44,7 @@ const listed = [
   'server_time_usec',
   'loading_start_time',
   'repl_backlog_active',
+  'repl_backlog_size',
   'repl_backlog_first_byte_offset',
   'unexpected_error_replies',
   'sync_full',
@@ -101,7 +103,8 @@ export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
   const replicas = place.role === 'primary' ? attachedReplicas(info) : [];
   if (!Number.isFinite(data.persistentKeys) || replicas.some(isMalformed))
     return { state: 'unusable', detail: 'its INFO has a malformed keyspace or replica line' };
-  const role = place.role === 'primary' ? { role: place.role, replicas } : replicaOf(info, syncing);
+  const role =
+    place.role === 'primary' ? { role: place.role, replicas, ...ownBacklog(info) } : replicaOf(info, syncing);
   return Object.assign(data, beside, role);
 }
 
@@ -180,6 +183,14 @@ function backlog(info: InfoFields): { backlogStart?: number; resyncFailed?: true
     return info.get('master_sync_in_progress') === '1' ? {} : { resyncFailed: true };
   const backlogStart = natural(info, 'repl_backlog_first_byte_offset');
   return backlogStart === undefined ? {} : { backlogStart };
+}
+
+function ownBacklog(info: InfoFields): Pick<PrimaryView, 'backlog'> {
+  const [start, bytes] = [
+    natural(info, 'repl_backlog_first_byte_offset'),
+    natural(info, 'repl_backlog_size'),
+  ];
+  return info.get('repl_backlog_active') === '1' && start && bytes ? { backlog: { start, bytes } } : {};
 }
 
 /** `module:name=ReJSON,ver=20609,…`, one line for each module. */

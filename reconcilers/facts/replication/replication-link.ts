@@ -20,3 +20,15 @@ export function isInSync(replica: ReplicaView, primary: PrimaryView, { maxLagByt
 export function lagBytes(replica: ReplicaView, primary: PrimaryView): number {
   return Math.max(0, primary.offset - replica.offset);
 }
+
+/** A primary pings every second, and INFO rounds to whole seconds. */
+const stalledSeconds = 3;
+
+/** Whether the link counts as up, but has delivered none of the primary's newer data for seconds. */
+export function isStalled(
+  { link, lastIoSeconds = 0, replicationId, offset }: ReplicaView,
+  primary: Pick<PrimaryView, 'replicationId' | 'offset'>,
+): boolean {
+  const isBehind = replicationId === primary.replicationId && offset < primary.offset;
+  return link === 'up' && lastIoSeconds >= stalledSeconds && isBehind;
+}

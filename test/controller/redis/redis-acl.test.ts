@@ -102,6 +102,8 @@ class Trial {
       () => node.resumeWrites(),
       () => node.promote(),
       () => node.dropClients(),
+      () => node.dropLink(),
+      () => node.dropReplica('127.0.0.1:1'),
       () => node.setConfig({ maxmemory: '0' }),
       () => node.setReplicationLogin(),
       () => node.persistConfig(),

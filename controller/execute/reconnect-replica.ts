@@ -1,0 +1,30 @@
+import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import { isStalled } from '../../reconcilers/facts/replication/replication-link.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
+import type { GroupNode } from '../ports/group-nodes.ts';
+import { done, inOrder, refused } from './outcomes.ts';
+
+type Terms = Pick<EffectOf<'reconnectReplica'>, 'maxLagBytes'> & { readonly epoch: number };
+
+/** Closes both ends of a replication link, if it is still stalled and the primary can still continue the stream. */
+export async function reconnectReplica(
+  node: GroupNode,
+  to: GroupNode,
+  { maxLagBytes, epoch }: Terms,
+): Promise<Outcome> {
+  const claimed = await inOrder([() => node.redis.claim(epoch), () => to.redis.claim(epoch)]);
+  if (claimed.kind !== 'done') return claimed;
+  const view = await node.redis.observe();
+  if (view.state !== 'answers' || view.role !== 'replica')
+    return refused(Reason.RoleChanged, `${node.name} no longer answers as a replica.`);
+  const source = await to.redis.position();
+  if (source.kind !== 'done') return source;
+  if (source.value.role !== 'primary') return refused(Reason.RoleChanged, `${to.name} is not a primary.`);
+  if (!isStalled(view, source.value)) return done;
+  if (source.value.offset - view.offset > maxLagBytes)
+    return refused(Reason.ReplicaLagging, `${node.name} is too far behind for a partial resync.`);
+  const dropped = (await node.redis.dropLink?.()) ?? refused('NotSupported', 'It cannot close its link.');
+  if (dropped.kind !== 'done' || dropped.detail?.address === undefined) return dropped;
+  // The primary learns of the close only after TCP's backoff, and would count the replica twice until then.
+  return (await to.redis.dropReplica?.(String(dropped.detail.address))) ?? done;
+}

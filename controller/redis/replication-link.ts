@@ -1,0 +1,26 @@
+import type { Outcome } from '../../reconcilers/action.ts';
+import type { Reply } from '../ports/redis-node.ts';
+import { type Answer, type Command, textOf } from './transport/connection.ts';
+
+type Send = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
+
+/** Closes a replica's connection to its primary. Redis keeps the replication ID and offset, and reconnects. */
+export async function dropLink(send: Send): Promise<Outcome> {
+  const reply = await send([
+    ['client', 'LIST', 'TYPE', 'master'],
+    ['client', 'KILL', 'TYPE', 'master'],
+  ]);
+  if (reply.kind !== 'done') return reply;
+  const address = /\bladdr=(\S+)/.exec(textOf(reply.value[0]))?.[1];
+  return address === undefined ? { kind: 'done' } : { kind: 'done', detail: { address } };
+}
+
+/** Behind NAT the primary knows the replica by another address, and this closes nothing. */
+export const killReplica = (address: string): Command => [
+  'client',
+  'KILL',
+  'TYPE',
+  'replica',
+  'ADDR',
+  address,
+];

@@ -1,0 +1,60 @@
+import type { EffectOf } from '../action.ts';
+import { refusesAlone } from '../facts/closed-to-writes.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { PrimaryView, ServerView } from '../facts/observation.ts';
+import { fastestPace } from '../facts/pace.ts';
+import { isStalled, lagBytes } from '../facts/replication/replication-link.ts';
+import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
+
+type Reconnect = EffectOf<'reconnectReplica'>;
+
+interface StalledLinks {
+  readonly actions: readonly Reconnect[];
+  readonly retryInMs?: number;
+}
+
+/** The backlog must have room for this many seconds of further writes, and for at least this share of its size. */
+const spareSeconds = 3;
+const spareShare = 0.1;
+/** How soon (ms) to check again whether the partition has healed. */
+const healedCheckMs = 250;
+
+/**
+ * After a partition, TCP's retransmission backoff keeps a replication link idle for up to as long again. A new connection
+ * resumes at once. The old one buffers more than the backlog does, so it is closed only when a partial resync can follow.
+ */
+export function reconnectStalled(group: GroupFacts, primary: NodeFacts): StalledLinks {
+  const resumable = group.nodes.flatMap((node) => {
+    const action = reconnection(group, node, primary);
+    return action === undefined ? [] : [{ action, isHealed: node.reachesPrimary }];
+  });
+  const actions = resumable.filter(({ isHealed }) => isHealed).map(({ action }) => action);
+  return resumable.length === 0 ? { actions } : { actions, retryInMs: healedCheckMs };
+}
+
+function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Reconnect | undefined {
+  const { name, replica, follows, host } = node;
+  const { primary } = source;
+  if (replica === undefined || primary?.backlog === undefined || follows !== source.name) return undefined;
+  // Only its host can show that the partition has healed. A silent one may be about to answer again.
+  if (!isStalled(replica, primary) || host.state === 'none' || host.state === 'unusable') return undefined;
+  if (!mayKillClients(replica) || !mayKillClients(primary)) return undefined;
+  const isAdmitted = !isGuarded(node) || admittedBy(source).includes(name);
+  if (!isAdmitted || replica.replicationLogin === 'wrong' || !acceptsReplica(primary)) return undefined;
+  // Its clients would see NOREPLICAS until the replica is back. The controller lifts that setting during a stall.
+  if (refusesAlone(primary)) return undefined;
+  // Redis 7 keeps more than `bytes`, but only while the old connection is open.
+  const { start, bytes } = primary.backlog;
+  const pace = fastestPace(group.memory, 'lately', group.now) ?? 0;
+  const maxLagBytes = Math.floor(bytes - Math.max(pace * spareSeconds, bytes * spareShare));
+  if (replica.offset + 1 < start || lagBytes(replica, primary) > maxLagBytes) return undefined;
+  return { kind: 'reconnectReplica', node: name, to: source.name, maxLagBytes };
+}
+
+const mayKillClients = ({ deniedCommands = [], renamedCommands = [] }: ServerView): boolean =>
+  ![...deniedCommands, ...renamedCommands].includes('client|kill');
+
+/** A primary that cannot save answers a replica's handshake with MISCONF. */
+function acceptsReplica({ diskFailing, clients = 0, replicas, config }: PrimaryView): boolean {
+  return !diskFailing && clients + replicas.length < Number(config.maxclients ?? Number.POSITIVE_INFINITY);
+}

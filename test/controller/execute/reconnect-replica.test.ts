@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { reconnectReplica } from '../../../controller/execute/reconnect-replica.ts';
+import { acceptsConnection } from '../../../controller/hosts/local/accepts-connection.ts';
+import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
+import { Secret } from '../../../controller/ports/secret.ts';
+import { RedisNode } from '../../../controller/redis/redis-node.ts';
+import { info } from '../../support/redis/info.ts';
+import { startPair, untilLinked } from '../../support/redis/redis-pair.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
+
+function nodeAt(t: TestContext, name: string, { host, port, password }: RedisServer): GroupNode {
+  const limits = { connectTimeoutMs: 20_000, commandTimeoutMs: 20_000 };
+  const login = { password: new Secret(password), connectionName: 'understudy:test' };
+  const redis = new RedisNode({ host, port, managedSettings: [], ...login, ...limits });
+  t.after(() => redis.close());
+  return { name, endpoint: { host, port }, redis };
+}
+
+/** A relay whose open connections can be stalled, as TCP's backoff does, while new ones work. */
+async function relayTo(t: TestContext, { host, port }: RedisServer) {
+  const sockets: Socket[] = [];
+  const server = createServer((near) => {
+    const far = connect({ host, port });
+    sockets.push(near, far);
+    for (const socket of [near, far]) socket.on('error', () => undefined);
+    near.pipe(far).pipe(near);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  const stall = (): void => {
+    for (const socket of sockets) socket.unpipe();
+  };
+  return { port: (server.address() as AddressInfo).port, stall };
+}
+
+test('only a stalled link with a sufficient backlog is closed, and it resumes without a full resync', async (t) => {
+  const { primary, replica, stop } = await startPair();
+  t.after(stop);
+  const [a, b] = [nodeAt(t, 'a', primary), nodeAt(t, 'b', replica)];
+  const [source, copy] = [await primary.admin(), await replica.admin()];
+  const relay = await relayTo(t, primary);
+  await source.config('SET', 'repl-ping-replica-period', '1');
+  await copy.replicaof('127.0.0.1', relay.port);
+  await untilLinked(replica);
+  const link = async () => /^id=\d+/.exec(String(await copy.call('CLIENT', 'LIST', 'TYPE', 'master')))?.[0];
+  const before = { link: await link(), fullResyncs: (await info(source, 'stats')).sync_full };
+  const terms = { epoch: 1, maxLagBytes: 100_000 };
+
+  assert.equal((await reconnectReplica(b, a, terms)).kind, 'done');
+  assert.equal(await link(), before.link, 'a link that works stays');
+
+  relay.stall();
+  await source.set('missed', 'yes');
+  await until('the link has stalled', async () => {
+    return Number((await info(copy, 'replication')).master_last_io_seconds_ago) >= 3;
+  });
+  assert.equal((await reconnectReplica(b, a, { ...terms, maxLagBytes: 1 })).kind, 'refused');
+  assert.equal(await link(), before.link, 'the link of a replica that is too far behind stays');
+
+  assert.equal((await reconnectReplica(b, a, terms)).kind, 'done');
+  assert.notEqual(await link(), before.link);
+  await until('the replica has caught up', async () => (await copy.get('missed')) === 'yes');
+  assert.equal((await info(source, 'stats')).sync_full, before.fullResyncs);
+
+  await primary.kill();
+  await until('the port is closed', async () => !(await acceptsConnection(a.endpoint)));
+  assert.equal(await acceptsConnection(b.endpoint), true);
+  assert.equal((await reconnectReplica(b, a, terms)).kind, 'refused');
+});
+
+test('a primary closes the connection that its replica names, and shows its backlog', async (t) => {
+  const { primary, replica, stop } = await startPair();
+  t.after(stop);
+  const [a, b] = [nodeAt(t, 'a', primary).redis, nodeAt(t, 'b', replica).redis];
+  const source = await primary.admin();
+  const attached = async () =>
+    /\baddr=(\S+)/.exec(String(await source.call('CLIENT', 'LIST', 'TYPE', 'replica')))?.[1];
+  await Promise.all([a.claim(1), b.claim(1)]);
+  const first = await attached();
+  assert.deepEqual(await b.dropLink?.(), { kind: 'done', detail: { address: first } });
+  const second = await until('it has reconnected', async () => {
+    const address = await attached();
+    return address !== first && address;
+  });
+  assert.deepEqual(await a.dropReplica?.(first ?? ''), { kind: 'done' });
+  assert.equal(await attached(), second);
+  await a.dropReplica?.(second);
+  assert.notEqual(await attached(), second);
+  const view = await a.observe();
+  assert.deepEqual('backlog' in view && view.backlog, { start: 1, bytes: 1_048_576 });
+});
