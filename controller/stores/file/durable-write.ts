@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { renameSync } from 'node:fs';
+import { closeSync, fsync, openSync, renameSync } from 'node:fs';
 import { open, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 
 /** The new text is in place, but a power failure may still lose it. */
 export class NotFlushed extends Error {}
@@ -53,7 +54,8 @@ async function writeDraft(path: string, text: string, mode: number, ignoreUmask:
     await draft.writeFile(text);
     await draft.sync();
   } finally {
-    await draft.close();
+    // After the fsync, closing has no error left to report, so nothing waits for it.
+    void draft.close().catch(() => undefined);
   }
 }
 
@@ -65,11 +67,12 @@ export async function clearDrafts(file: string): Promise<void> {
       await rm(join(dirname(file), name), { force: true });
 }
 
+/** A failover waits for each trip to the thread pool, so only the call that can block on the disk goes there. */
 async function flushFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
+  const folder = openSync(path, 'r');
   try {
-    await folder.sync();
+    await promisify(fsync)(folder);
   } finally {
-    await folder.close();
+    closeSync(folder);
   }
 }

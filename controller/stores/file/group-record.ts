@@ -111,13 +111,13 @@ export class GroupRecord {
     if (stamp !== 'missing' && isDeepStrictEqual([stamp, this.#version], this.#copyStamp)) return;
     const text = await readFile(this.#path, 'utf8');
     if (text === (await readFile(copy, 'utf8').catch(() => ''))) this.#copyStamp = [stamp, this.#version];
-    else if ((await versionOnDisk(this.#path, '')) === this.#version) await writeDurably(copy, text);
+    else if (versionOnDisk(this.#path, '') === this.#version) await writeDurably(copy, text);
   }
 
   async #write(status: Status, version: string, sameRevision?: number): Promise<Outcome> {
     try {
       if (this.#isBlind) return await this.#retryCopy();
-      if ((await versionOnDisk(this.#path, this.#version)) !== version || version !== this.#version) {
+      if (versionOnDisk(this.#path, this.#version) !== version || version !== this.#version) {
         await this.#reload();
         return {
           kind: 'refused',

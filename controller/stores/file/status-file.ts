@@ -1,4 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
@@ -6,6 +7,7 @@ import { withFormerNames } from '../../../crd/former-names.ts';
 import { partlyRead, readStatus } from '../../../crd/read-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { writeDurably } from './durable-write.ts';
+import { stampNow } from './stamp.ts';
 
 const recordSchema = z.looseObject({
   generation: z.int().min(0),
@@ -73,7 +75,7 @@ function parseRecord(file: string, text: string): ReadStatus | undefined {
 }
 
 async function readRecord(file: string): Promise<ReadStatus> {
-  const text = await readOrAbsent(file);
+  const text = readOrAbsent(file);
   if (text === undefined) return { record: absent, version: '' };
   const parsed = parseRecord(file, text);
   if (parsed !== undefined) return parsed;
@@ -83,8 +85,8 @@ async function readRecord(file: string): Promise<ReadStatus> {
 }
 
 /** The version of the file on disk. If somebody deleted it (git clean), the `known` version still counts. */
-export async function versionOnDisk(file: string, known: string): Promise<string> {
-  const text = await readOrAbsent(file);
+export function versionOnDisk(file: string, known: string): string {
+  const text = readOrAbsent(file);
   if (text !== undefined) return versionOf(text);
   return known === unreadable ? '' : known;
 }
@@ -113,14 +115,16 @@ async function writeWithSpare(file: string, text: string, copy?: string): Promis
     await rm(spare, { force: true });
     await writeDurably(file, text, 0o644, { copy });
   }
-  const kept = await stat(spare).catch(() => undefined);
+  const kept = stampNow(spare);
+  const isWhole = kept !== 'missing' && 'size' in kept && kept.size === BigInt(spareBytes);
   // On a disk that is still full, as much as there is room for.
-  if (kept?.size !== spareBytes) await writeFile(spare, randomBytes(spareBytes)).catch(() => undefined);
+  if (!isWhole) await writeFile(spare, randomBytes(spareBytes)).catch(() => undefined);
 }
 
-async function readOrAbsent(file: string): Promise<string | undefined> {
+/** Synchronous, like `stampNow`: a failover waits for this read, and the thread pool would take four round trips. */
+function readOrAbsent(file: string): string | undefined {
   try {
-    return await readFile(file, 'utf8');
+    return readFileSync(file, 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
