@@ -18,6 +18,7 @@ import type { ConnectedGroup, Connecting } from './connected-groups.ts';
 import { ConnectedGroups, closeNode } from './connected-groups.ts';
 import { GroupOwners } from './group-owners.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
 import type { KeepLeases, PassEvent } from './reconcile-pass.ts';
 import { reconcilePass } from './reconcile-pass.ts';
@@ -73,6 +74,7 @@ export class Controller {
   readonly #groups: ConnectedGroups;
   readonly #owners: GroupOwners;
   readonly #leases: LeaseKeeper;
+  readonly #warmUp = new PlannerWarmUp();
   readonly #tasks: TaskRunner | undefined;
   /** The last reported reason why a group could not be claimed. */
   readonly #unclaimed = new Map<string, string>();
@@ -168,6 +170,7 @@ export class Controller {
       if (event.kind === 'decided') {
         held.passwordRefused = isRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
+        this.#warmUp.after(event.decision, event.situation);
       }
       if (event.kind === 'acted' && event.action.kind === 'rehearse') programs.rehearsing(event.action.node);
       if (event.kind === 'acted' && event.action.kind === 'record')
