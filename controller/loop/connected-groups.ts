@@ -201,6 +201,7 @@ export class ConnectedGroups {
       phase: phaseOf(key),
       passwordRefused: false,
     };
+    held.observer.onReturn = () => this.#options.onNews(key);
     for (const node of nodes) {
       node.redis.onLost(() => {
         this.#options.onLost(key, node.name);

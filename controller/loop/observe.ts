@@ -18,6 +18,8 @@ const completeEvery = 5;
 
 /** Looks at every Redis and every host at the same time. One that was silent last time gets only a short time to answer. */
 export class Observer {
+  /** Called when one that was silent answers after its look has ended. */
+  onReturn: () => void = () => undefined;
   readonly #clock: Clock;
   readonly #files: ConfigFileRoles | undefined;
   readonly #paths: PathProbes | undefined;
@@ -70,7 +72,9 @@ export class Observer {
     const answer = look.ask(begin);
     if (!look.wasSilent) return answer;
     const grace = this.#clock.sleep(graceForSilentMs).then(() => ({ state: 'silent' as const }));
-    return Promise.race([answer, grace]);
+    const first = await Promise.race([answer, grace]);
+    if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onReturn());
+    return first;
   }
 }
 

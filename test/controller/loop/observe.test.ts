@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
 import { Observer } from '../../../controller/loop/observe.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RedisNodePort } from '../../../controller/ports/redis-node.ts';
@@ -83,4 +84,21 @@ test('every fifth look asks all nodes for everything at once, since their settin
   for (let look = 0; look < 7; look += 1) await observer.observe(nodes);
   const inTurn = [false, true, true, true, true, false, true];
   assert.deepEqual(asked, [inTurn, inTurn]);
+});
+
+test('a silent node whose answer misses the short wait asks for another pass, and one that stays silent does not', async () => {
+  const { node, answer } = slowNode('a');
+  let returns = 0;
+  const observer = new Observer(atOnce);
+  observer.onReturn = () => {
+    returns += 1;
+  };
+  for (const state of ['silent', 'silent', 'loading', 'loading'] as const) {
+    const look = observer.observe([node]);
+    await turn();
+    answer({ state });
+    await look;
+    await turn();
+    assert.equal(returns, state === 'silent' ? 0 : 1);
+  }
 });
