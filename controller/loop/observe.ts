@@ -8,6 +8,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { LeaseTerms } from '../ports/host.ts';
 import type { ConfigFileRoles } from './config-file-roles.ts';
+import type { PathProbes } from './path-probes.ts';
 
 /** How long (ms) a look waits for a Redis or host that was silent last time, so that it does not delay the others. */
 const graceForSilentMs = 20;
@@ -17,15 +18,19 @@ const completeEvery = 5;
 
 /** Looks at every Redis and every host at the same time. One that was silent last time gets only a short time to answer. */
 export class Observer {
+  /** Called when one that was silent answers after its look has ended. */
+  onReturn: () => void = () => undefined;
   readonly #clock: Clock;
   readonly #files: ConfigFileRoles | undefined;
+  readonly #paths: PathProbes | undefined;
   #count = 0;
   readonly #looks = new Map<string, Look<{ readonly state: string }>>();
 
-  /** `files`: left out where there is only one look. */
-  constructor(clock: Clock, files?: ConfigFileRoles) {
+  /** `files`, `paths`: left out where there is only one look. */
+  constructor(clock: Clock, files?: ConfigFileRoles, paths?: PathProbes) {
     this.#clock = clock;
     this.#files = files;
+    this.#paths = paths;
   }
 
   /** `leases`: the leases that this look renews, by node. */
@@ -36,9 +41,11 @@ export class Observer {
     const begunAt = this.#clock.now();
     const mayRecall = this.#count % completeEvery !== 0;
     this.#count += 1;
-    const looks = [...nodes].map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) }));
+    const all = [...nodes];
+    const looks = all.map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) }));
     const askedAt = this.#clock.now();
-    return { begunAt, askedAt, nodes: eachServerOnce(await Promise.all(looks)) };
+    const seen = await Promise.all(looks);
+    return { begunAt, askedAt, nodes: eachServerOnce(this.#paths?.take(all, seen) ?? seen) };
   }
 
   async #node(
@@ -66,7 +73,9 @@ export class Observer {
     const answer = look.ask(begin);
     if (!look.wasSilent) return answer;
     const grace = this.#clock.sleep(graceForSilentMs).then(() => ({ state: 'silent' as const }));
-    return Promise.race([answer, grace]);
+    const first = await Promise.race([answer, grace]);
+    if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onReturn());
+    return first;
   }
 }
 

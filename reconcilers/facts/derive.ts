@@ -94,7 +94,7 @@ interface Surroundings {
 
 /** The facts that follow from the look alone. */
 function looked(
-  { name, redis, redisAt, host, hasController, startsAs }: NodeObservation,
+  { name, redis, redisAt, host, hasController, startsAs, reachesPrimary }: NodeObservation,
   spec: NodeSpec | undefined,
   { looks, spec: group }: Surroundings,
 ): NodeFacts {
@@ -122,6 +122,7 @@ function looked(
     replica,
     follows,
     hearsPrimary,
+    reachesPrimary: reachesPrimary === true,
     inSyncWith: isSynced ? follows : undefined,
     integrity: undefined,
     hasOutsideReplica: false,
