@@ -13,7 +13,7 @@ import { benchCrash } from './crash.ts';
 import { benchEmptyRestart } from './empty-restart.ts';
 import { benchHandover } from './handover.ts';
 import { benchPatches } from './kubernetes/patches.ts';
-import { benchLab, benchLabPartitions } from './lab/bench-lab.ts';
+import { benchLab, benchLabPartitions, benchLabPowerLosses } from './lab/bench-lab.ts';
 import { benchSoak } from './lab/soak.ts';
 import { benchWarm } from './lab/warm.ts';
 import { resultTable } from './result-table.ts';
@@ -41,7 +41,7 @@ interface ScaleFlags {
 
 interface LabFlags extends Flags {
   cutSeconds: number;
-  only?: 'partition';
+  only?: 'partition' | 'power-loss';
 }
 
 interface BenchResult {
@@ -130,10 +130,11 @@ function program(): Command {
     .description('switchovers, crashes, power losses and partitions on real hosts (root)')
     .option('--runs <number>', 'runs of each', positiveInteger, 10)
     .option('--cut-seconds <number>', 'how long a partition lasts', positiveInteger, 30)
-    .addOption(new Option('--only <figure>', 'only this figure').choices(['partition']))
+    .addOption(new Option('--only <figure>', 'only this figure').choices(['partition', 'power-loss']))
     .option('--json', 'one JSON document as the last line')
     .action(async ({ runs, cutSeconds, ...flags }: LabFlags) => {
-      const run = flags.only === undefined ? benchLab : benchLabPartitions;
+      const parts = { partition: benchLabPartitions, 'power-loss': benchLabPowerLosses };
+      const run = flags.only === undefined ? benchLab : parts[flags.only];
       print(await run({ runs, cutSeconds }, tell), flags);
     });
   bench

@@ -1,3 +1,4 @@
+import type { Lab } from '../../e2e/lab/lab.ts';
 import { benchCrashes, benchPowerLosses, type DeathFigures, type PowerLossFigures } from './deaths.ts';
 import { inLab } from './lab-stage.ts';
 import { benchPartitions, type PartitionResult, type PartitionTerms } from './partitions.ts';
@@ -25,12 +26,9 @@ export async function benchLab(
     const crash = await benchCrashes(lab, runs);
     progress(`crash: ${JSON.stringify(crash)}`);
     const losses = Math.min(runs, 2);
-    const withFence = await benchPowerLosses(lab, losses, 'fence');
-    progress(`power loss, fenced: ${JSON.stringify(withFence)}`);
-    const withLease = await benchPowerLosses(lab, losses, 'lease');
-    progress(`power loss, lease: ${JSON.stringify(withLease)}`);
+    const powerLoss = await powerLosses(lab, losses, progress);
     const partition = await benchPartitions(lab, { runs: losses, cutSeconds });
-    return { bench: 'lab', contenders, crash, powerLoss: { withFence, withLease }, partition };
+    return { bench: 'lab', contenders, crash, powerLoss, partition };
   });
 }
 
@@ -39,4 +37,26 @@ export function benchLabPartitions(
   progress: (line: string) => void,
 ): Promise<Pick<LabResult, 'bench' | 'partition'>> {
   return inLab(progress, async (lab) => ({ bench: 'lab', partition: await benchPartitions(lab, terms) }));
+}
+
+export function benchLabPowerLosses(
+  { runs }: PartitionTerms,
+  progress: (line: string) => void,
+): Promise<Pick<LabResult, 'bench' | 'powerLoss'>> {
+  return inLab(progress, async (lab) => ({
+    bench: 'lab',
+    powerLoss: await powerLosses(lab, runs, progress),
+  }));
+}
+
+async function powerLosses(
+  lab: Lab,
+  runs: number,
+  progress: (line: string) => void,
+): Promise<LabResult['powerLoss']> {
+  const withLease = await benchPowerLosses(lab, runs, 'lease');
+  progress(`power loss, lease: ${JSON.stringify(withLease)}`);
+  const withFence = await benchPowerLosses(lab, runs, 'fence');
+  progress(`power loss, fenced: ${JSON.stringify(withFence)}`);
+  return { withFence, withLease };
 }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
 import { endingMs, leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
@@ -63,6 +64,8 @@ export async function benchPowerLosses(
     let primary: NodeName = 'ct100';
     for (let run = 0; run < runs; run += 1) {
       await stage.until('a failover would succeed', isReadyToFailOver(stage));
+      // Spread over the second between two probes.
+      await delay((run * 1000) / runs);
       const cutAt = monotonicMs();
       await lab.kill(primary);
       const dead = primary;
