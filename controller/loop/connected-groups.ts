@@ -8,6 +8,7 @@ import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
+import type { Rest } from '../../reconcilers/rest/skip-pass.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../ports/heartbeat.ts';
@@ -71,6 +72,7 @@ export interface ConnectedGroup {
   /** As of the last pass. Empty while another controller manages the servers. */
   status: Status;
   memory: Memory;
+  rest?: Rest | undefined;
   failures: number;
   /** How many passes in a row did something. */
   busy: number;

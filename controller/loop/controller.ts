@@ -2,11 +2,13 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import { backoffMs } from '../../reconcilers/backoff.ts';
 import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
 import type { Observation } from '../../reconcilers/facts/observation.ts';
+import type { Situation } from '../../reconcilers/facts/situation.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { Decision } from '../../reconcilers/reconcile.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
+import { decideOrSkip } from '../../reconcilers/rest/skip-pass.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import type { PerformTask } from '../ports/task.ts';
@@ -188,6 +190,11 @@ export class Controller {
       }),
       problem: problem ?? invalid(stored),
       keepLeases,
+      decide: (situation: Situation) => {
+        const { decision, rest } = decideOrSkip(situation, held.rest);
+        held.rest = rest;
+        return decision;
+      },
       mayAct: (observation: Observation) => this.#owners.mayAct(stored, nodes, observation),
       demoting: (node: string) => tell({ kind: 'demoting', key, node }),
       tell: note,

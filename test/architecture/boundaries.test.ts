@@ -53,6 +53,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'note-look.ts',
     'note-outcome.ts',
     'reconcile.ts',
+    'rest',
   ],
   controller: [
     'ports',

@@ -1,0 +1,116 @@
+import type { NodeStatus, Status } from '../../crd/status.ts';
+import { derive } from '../facts/derive.ts';
+import type { GroupFacts } from '../facts/group-facts.ts';
+import { lagBytes } from '../facts/replication/replication-link.ts';
+import type { Situation } from '../facts/situation.ts';
+import { noteLook } from '../note-look.ts';
+import { type Decision, reconcile, takeOver } from '../reconcile.ts';
+import { primarySight } from '../report/primary-sight.ts';
+import { hasMargins, isAtRest } from './at-rest.ts';
+import { hasSameInputs, hasSameMemory, isSame } from './same-inputs.ts';
+
+/** A full pass runs once the last one is this old (ms): at every fifth probe, by default. */
+export const longestSkipMs = 4_500;
+/** How far ahead (ms) the planner is asked whether a timer fires. */
+const lookAheadMs = 30_000;
+
+/** The last pass of a group at rest. Losing it costs only time. */
+export interface Rest {
+  readonly situation: Situation;
+  readonly decision: Decision;
+  /** When the last full pass ran (ms). */
+  readonly decidedAt: number;
+  /** No timer fires before this time (ms), as long as the inputs stay the same. */
+  readonly quietUntil: number;
+  /** When the planner was last asked about that (ms). */
+  readonly lookedAheadAt: number;
+}
+
+export interface Decided {
+  readonly decision: Decision;
+  readonly isSkipped: boolean;
+  /** For the next pass; undefined: the group is not at rest. */
+  readonly rest: Rest | undefined;
+}
+
+const never = Number.NEGATIVE_INFINITY;
+
+/** Gives the same decision as a full pass, but skips the planner while its inputs cannot change the result. */
+export function decideOrSkip(situation: Situation, rest: Rest | undefined): Decided {
+  const kept = rest && keptDecision(situation, rest);
+  if (rest !== undefined && kept !== undefined)
+    return { decision: kept, isSkipped: true, rest: { ...rest, situation, decision: kept } };
+  const decision = takeOver(situation) ?? reconcile(situation);
+  const next = isAtRest(situation, decision) ? restAfter(situation, decision, rest) : undefined;
+  return { decision, isSkipped: false, rest: next };
+}
+
+/** The last decision with this probe's figures. Memory is updated as in a full pass, since proofs rely on its timestamps. */
+function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
+  const { now } = situation;
+  const { decision } = rest;
+  if (now < rest.situation.now || now >= Math.min(rest.decidedAt + longestSkipMs, rest.quietUntil))
+    return undefined;
+  if (situation.memory !== decision.memory || !hasMargins(situation)) return undefined;
+  if (!hasSameInputs(rest.situation, situation)) return undefined;
+  const facts = derive(situation);
+  const memory = noteLook(facts);
+  if (facts.nodes.some(({ name, data }) => (data?.offset ?? 0) < lastOffset(situation, name)))
+    return undefined;
+  if (!hasSameMemory(decision.memory, memory)) return undefined;
+  const sight = primarySight({ status: facts.status, nodes: facts.nodes, memory }, decision.verdict.current);
+  return {
+    ...decision,
+    memory,
+    status: { ...decision.status, nodes: figures(decision.status, facts), ...sight },
+  };
+}
+
+const lastOffset = ({ memory }: Situation, node: string): number =>
+  memory.nodes[node]?.previousView?.offset ?? 0;
+
+function figures({ nodes = [], currentPrimary }: Status, facts: GroupFacts): NodeStatus[] {
+  const primary = facts.nodes.find(({ name }) => name === currentPrimary)?.primary;
+  return nodes.map((node) => {
+    const replica = facts.nodes.find(({ name }) => name === node.name)?.replica;
+    if (primary === undefined || replica === undefined) return node;
+    const lag = lagBytes(replica, primary);
+    const { lastIoSeconds = 0 } = replica;
+    const isAsBefore = lag === node.lagBytes && lastIoSeconds === node.lastIoSecondsAgo;
+    return isAsBefore ? node : { ...node, lagBytes: lag, lastIoSecondsAgo: lastIoSeconds };
+  });
+}
+
+/** Looks ahead only once two passes in a row had the same inputs, so that a restless group does not pay for it. */
+function restAfter(situation: Situation, decision: Decision, before: Rest | undefined): Rest {
+  const { now } = situation;
+  const lookedAheadAt = before?.lookedAheadAt ?? never;
+  const rest: Rest = { situation, decision, decidedAt: now, quietUntil: never, lookedAheadAt };
+  const isUnchanged =
+    before !== undefined &&
+    hasSameInputs(before.situation, situation, 'gauges') &&
+    hasSameMemory(before.decision.memory, decision.memory);
+  if (!isUnchanged) return rest;
+  const { quietUntil } = before;
+  if (quietUntil >= now + longestSkipMs || now < lookedAheadAt + longestSkipMs)
+    return { ...rest, quietUntil };
+  const then = now + lookAheadMs;
+  return { ...rest, lookedAheadAt: now, quietUntil: isQuietAt(then, rest) ? then : quietUntil };
+}
+
+/**
+ * Whether the same probe would lead to the same decision at a later time. A timer that has fired stays due for longer than
+ * `lookAheadMs`, so then none fires in between. This covers every timer of the planner without listing any.
+ */
+function isQuietAt(now: number, { situation, decision }: Rest): boolean {
+  const observation = { ...situation.observation, begunAt: now };
+  const later = { ...situation, observation, memory: decision.memory, now };
+  const ahead = reconcile(later);
+  return (
+    isAtRest(later, ahead) &&
+    isSame(ahead.verdict, decision.verdict) &&
+    isSame(ahead.plan, decision.plan) &&
+    isSame(ahead.status.findings, decision.status.findings) &&
+    hasSameMemory(decision.memory, ahead.memory)
+  );
+}
