@@ -13,11 +13,8 @@ if (process.argv[2] === 'mirror-secrets') {
   process.exit(await mirrorSecrets(process.argv.slice(3)));
 }
 
-const { setFlagsFromString } = await import('node:v8');
-// A small young generation, before anything is loaded: it is 18 MB less for a process that runs for months.
-setFlagsFromString('--semi-space-growth-factor=1');
-// And an old one of at most 1.4 times what lives in it: with a thousand groups it is 300 MB less.
-setFlagsFromString('--heap-growing-percent=40');
+const { keepHeapSmall } = await import('./daemon/small-heap.ts');
+keepHeapSmall();
 const [{ runProgram }, { processTerminal }] = await Promise.all([
   import('./cli/program.ts'),
   import('./cli/terminal.ts'),

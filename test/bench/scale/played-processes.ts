@@ -54,8 +54,7 @@ export class ControllerUnderLoad {
   constructor(log: string) {
     const file = openSync(log, 'a');
     this.#child = fork(join(import.meta.dirname, 'controller-process.ts'), {
-      // As controller/main.ts has it.
-      execArgv: ['--semi-space-growth-factor=1', '--heap-growing-percent=40'],
+      execArgv: ['--import', join(import.meta.dirname, 'heap-flags.ts')],
       stdio: ['ignore', file, file, 'ipc'],
     });
     reapOnExit(this.#child);
