@@ -197,17 +197,16 @@ const figures: readonly Figure[] = [
 
 /** The figures of all groups. The set of series depends on the spec alone. */
 export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, Known>): void {
-  for (const { name, help, labels, of } of figures)
-    new Gauge({
-      name,
-      help,
-      labelNames: ['group', ...labels],
-      registers: [registry],
-      collect() {
-        this.reset();
-        const now = Date.now();
-        for (const [group, known] of groups)
-          for (const [own, value] of of(known, now)) this.set({ group, ...own }, value);
-      },
-    });
+  for (const { name, help, labels, of } of figures) {
+    const gauge = new Gauge({ name, help, labelNames: ['group', ...labels], registers: [registry] });
+    const empty = gauge.get.bind(gauge);
+    // `set` would validate and hash the labels of every series, and keep them all until the next scrape.
+    gauge.get = async () => {
+      const metric = await empty();
+      const now = Date.now();
+      for (const [group, known] of groups)
+        for (const [own, value] of of(known, now)) metric.values.push({ labels: { group, ...own }, value });
+      return metric;
+    };
+  }
 }

@@ -23,6 +23,9 @@ const recalled: readonly InfoField[] = [
   'connected_clients',
 ];
 
+/** Long texts that a view keeps, and that rarely change. */
+const lasting: readonly InfoField[] = ['master_replid', 'master_replid2', 'master_host'];
+
 /** What a complete look has found. */
 interface Known {
   /** The connection, which ends with the server's process. */
@@ -61,6 +64,11 @@ export class BriefLook {
     for (const name of recalled) {
       const value = known.fields.get(name);
       if (value !== undefined && !fields.has(name)) fields.set(name, value);
+    }
+    // A slice of this reply would keep all of it in memory until the next probe.
+    for (const name of lasting) {
+      const value = known.fields.get(name);
+      if (value !== undefined && value === fields.get(name)) fields.set(name, value);
     }
     return viewOfInfo(fields, known.beside);
   }
