@@ -51,7 +51,11 @@ interface Answer {
 
 /** Not by fetch, which takes 10 MB more. Redirections are not followed. */
 async function answerTo({ method = 'POST', url, headers = {}, body = '' }: HttpRequest): Promise<Answer> {
-  const { request } = await (url.protocol === 'https:' ? import('node:https') : import('node:http'));
+  // An import of node:http would load undici: 9 MB.
+  const { request } =
+    url.protocol === 'https:'
+      ? process.getBuiltinModule('node:https')
+      : process.getBuiltinModule('node:http');
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const signal = AbortSignal.timeout(limitMs);
   const length = method === 'GET' ? {} : { 'content-length': Buffer.byteLength(body) };

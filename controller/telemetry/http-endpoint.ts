@@ -1,10 +1,13 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Certificate } from '../ports/certificate.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { limitConnections } from '../serve/clients/connection-limit.ts';
 import type { HealthAnswer } from '../serve/clients/health.ts';
 import { type HostPolicy, isAllowedHost, isLoopback } from '../serve/clients/host-check.ts';
+
+// An import would evaluate every export, and WebSocket loads undici: 9 MB.
+const { createServer } = process.getBuiltinModule('node:http');
 
 /** The answers for a cluster's probes, for Prometheus, and for people. */
 export interface Answers {
