@@ -29,6 +29,7 @@ interface Flags {
 
 interface ScaleFlags {
   groups: number;
+  shards: number;
   seconds: number;
   probeMs: number;
   fail: number;
@@ -105,6 +106,7 @@ function program(): Command {
     )
     .option('--groups <number>', 'how many at the end; tenths of it before', positiveInteger, 1_000)
     .option('--seconds <number>', 'how long to watch the steady state', positiveInteger, 30)
+    .option('--shards <number>', 'how many controllers share the groups', positiveInteger, 1)
     .option('--probe-ms <number>', 'how often each is looked at', positiveInteger, 1_000)
     .option('--fail <number>', 'how many primaries die at once', positiveInteger, 50)
     .option('--rounds <number>', 'how often they do', positiveInteger, 3)

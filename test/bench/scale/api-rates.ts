@@ -39,8 +39,8 @@ const serverNames = ['apiserver_request_total'];
 /** Of resources that only the controller under measurement asks for; the server's own loops ask for others. */
 const ours = new Set(['failovergroups', 'services', 'endpointslices', 'events', 'secrets', 'leases']);
 
-export async function figuresOf(http: string, server: ApiServer): Promise<Figures> {
-  const told = samplesOf(await controllerFigures(http), clientNames);
+export async function figuresOf(https: readonly string[], server: ApiServer): Promise<Figures> {
+  const told = samplesOf((await Promise.all(https.map(controllerFigures))).join('\n'), clientNames);
   const at = performance.now();
   const requests = samplesOf(await serverFigures(server), serverNames);
   const named = (name: string): Sample[] => told.filter((sample) => sample.name === name);

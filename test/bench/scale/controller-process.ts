@@ -14,8 +14,8 @@ process.on('message', (message: ToController) => {
     if (message.file === undefined) profile.start();
     else profile.stop(message.file);
   } else {
-    const { kubeconfig, namespace, http, probeMs } = message;
-    const options = { kubeconfig, namespace, leaseNamespace: namespace, http, probeMs };
+    const { kind: _kind, ...terms } = message;
+    const options = { ...terms, leaseNamespace: terms.namespace };
     const over = (connect: ConnectGroup): ConnectGroup => hosts.over(connect);
     // The channel to the parent would keep it from ending.
     void runInKubernetes({ ...options, logLevel: 'info', over }).finally(() => process.disconnect());

@@ -9,12 +9,12 @@ export interface CostAtRest {
   readonly sentinelCpuPercent: number;
   /** The first divided by the second. */
   readonly timesSentinel: number;
-  /** The controller's memory. */
+  /** The memory of all controllers. */
   readonly rssMb: number;
 }
 
 interface Processes {
-  readonly controller: number;
+  readonly controllers: readonly number[];
   readonly sentinel: number;
 }
 
@@ -48,15 +48,16 @@ export async function costAtRest(
   return { ...round, rssMb: Math.max(...rounds.map(({ rssMb }) => rssMb)) };
 }
 
-async function oneRound({ controller, sentinel }: Processes, seconds: number): Promise<CostAtRest> {
+async function oneRound({ controllers, sentinel }: Processes, seconds: number): Promise<CostAtRest> {
+  const total = (of: (pid: number) => number): number => controllers.reduce((sum, pid) => sum + of(pid), 0);
   const begun = performance.now();
-  const before = { controller: cpuSeconds(controller), sentinel: cpuSeconds(sentinel) };
+  const before = { controller: total(cpuSeconds), sentinel: cpuSeconds(sentinel) };
   let rssMb = 0;
   for (let second = 0; second < seconds; second += 1) {
     await delay(1_000);
-    rssMb = Math.max(rssMb, residentMb(controller));
+    rssMb = Math.max(rssMb, total(residentMb));
   }
-  const cpu = cpuSeconds(controller) - before.controller;
+  const cpu = total(cpuSeconds) - before.controller;
   const sentinelCpu = cpuSeconds(sentinel) - before.sentinel;
   const percent = 100_000 / (performance.now() - begun);
   return {

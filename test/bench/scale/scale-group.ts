@@ -10,7 +10,12 @@ export const groupName = (pair: number): string => `group-${String(pair).padStar
 export const pairOf = (group: string): number => Number(group.slice('group-'.length));
 
 /** The document of one group as a user would write it; its nodes' hosts are played in the controller's process. */
-export function scaleGroup(pair: number, namespace: string, ports: readonly [number, number]): object {
+export function scaleGroup(
+  pair: number,
+  namespace: string,
+  ports: readonly [number, number],
+  shards = 1,
+): object {
   const node = (name: string, port: number) => ({
     name,
     redis: { host: '127.0.0.1', port },
@@ -20,7 +25,7 @@ export function scaleGroup(pair: number, namespace: string, ports: readonly [num
   return {
     apiVersion: 'understudy.dev/v1alpha1',
     kind: 'FailoverGroup' satisfies FailoverGroup['kind'],
-    metadata: { name: groupName(pair), namespace },
+    metadata: { name: groupName(pair), namespace, labels: { shard: String(pair % shards) } },
     spec: {
       primary: 'a',
       nodes: [node('a', ports[0]), node('b', ports[1])],

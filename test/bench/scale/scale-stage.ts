@@ -31,6 +31,8 @@ interface AtRest extends CostAtRest {
 
 export interface ScaleOptions {
   readonly groups: number;
+  /** Controllers that share the groups, each with a selector if there are several. */
+  readonly shards: number;
   readonly seconds: number;
   readonly probeMs: number;
   readonly failAtOnce: number;
@@ -49,15 +51,15 @@ const scrapeMs = 15_000;
 const calmMs = 3_000;
 const creationsAtOnce = 20;
 
-/** So many groups in a namespace of their own, their nodes, and a controller. */
+/** So many groups in a namespace of their own, their nodes, and their controllers. */
 export class ScaleStage {
   readonly #server: ApiServer;
   readonly #options: ScaleOptions;
   readonly #access: KubeAccess;
   readonly #world = new WorldProcess();
-  readonly #controller: ControllerUnderLoad;
+  readonly #controllers: readonly ControllerUnderLoad[];
   readonly #log: string;
-  #http = '';
+  readonly #https: string[] = [];
   #scraping: NodeJS.Timeout | undefined;
   #namespace = '';
   #ports: readonly (readonly [number, number])[] = [];
@@ -68,21 +70,18 @@ export class ScaleStage {
     this.#options = options;
     this.#access = KubeAccess.from(server.kubeconfig);
     this.#log = join(options.profiles ?? server.folder, `controller-${options.groups}.log`);
-    this.#controller = new ControllerUnderLoad(this.#log);
+    this.#controllers = Array.from({ length: options.shards }, () => new ControllerUnderLoad(this.#log));
     this.#world.news.on('message', (message) => {
-      if (message.kind === 'died') this.#controller.tell(message);
+      if (message.kind === 'died') for (const controller of this.#controllers) controller.tell(message);
     });
   }
 
   async measure(): Promise<ScaleStep> {
-    const { groups, progress, probeMs, atRest } = this.#options;
+    const { groups, progress, atRest } = this.#options;
     progress(`${groups} groups: made`);
     await this.#makeGroups();
-    this.#http = `127.0.0.1:${await freePort()}`;
     const begun = performance.now();
-    const terms = { kubeconfig: this.#server.kubeconfig, namespace: this.#namespace };
-    this.#controller.tell({ kind: 'start', ...terms, http: this.#http, probeMs });
-    this.#scraping = setInterval(() => void controllerFigures(this.#http).catch(() => undefined), scrapeMs);
+    await this.#start();
     await this.#profiled('start', () => this.#settled(groups));
     const settledSeconds = rounded((performance.now() - begun) / 1_000);
     progress(`${groups} groups: settled after ${settledSeconds} s`);
@@ -93,18 +92,32 @@ export class ScaleStage {
     return { groups, ...steady, ...deaths, settledSeconds };
   }
 
+  async #start(): Promise<void> {
+    const { probeMs, shards } = this.#options;
+    const terms = { kubeconfig: this.#server.kubeconfig, namespace: this.#namespace, probeMs };
+    for (const [shard, controller] of this.#controllers.entries()) {
+      const http = `127.0.0.1:${await freePort()}`;
+      this.#https.push(http);
+      controller.tell({ kind: 'start', ...terms, http, ...(shards > 1 && { selector: `shard=${shard}` }) });
+    }
+    this.#scraping = setInterval(() => {
+      for (const http of this.#https) void controllerFigures(http).catch(() => undefined);
+    }, scrapeMs);
+  }
+
+  /** Profiles the first controller. */
   async #profiled<T>(name: string, work: () => Promise<T>): Promise<T> {
     const { profiles, groups } = this.#options;
     if (profiles === undefined) return work();
-    this.#controller.tell({ kind: 'profile' });
+    this.#controllers[0]?.tell({ kind: 'profile' });
     const result = await work();
-    this.#controller.tell({ kind: 'profile', file: join(profiles, `${name}-${groups}.cpuprofile`) });
+    this.#controllers[0]?.tell({ kind: 'profile', file: join(profiles, `${name}-${groups}.cpuprofile`) });
     return result;
   }
 
   async tearDown(): Promise<void> {
     clearInterval(this.#scraping);
-    await this.#controller.stop();
+    await Promise.all(this.#controllers.map((controller) => controller.stop()));
     await this.#world.stop();
   }
 
@@ -127,7 +140,9 @@ export class ScaleStage {
     for (let first = 0; first < ports.length; first += creationsAtOnce) {
       const some = ports.slice(first, first + creationsAtOnce);
       await Promise.all(
-        some.map((pair, index) => this.#create(path, scaleGroup(first + index, this.#namespace, pair))),
+        some.map((pair, index) =>
+          this.#create(path, scaleGroup(first + index, this.#namespace, pair, this.#options.shards)),
+        ),
       );
     }
   }
@@ -154,7 +169,7 @@ export class ScaleStage {
   }
 
   #figures(): Promise<Figures> {
-    return figuresOf(this.#http, this.#server);
+    return figuresOf(this.#https, this.#server);
   }
 
   async #steady(): Promise<AtRest> {
@@ -164,7 +179,7 @@ export class ScaleStage {
       const { changes } = await this.#world.ask({ kind: 'count' }, 'counted');
       // What telling the figures costs is over before it is counted.
       await delay(200);
-      const processes = { controller: this.#controller.pid, sentinel: sentinel.pid };
+      const processes = { controllers: this.#controllers.map(({ pid }) => pid), sentinel: sentinel.pid };
       const cost = await costAtRest(processes, this.#options.seconds, this.#options.progress);
       const after = await this.#figures();
       const counted = await this.#world.ask({ kind: 'count' }, 'counted');

@@ -36,7 +36,8 @@ export async function benchScale(options: ScaleBenchOptions): Promise<ScaleResul
     if (last === undefined) throw new Error('no groups');
     const growth = steps.slice(0, -1);
     // At rest alone is what CI runs: there only the ratio counts. The other marks are for a quiet machine.
-    const missed = [...costAboveRecord(last, options.probeMs), ...(options.atRest ? [] : missedMarks(last))];
+    const aboveRecord = options.shards === 1 ? costAboveRecord(last, options.probeMs) : [];
+    const missed = [...aboveRecord, ...(options.atRest ? [] : missedMarks(last))];
     return { bench: 'scale', probeMs: options.probeMs, ...last, growth, ok: missed.length === 0, missed };
   } finally {
     await server.stop();

@@ -19,6 +19,7 @@ export interface ControllerStart {
   readonly namespace: string;
   readonly http: string;
   readonly probeMs: number;
+  readonly selector?: string;
 }
 
 /** `file`: where to leave a profile of what was since the message without one. */
