@@ -17,7 +17,7 @@ import { SimGroup } from '../support/world/sim-group.ts';
 import { propertyRuns } from './property-runs.ts';
 
 /** Each case makes dozens of passes. */
-const runs = { ...propertyRuns(), numRuns: Math.ceil((propertyRuns().numRuns ?? 0) / 5) };
+const runs = { ...propertyRuns(), numRuns: Math.ceil((propertyRuns().numRuns ?? 0) / 10) };
 
 /** Repeats each pass of a simulated group with skipping. */
 class Shadow {

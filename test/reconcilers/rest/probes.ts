@@ -17,13 +17,17 @@ export function checkedPass(situation: Situation, rest: Rest | undefined): Decid
   return decided;
 }
 
-/** The situation of a healthy group whose primary is `a`. */
+/** The situation of a healthy group whose primary is `a`, with the figures that the simulated world leaves out. */
 export async function converged(names: readonly string[] = ['a', 'b']): Promise<Situation> {
   const group = new SimGroup(names, 15);
   assert.ok(await group.settle());
   group.world.write();
   group.world.advance(1_000);
-  return group.situation();
+  const figures = { persistentKeys: 1, aofBytes: 100, clients: 1, usedMemoryBytes: 50, maxMemoryBytes: 100 };
+  return names.reduce(
+    (situation, name) => onHost(name, { freeDiskBytes: 100 })(onRedis(name, figures)(situation)),
+    await group.situation(),
+  );
 }
 
 export type Change = (situation: Situation) => Situation;
