@@ -44,6 +44,9 @@ export async function benchSteady(seconds: number): Promise<SteadyResult> {
   const understudy = new Understudy(units, { http, notify });
   const scraping = setInterval(() => void fetch(`http://${http}/metrics`).catch(() => undefined), scrapeMs);
   try {
+    // Without persistence the group has a finding, whose notification would be measured too.
+    for (const server of [pair.primary, pair.replica])
+      await (await server.admin()).config('SET', 'save', '900 1');
     await understudy.setUp(pair);
     await delay(settleMs);
     return await measure(pair, understudy, seconds);
