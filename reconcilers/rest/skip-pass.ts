@@ -10,7 +10,7 @@ import { hasMargins, isAtRest } from './at-rest.ts';
 import { hasSameInputs, hasSameMemory, isSame } from './same-inputs.ts';
 
 /** A full pass runs once the last one is this old (ms): at every fifth probe, by default. */
-export const longestSkipMs = 4_500;
+const longestSkipMs = 4_500;
 /** How far ahead (ms) the planner is asked whether a timer fires. */
 const lookAheadMs = 30_000;
 
