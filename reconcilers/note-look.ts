@@ -65,6 +65,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const isSynced = primary !== undefined && node.inSyncWith === primary;
   const isAlone = others.every((other) => other.data !== undefined && other.follows !== node.name);
   const says = processEvidence(host);
+  const bootId = host.state === 'answers' ? host.bootId : before.bootId;
   return {
     ...before,
     ...sightsNow(group, node),
@@ -94,8 +95,9 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     runBesideEndedUnit: node.runsOutsideUnit || hasUnitEnded(host) ? data?.runId : undefined,
     cpu: cpuNow(before.cpu, node, begunAt),
     unitRuns: unitRunsNow(group, node),
-    // Programs that a shutdown ends have not failed, however often somebody reboots the host.
-    unitStarts: node.isLeaving ? undefined : before.unitStarts,
+    // Programs that end with their machine have not failed, however often it is rebooted or loses power.
+    unitStarts: node.isLeaving || bootId !== (before.bootId ?? bootId) ? undefined : before.unitStarts,
+    bootId,
     // A rollout brings new code, so earlier starts cause no backoff.
     warmUps: isRestarting(group, node.name) ? undefined : before.warmUps,
     rehearsal: rehearsalAfter(before.rehearsal, group.rehearsals[node.name], now),

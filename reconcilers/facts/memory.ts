@@ -113,6 +113,8 @@ export interface NodeMemory extends WitnessMemory {
   readonly lostSince?: number | undefined;
   /** Whether its host answered the last look. */
   readonly hostAnswers?: boolean | undefined;
+  /** The boot of its host that answered last. */
+  readonly bootId?: string | undefined;
   /** The run of its Redis that answered the last look that its host answered, too. */
   readonly runBesideHost?: string | undefined;
   /** Whether its Redis has started since its host was last heard. The whole machine may have, and then no watch runs there. */

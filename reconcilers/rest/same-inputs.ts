@@ -12,7 +12,17 @@ const anything = (...names: readonly string[]) => names.map((name) => [name, 'an
  * or through memory. A field that is not listed must be equal, so a new one is safe.
  */
 const progress: Tolerance = new Map([
-  ...numbers('begunAt', 'askedAt', 'redisAt', 'offset', 'start', 'backlogStart', 'keys', 'persistentKeys', 'aofBytes'),
+  ...numbers(
+    'begunAt',
+    'askedAt',
+    'redisAt',
+    'offset',
+    'start',
+    'backlogStart',
+    'keys',
+    'persistentKeys',
+    'aofBytes',
+  ),
   ...numbers('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
   // A brief probe lacks these two.
   ...anything('errorReplies', 'fullResyncs'),
