@@ -672,7 +672,7 @@ spec:
                       minimum: 0
                       maximum: 2592000
                     cooldownSeconds:
-                      description: Minimum time between a failover and the next automatic one. Requested failovers and switchovers are not delayed.
+                      description: Minimum time between a failover and the next automatic one, unless a switchover comes between. Requested failovers and switchovers are not delayed.
                       type: integer
                       format: int32
                       default: 300

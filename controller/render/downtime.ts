@@ -20,8 +20,8 @@ export function downtimeText(look: Look): string[] {
   return [`If ${worst.node} loses power, the programs start elsewhere within ${timeText(worst)}.${election}`];
 }
 
-function timeText({ fenceSeconds, leaseSeconds }: WorstDowntime): string {
-  if (fenceSeconds === undefined) return `${leaseSeconds} s`;
-  const byFence = `${fenceSeconds} s plus the time of its fence`;
-  return leaseSeconds === undefined ? byFence : `${byFence}, or by its lease after ${leaseSeconds} s`;
+function timeText({ byFenceSeconds, byLeaseSeconds }: WorstDowntime): string {
+  if (byFenceSeconds === undefined) return `${byLeaseSeconds} s`;
+  const byFence = `${byFenceSeconds} s plus the time of its fence`;
+  return byLeaseSeconds === undefined ? byFence : `${byFence}, or by its lease after ${byLeaseSeconds} s`;
 }

@@ -86,6 +86,6 @@ const isLocal = ({ situation }: Look, node: string): boolean =>
 
 /** An answering host, and whether its lease still holds. */
 function watched(view: Extract<HostView, { state: 'answers' }>): Cell {
-  if (view.lease?.state === 'carryingOn') return { text: 'up, lease expired', tone: 'warn' };
-  return view.lease?.state === 'expired' ? bad('up, programs stopped') : { text: 'up' };
+  if (view.lease?.state === 'carryingOn') return { text: 'up, leased by replica', tone: 'warn' };
+  return view.lease?.state === 'expired' ? bad('up, lease expired') : { text: 'up' };
 }

@@ -51,7 +51,7 @@ export const failoverSpec = z.strictObject({
   cooldownSeconds: wholeSeconds
     .default(300)
     .describe(
-      'Minimum time between a failover and the next automatic one. Requested failovers and switchovers are not delayed.',
+      'Minimum time between a failover and the next automatic one, unless a switchover comes between. Requested failovers and switchovers are not delayed.',
     ),
   fencing: z
     .enum(['Required', 'BestEffort'])

@@ -3,7 +3,8 @@ export const lanFailover = { unreachableAfterSeconds: 2, leaseSeconds: 5, killAf
 
 /** The lines that add them to the end of a draft. */
 export const lanLines: string = [
-  '  # Fast settings for a LAN. Remove them if the network or Redis can stall for 2 s.',
+  '  # Fast settings for a LAN. A Redis that hangs for 2 s is replaced, and the programs',
+  '  # stop if controller and standby are both away for 5 s. Remove them for the defaults.',
   '  failover:',
   ...Object.entries(lanFailover).map(([name, value]) => `    ${name}: ${value}`),
   '',

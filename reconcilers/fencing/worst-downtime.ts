@@ -7,9 +7,9 @@ import { endingMs, leaseTimes, replicaPatienceMs, type Watchdog } from './watchd
 export interface WorstDowntime {
   readonly node: string;
   /** By its lease. Absent: it has none. */
-  readonly leaseSeconds?: number;
+  readonly byLeaseSeconds?: number;
   /** Until its fence is run, whose own time comes on top. Absent: it has none. */
-  readonly fenceSeconds?: number;
+  readonly byFenceSeconds?: number;
 }
 
 const probeMs = 1_000;
@@ -31,8 +31,8 @@ export function worstDowntime(
   if (!hasLease && !hasFence) return undefined;
   return {
     node,
-    ...(hasLease ? { leaseSeconds: Math.ceil((byLeaseMs(lease, detectionMs) + actingMs) / 1000) } : {}),
-    ...(hasFence ? { fenceSeconds: Math.ceil(detectionMs / 1000) } : {}),
+    ...(hasLease ? { byLeaseSeconds: Math.ceil((byLeaseMs(lease, detectionMs) + actingMs) / 1000) } : {}),
+    ...(hasFence ? { byFenceSeconds: Math.ceil(detectionMs / 1000) } : {}),
   };
 }
 

@@ -3,8 +3,9 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { addressAndPrograms, withoutActive } from '../facts/programs/part-of-units.ts';
 import { historyOf } from '../facts/replication/replication-history.ts';
+import { isWatched } from '../fencing/lease.ts';
 import type { Analysis } from '../primary/analysis.ts';
-import type { Finding } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { admitForFailover, mayConnectUnasked } from './admission.ts';
 import { fenceOldPrimary } from './fence-old-primary.ts';
 import { moveFollowers } from './followers.ts';
@@ -29,7 +30,9 @@ export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan
   const [address, programs] = addressAndPrograms(group);
   const start = placed(programs, to);
   const lead = address === undefined ? undefined : addressMove(address, { from, to });
-  const blocked = start.blocked ?? lead?.blocked;
+  const found = start.blocked ?? lead?.blocked;
+  // The end of its lease can be told only once its replicas have left it, so the next pass reports that.
+  const blocked = found?.reason === Reason.UnitsNotProvedStopped && isWatched(from) ? undefined : found;
   const moved = moveFollowers(group, { from, to, how: 'promote' });
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one connects. So its
   // replicas are repointed before the promotion.

@@ -146,8 +146,7 @@ function refusalByLease(
 
 function waitsForLease(group: GroupFacts, from: NodeFacts, retryInMs: number): Finding {
   const { name } = from;
-  const byWatch = group.now + (refusesWritesInMs(from, group.now) ?? 0);
-  const end = wholeSecond(byWatch);
-  const advice = say`${name} may still take writes. Its lease ends that by ${end} at the latest. To fail over sooner, power ${name} off and run: ${confirmOff(group, name)}`;
+  const end = wholeSecond(group.now + retryInMs);
+  const advice = say`${name} may still take writes. The failover goes on at about ${end}, when it no longer can. To fail over sooner, power ${name} off and run: ${confirmOff(group, name)}`;
   return { reason: Reason.WaitingForLease, ...advice, retryInMs };
 }

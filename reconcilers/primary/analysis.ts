@@ -1,4 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { longestUnseenMs } from '../facts/memory.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Evidence } from './evidence.ts';
 
@@ -35,7 +36,7 @@ export interface Row {
   readonly after?: keyof typeof limits;
   /** The same where a failover would promote the node that an operator asks for. */
   readonly afterRequest?: keyof typeof limits;
-  /** The setting that says how long the row holds at most. */
+  /** The setting that says how long the row holds, give or take a probe. */
   readonly until?: 'unreachableAfterSeconds';
   readonly fence?: FenceNeed;
   /**
@@ -279,8 +280,11 @@ function heldMs({ host, links }: Row, { heldMs: held }: Evidence): number {
   );
 }
 
+/** How long the replicas of a dead node may seem to hear it, counted from the last probe that it answered. */
+const heardAtMostMs = (seconds: number): number => Math.max(seconds, 2) * 1000 + longestUnseenMs;
+
 function fits(row: Row, evidence: Evidence, policy: Policy): boolean {
-  if (row.until !== undefined && evidence.heldMs.port >= policy[row.until] * 1000) return false;
+  if (row.until !== undefined && evidence.heldMs.port >= heardAtMostMs(policy[row.until])) return false;
   if (!row.port.includes(evidence.port)) return false;
   if (row.host !== 'any' && !row.host.includes(evidence.host)) return false;
   if (row.links !== 'any' && !row.links.includes(evidence.links)) return false;

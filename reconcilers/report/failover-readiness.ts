@@ -7,6 +7,7 @@ import { recordFile } from '../facts/programs/unit-folders.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
+import { isWatched } from '../fencing/lease.ts';
 import { whyNotWritten } from '../plan/settings/config-files.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
@@ -99,9 +100,13 @@ const failingDisk: Check<Place> = ({ group, node }) => {
   return { reason: Reason.CandidateDiskFailing, ...advice };
 };
 
-const silentHost: Check<Place> = ({ group, node: { name, host } }) => {
+const silentHost: Check<Place> = ({ group, node }) => {
+  const { name, host } = node;
   if (group.spec.units.length === 0 || host.state === 'answers') return undefined;
-  const message = `${hostTrouble(name, host)}, so nothing would prove that its units have stopped there, and they could not start on another node.`;
+  const message =
+    isWatched(node) || node.spec?.fence !== undefined
+      ? `${hostTrouble(name, host)}, so its units can start on another node only after its ${node.spec?.fence === undefined ? 'lease has expired' : 'fence has acted'}.`
+      : `${hostTrouble(name, host)}, so nothing would prove that its units have stopped there, and they could not start on another node.`;
   return { reason: Reason.OldPrimaryHostSilent, message };
 };
 

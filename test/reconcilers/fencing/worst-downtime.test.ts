@@ -36,7 +36,7 @@ for (const [what, leaseSeconds, hasOldWatches, worst] of cases)
       }
       await group.pass();
       assert.equal(group.world.get('a').config['min-replicas-to-write'], isWriteFenced ? '1' : '0');
-      assert.equal(worstDowntime(group.spec, group.status)?.leaseSeconds, worst);
+      assert.equal(worstDowntime(group.spec, group.status)?.byLeaseSeconds, worst);
       const took = await secondsAfterPowerLoss(group);
       assert.ok(took <= worst, `${took} s`);
     });
@@ -44,7 +44,7 @@ for (const [what, leaseSeconds, hasOldWatches, worst] of cases)
 test('the settings for a LAN bound the downtime at 12 s', () => {
   const lease = { state: 'armed', seconds: 5, killAfterSeconds: 2 } as const;
   const { spec, status } = groupOf({ failover: lanFailover, nodes: { ct100: { recorded: { lease } } } });
-  assert.deepEqual(worstDowntime(spec, status), { node: 'ct100', leaseSeconds: 12 });
+  assert.deepEqual(worstDowntime(spec, status), { node: 'ct100', byLeaseSeconds: 12 });
 });
 
 test('a group that waits for an operator has no bound', () => {
