@@ -58,7 +58,7 @@ const refused = {
   ],
   'a lease that is shorter than an election': [
     {
-      nodes: elsewhere.map((node) => ({ ...node, ssh: { host: node.name } })),
+      nodes: elsewhere.map((node) => ({ ...node, ssh: { host: node.name, user: 'root' } })),
       ssh: { privateKeyFrom: { file: '/key' }, knownHostsFrom: { file: '/known-hosts' } },
       units: [{ name: 'bot.service' }],
       failover: { leaseSeconds: 5 },
