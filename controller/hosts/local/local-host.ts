@@ -11,8 +11,8 @@ import type {
 } from '../../ports/host.ts';
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
+import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
 import { acceptEpoch, readEpoch } from './accepted-epoch.ts';
-import { acceptsConnection } from './accepts-connection.ts';
 import { bootId, uptimeSeconds } from './boot.ts';
 import { declarationsOf } from './declarations.ts';
 import { holdingFolder } from './folder-lock.ts';

@@ -1,10 +1,10 @@
-import { answers } from './answers.ts';
+import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
 import { type Directory, hasPrimary, type ListedGroup } from './directory.ts';
 
 /** It may have crashed a moment ago: it must still take connections. */
 async function isThere({ nodes, primary }: ListedGroup): Promise<boolean> {
   const node = nodes.find(({ name }) => name === primary);
-  return node !== undefined && (await answers(node.redis));
+  return node !== undefined && (await acceptsConnection(node.redis));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Endpoint } from '../../ports/redis-node.ts';
-import { answers } from '../clients/answers.ts';
+import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
 
 const lookMs = 2_000;
 
@@ -25,7 +25,7 @@ export class Peers {
   }
 
   async #look(): Promise<void> {
-    const there = await Promise.all(this.#named.map(answers));
+    const there = await Promise.all(this.#named.map(acceptsConnection));
     this.#answering = this.#named.filter((_peer, at) => there[at]);
   }
 }
