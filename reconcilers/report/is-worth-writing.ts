@@ -1,4 +1,5 @@
 import type { NodeStatus, Status } from '../../crd/status.ts';
+import { isSame } from '../facts/is-same.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import { isSightDue } from './primary-sight.ts';
 
@@ -28,7 +29,7 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
   const kept = before.filter(
     (one) => one.until === undefined || after.some((other) => isSameFinding(one, other)),
   );
-  return same(kept, after);
+  return isSame(kept, after);
 }
 
 function sameNodes(before: readonly NodeStatus[], after: readonly NodeStatus[]): boolean {
@@ -40,18 +41,10 @@ function sameNodes(before: readonly NodeStatus[], after: readonly NodeStatus[]):
 /** The order of the keys does not matter, since a store may change it. A key without a value counts as absent. */
 function sameFields(before: object, after: object, except?: ReadonlySet<string>): boolean {
   const [one, other] = [before as Fields, after as Fields];
-  for (const key in one) if (!except?.has(key) && !same(one[key], other[key])) return false;
+  for (const key in one) if (!except?.has(key) && !isSame(one[key], other[key])) return false;
   for (const key in other)
     if (one[key] === undefined && other[key] !== undefined && !except?.has(key)) return false;
   return true;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-
-function same(one: unknown, other: unknown): boolean {
-  if (one === other) return true;
-  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return false;
-  if (!Array.isArray(one) || !Array.isArray(other))
-    return Array.isArray(one) === Array.isArray(other) && sameFields(one, other);
-  return one.length === other.length && one.every((item, at) => same(item, other[at]));
-}

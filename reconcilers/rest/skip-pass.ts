@@ -1,13 +1,14 @@
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { derive } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
+import { isSame } from '../facts/is-same.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
 import { noteLook } from '../note-look.ts';
 import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
 import { hasMargins, isAtRest } from './at-rest.ts';
-import { hasSameInputs, hasSameMemory, isSame } from './same-inputs.ts';
+import { hasSameInputs, hasSameMemory } from './same-inputs.ts';
 
 /** A full pass runs once the last one is this old (ms): at every fifth probe, by default. */
 const longestSkipMs = 4_500;
