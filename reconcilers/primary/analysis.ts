@@ -1,5 +1,6 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
+import { unheardAfterSeconds } from '../facts/replication/replication-link.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Evidence } from './evidence.ts';
 
@@ -281,10 +282,10 @@ function heldMs({ host, links }: Row, { heldMs: held }: Evidence): number {
 }
 
 /** How long the replicas of a dead node may seem to hear it, counted from the last probe that it answered. */
-const heardAtMostMs = (seconds: number): number => Math.max(seconds, 2) * 1000 + longestUnseenMs;
+const heardAtMostMs = (policy: Policy): number => unheardAfterSeconds(policy) * 1000 + longestUnseenMs;
 
 function fits(row: Row, evidence: Evidence, policy: Policy): boolean {
-  if (row.until !== undefined && evidence.heldMs.port >= heardAtMostMs(policy[row.until])) return false;
+  if (row.until !== undefined && evidence.heldMs.port >= heardAtMostMs(policy)) return false;
   if (!row.port.includes(evidence.port)) return false;
   if (row.host !== 'any' && !row.host.includes(evidence.host)) return false;
   if (row.links !== 'any' && !row.links.includes(evidence.links)) return false;

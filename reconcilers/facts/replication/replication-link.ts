@@ -3,12 +3,16 @@ import type { PrimaryView, ReplicaView } from '../observation.ts';
 
 type Policy = FailoverGroupSpec['failover'];
 
+/** After so many idle seconds, a replica no longer counts as hearing its primary. */
+export const unheardAfterSeconds = ({ unreachableAfterSeconds }: Policy): number =>
+  Math.max(unreachableAfterSeconds, 2);
+
 /**
  * The evidence of a replica is how long ago it heard from the primary: master_link_status stays up for repl-timeout
  * (60 s) after a silent power loss.
  */
-export function hears(replica: ReplicaView, { unreachableAfterSeconds }: Policy): boolean {
-  return replica.link !== 'down' && (replica.lastIoSeconds ?? 0) < Math.max(unreachableAfterSeconds, 2);
+export function hears(replica: ReplicaView, policy: Policy): boolean {
+  return replica.link !== 'down' && (replica.lastIoSeconds ?? 0) < unheardAfterSeconds(policy);
 }
 
 /** Whether a replica that hears this primary holds its data, up to the lag that is tolerated. */
