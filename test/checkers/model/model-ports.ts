@@ -313,10 +313,8 @@ export class ModelHostPort extends HostDouble {
     const host = this.#host;
     const { now } = this.#between.world;
     if (lease?.seconds === 0) host.leaseUntil = undefined;
-    else if (lease !== undefined && lease.epoch >= host.epoch) {
+    else if (lease !== undefined && lease.epoch >= host.epoch)
       host.leaseUntil = Math.max(host.leaseUntil ?? 0, now + lease.seconds * 1000);
-      host.leaseSeconds = lease.seconds;
-    }
     return {
       state: 'answers',
       bootId: host.name,

@@ -67,8 +67,6 @@ export interface ModelHost {
   epoch: number;
   units: ModelUnit[];
   leaseUntil: number | undefined;
-  /** How long each renewal of it lasts. */
-  leaseSeconds: number;
   /** What its out-of-band fence does: it may be tried, and fail in either way. */
   fence: 'works' | 'refuses' | 'unsure';
   /** The newest first. */
@@ -133,7 +131,6 @@ export class ModelWorld {
         epoch: 0,
         units: own,
         leaseUntil: undefined,
-        leaseSeconds: 0,
         fence: 'works',
         copies: [],
       });
@@ -431,7 +428,7 @@ export class ModelWorld {
   }
 }
 
-/** deploy/understudy-node: a look of the watch (2 s), the deadline of a stop (3 s), the kill (1 s). */
+/** deploy/node/watchdog: the deadline of a stop (killAfterSeconds, 2 s), and the kill (1 s). */
 const watchEndsWithinMs = 3_000;
 /** By how much a replica extends a short lease (deploy/node/watchdog/extension.sh). */
 const extensionMs = 5_000;
