@@ -5,7 +5,7 @@ import { isoTime } from './iso-time.ts';
 import type { NodeMemory, Pace } from './memory.ts';
 import type { PrimaryView } from './observation.ts';
 import { measured } from './pace.ts';
-import { historyOf, relate } from './replication/replication-history.ts';
+import { type History, historyOf, relate } from './replication/replication-history.ts';
 
 /** The position of the recorded primary, if that is the node. It may be hours old. */
 export function sightOnRecord(status: Status, node: string): LastSeen | undefined {
@@ -16,6 +16,12 @@ export function sightOnRecord(status: Status, node: string): LastSeen | undefine
 /** What is known of the node as a primary, by this process or by the one before it. */
 export const lastSightOf = (status: Status, { name, lastSeen }: Pick<NodeFacts, 'name' | 'lastSeen'>) =>
   lastSeen ?? sightOnRecord(status, name);
+
+/** The recorded position of the primary `node`, if this copy of its history has not got that far. */
+export function sightAheadOf(status: Status, node: string, copy: History): LastSeen | undefined {
+  const sight = sightOnRecord(status, node);
+  return sight?.replicationId === copy.replicationId && sight.offset > copy.offset ? sight : undefined;
+}
 
 type Sights = Pick<
   NodeMemory,

@@ -1,4 +1,5 @@
-import type { NodeFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { sightAheadOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { addressOf } from '../facts/observation.ts';
 import { maxLagSeconds } from './isolated-writes.ts';
@@ -12,10 +13,7 @@ const roundingMs = 2_000;
 /** Between two looks of an idle loop, and what INFO rounds away (ms). */
 const silentMs = 4_000;
 
-interface Terms {
-  readonly now: number;
-  readonly maxLagBytes: number;
-}
+type Terms = Pick<GroupFacts, 'now' | 'spec' | 'status'>;
 
 /**
  * How long (ms) the old primary may have accepted writes that neither this node nor the controller saw. Infinity when the
@@ -35,18 +33,27 @@ export function heardToTheEnd(node: NodeFacts, from: NodeFacts, terms: Terms): b
 }
 
 /** Until when (ms) the node has certainly received everything that its primary wrote. */
-function heardUntil(node: NodeFacts, view: ServerView, from: NodeFacts, { now, maxLagBytes }: Terms): number {
+function heardUntil(
+  node: NodeFacts,
+  view: ServerView,
+  from: NodeFacts,
+  { now, spec, status }: Terms,
+): number {
   // The node was promoted by hand, so it is no longer a copy. Its data is compared by its history instead.
   if (view.role === 'primary') return now;
-  if (node.follows !== from.name || wasFarBehind(node, maxLagBytes)) return Number.NEGATIVE_INFINITY;
+  if (node.follows !== from.name || wasFarBehind(node, spec.failover.maxLagBytes))
+    return Number.NEGATIVE_INFINITY;
   if (view.link !== 'down') return now - (view.lastIoSeconds ?? 0) * 1000;
   // The link was never up since Redis started (it shows -1, not a time), so the data is from the node's disk.
   if (view.linkDownSeconds === undefined) return Number.NEGATIVE_INFINITY;
   const lostAt = now - view.linkDownSeconds * 1000;
   const { heard, redisSilentAt } = node.memory;
   const looked = heard?.of === addressOf(view) ? heard.at : undefined;
-  // An earlier look shows whether the link was already silent. Then the process ended at this moment only by chance.
-  const wasSilent = looked !== undefined && looked < lostAt - silentMs;
+  const missed = sightAheadOf(status, from.name, view);
+  // An earlier look, or a recorded write that never arrived, shows that the link was already silent. Then the process ended
+  // at this moment only by chance.
+  const silentSince = looked ?? (missed && Date.parse(missed.time));
+  const wasSilent = silentSince !== undefined && silentSince < lostAt - silentMs;
   if (!wasSilent && endedWith(from, lostAt, now)) return lostAt;
   // The replica may have hung until just now, without checking its link.
   const hung = redisSilentAt !== undefined && lostAt >= redisSilentAt - roundingMs;

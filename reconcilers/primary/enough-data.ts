@@ -2,7 +2,7 @@ import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { lastSightOf } from '../facts/last-seen.ts';
+import { lastSightOf, sightAheadOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { isAheadBy, relate } from '../facts/replication/replication-history.ts';
@@ -31,7 +31,8 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const finding = hasReturned ? hasItsOwn(group, node, data) : undefined;
   if (finding !== undefined) return finding;
   const alive = asItWas(group, from);
-  const reference = alive ?? latestSight(group, from.name, from.lastSeen);
+  const reference =
+    alive ?? latestSight(group, from.name, from.lastSeen) ?? sightAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
   const relation = relate(reference, data);
   if (relation.kind === 'unrelated') {
@@ -145,10 +146,9 @@ export function orGiveUp(candidacy: Candidacy, finding: Finding): Finding {
 export const heardEnough: Check<Candidacy> = ({ group, node, from, accepted }) => {
   const { name } = node;
   if (accepted || name === from.name || from.data !== undefined) return undefined;
-  const { maxLagBytes } = group.spec.failover;
   // Otherwise a long wait for another replica would itself disqualify every candidate.
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
-  if (unreplicatedMs(node, from, { now: group.now, maxLagBytes }) <= tolerated) return undefined;
+  if (unreplicatedMs(node, from, group) <= tolerated) return undefined;
   return {
     reason: Reason.CandidateStalenessUnknown,
     ...say`${name} may be missing recent writes: ${from.name} may have taken some after ${name} lost contact with it. Start ${from.name}. To give those writes up and continue with ${name}, run: ${acceptDataOf(group, name)}`,

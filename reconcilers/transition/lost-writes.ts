@@ -22,9 +22,8 @@ export function unreplicatedSeconds(
   const old = nodeOf(group, from);
   if (kind !== 'Failover' || from === to || old.data !== undefined) return undefined;
   const successor = nodeOf(group, to);
-  const terms = { now: group.now, maxLagBytes: group.spec.failover.maxLagBytes };
-  if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, terms)) return 0;
-  const milliseconds = unreplicatedMs(successor, old, terms);
+  if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
+  const milliseconds = unreplicatedMs(successor, old, group);
   return Number.isFinite(milliseconds) ? Math.ceil(milliseconds / 1000) : undefined;
 }
 

@@ -86,7 +86,7 @@ export const breaks: readonly Break[] = [
   {
     name: 'a candidate may have heard nothing for any time',
     file: '/reconcilers/primary/enough-data.ts',
-    from: 'if (unreplicatedMs(node, from, { now: group.now, maxLagBytes }) <= tolerated) return undefined;',
+    from: 'if (unreplicatedMs(node, from, group) <= tolerated) return undefined;',
     to: 'if (tolerated >= 0) return undefined;',
     foundAs: ['S4'],
     seeds: 60,

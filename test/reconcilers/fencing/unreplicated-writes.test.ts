@@ -122,9 +122,8 @@ for (const [what, nodes = {}, seconds, toTheEnd] of cases)
   test(`ct100 may have taken writes alone for ${Number.isFinite(seconds) ? `${seconds} s` : 'any time'} when ${what}`, () => {
     const group = groupOf({ nodes });
     const pair = [nodeOf(group, 'ct101'), nodeOf(group, 'ct100')] as const;
-    const terms = { now, maxLagBytes: 1_000_000 };
-    assert.equal(unreplicatedMs(...pair, terms) / 1000, seconds);
-    assert.equal(heardToTheEnd(...pair, terms), toTheEnd);
+    assert.equal(unreplicatedMs(...pair, group) / 1000, seconds);
+    assert.equal(heardToTheEnd(...pair, group), toTheEnd);
   });
 
 const off = {

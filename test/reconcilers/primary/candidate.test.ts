@@ -103,6 +103,27 @@ test('a replica that lacks more than maxLagBytes of what the primary was seen wi
   assert.equal(reason(situation({ offset: 400 })), 'CandidateTooFarBehind');
 });
 
+/** A new controller: all it knows of `a` is the position in status. */
+const onRecord = (sight: LastSeen, b: Partial<ReplicaView>): Situation => {
+  const bare = situation(b, { memory: emptyMemory });
+  const primaryReplicationId = sight.replicationId;
+  return { ...bare, status: { ...bare.status, primaryReplicationId, primaryLastSeen: sight } };
+};
+
+test('a new controller measures the lag against the position in status', () => {
+  assert.equal(reason(onRecord(seen(1_000), { offset: 400 })), 'CandidateTooFarBehind');
+  assert.equal(reason(onRecord(seen(1_000), {})), undefined);
+});
+
+test('a position in status from before an unobserved restart does not rule a replica out', () => {
+  assert.equal(reason(onRecord({ ...seen(3_600_000), replicationId: 'older' }, {})), undefined);
+});
+
+test('a replica that lacks writes from long before its link closed did not hear the primary to its end', () => {
+  assert.equal(reason(onRecord(seen(40_000), {})), 'CandidateStalenessUnknown');
+  assert.equal(reason(onRecord(seen(40_000), { offset: 1_000_500 })), undefined);
+});
+
 test('a replica that copies the data set may not', () => {
   assert.equal(reason(situation({ link: 'syncing' })), 'CandidateSyncing');
 });
