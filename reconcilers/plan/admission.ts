@@ -76,21 +76,15 @@ export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeF
   return group.nodes.some(isGuarded) ? admitOnly(to, admissible(group, from)) : [];
 }
 
-/** In a failover. The old primary and unreachable nodes may have writes that `to` lacks, so they lose their admission. */
+/**
+ * Before the promotion of a failover. The old primary and unreachable nodes may have writes that `to` lacks, and a config
+ * file that points at `to`, so they lose their admission.
+ */
 export function admitForFailover({ nodes }: GroupFacts, to: NodeFacts): Effect[] {
   const { data } = to;
   if (data === undefined || !nodes.some(isGuarded)) return [];
   return admitOnly(
     to,
     nodes.filter(({ replica }) => replica !== undefined && !holdsMoreThan(replica, data)),
-  );
-}
-
-/** Whether a node may already point at `to`, in memory or in its config file. Only then must writers wait for the revocation. */
-export function mayConnectUnasked({ nodes, status }: GroupFacts, to: NodeFacts): boolean {
-  const { transition, configNotSaved = [], demoting = [], currentPrimary } = status;
-  if (transition !== undefined || configNotSaved.length + demoting.length > 0) return true;
-  return nodes.some(
-    ({ name, data, follows }) => follows === to.name || (data === undefined && name !== currentPrimary),
   );
 }

@@ -6,7 +6,7 @@ import { historyOf } from '../facts/replication/replication-history.ts';
 import { isWatched } from '../fencing/lease.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { admitForFailover, mayConnectUnasked } from './admission.ts';
+import { admitForFailover } from './admission.ts';
 import { fenceOldPrimary } from './fence-old-primary.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
@@ -37,19 +37,16 @@ export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one connects. So its
   // replicas are repointed before the promotion.
   const isBefore = fence.byRefusal;
-  const admission = admitForFailover(group, to);
-  const isAdmissionFirst = mayConnectUnasked(group, to);
   return {
     actions: [
       ...(lead?.first ?? []),
       ...fence.actions,
-      ...(isAdmissionFirst ? admission : []),
+      ...admitForFailover(group, to),
       ...(isBefore ? moved.map((action) => ({ ...action, beforePromotion: true })) : []),
       promotion(from, to),
       // Clients are led to the new primary before programs have stopped on the old one.
       ...(lead?.actions ?? []),
       ...start.actions,
-      ...(isAdmissionFirst ? [] : admission),
       ...(isBefore ? [] : moved),
       { kind: 'persistRole', node: to.name },
     ],

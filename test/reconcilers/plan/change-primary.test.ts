@@ -28,7 +28,7 @@ test('a switchover has the steps of the runbook, in its order, under the epoch t
   assert.equal(decision.actions[0]?.kind, 'record');
 });
 
-test('a failover brings writes back first, and then the programs', async () => {
+test('a failover locks the old primary out, brings writes back, and then the programs', async () => {
   const group = new SimGroup(['a', 'b', 'c']);
   assert.ok(await group.settle());
   endProcess(group.world.get('a'), 'crashed', group.world.now);
@@ -36,10 +36,10 @@ test('a failover brings writes back first, and then the programs', async () => {
   const decision = reconcile(await group.situation());
   assert.equal(decision.verdict.change?.kind, 'Failover');
   assert.deepEqual(steps(decision), [
+    'admitReplicas b',
     'promote b',
     'stopUnits a',
     'startUnits b',
-    'admitReplicas b',
     'repoint c',
     'persistRole b',
   ]);
