@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from 'pg';
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { ProgramRole } from '../../reconcilers/notices/program-roles.ts';
@@ -8,6 +9,12 @@ import { numbered } from './named-parameters.ts';
 import { whyNoAnswer } from './why-no-answer.ts';
 
 const limitMs = 10_000;
+/**
+ * How long the transaction waits for a row before it lets go of those it holds, and starts again. This is well below
+ * deadlock_timeout (1 s by default), after which the server might abort a program's transaction instead.
+ */
+const lockWaitMs = 100;
+const lockNotAvailable = '55P03';
 
 /** The content that a table is to show. */
 export interface TableContent {
@@ -43,23 +50,17 @@ export async function writeTable(
   let client: Client | undefined;
   try {
     ({ client } = await connectPostgres(connectionString, limitMs));
-    const { text, names } = numbered(content.statement);
-    await client.query('BEGIN');
-    // Otherwise the server goes on waiting for a locked table after this side has left.
-    await client.query(`SET LOCAL statement_timeout = ${limitMs - 1000}`);
-    let rows = 0;
-    const missing = new Set<string>();
-    for (const values of runsOf(content)) {
-      const { rowCount } = await client.query({ text, values: names.map((name) => values[name]) });
-      rows += rowCount ?? 0;
-      if (rowCount === 0) missing.add(String(values.unit));
+    const deadline = performance.now() + limitMs - 1000;
+    for (;;) {
+      try {
+        return await transact(client, content, { isTrial, deadline });
+      } catch (cause) {
+        const isLocked = (cause as { code?: string }).code === lockNotAvailable;
+        if (!isLocked || performance.now() + 2 * lockWaitMs > deadline) throw cause;
+        await client.query('ROLLBACK');
+        await delay(lockWaitMs);
+      }
     }
-    if (isTrial && missing.size > 0)
-      return failed(
-        `the statement changes no row for ${[...missing].join(', ')}: $unit is the name without .service.`,
-      );
-    await client.query(isTrial ? 'ROLLBACK' : 'COMMIT');
-    return { kind: 'delivered', detail: `${rows} ${rows === 1 ? 'row' : 'rows'}` };
   } catch (cause) {
     return judged(cause);
   } finally {
@@ -67,10 +68,38 @@ export async function writeTable(
   }
 }
 
+async function transact(
+  client: Client,
+  content: TableContent,
+  { isTrial, deadline }: { readonly isTrial: boolean; readonly deadline: number },
+): Promise<Delivery> {
+  const { text, names } = numbered(content.statement);
+  await client.query('BEGIN');
+  // Otherwise the server goes on with a slow statement after this side has left.
+  await client.query(
+    `SET LOCAL statement_timeout = ${Math.max(1, Math.round(deadline - performance.now()))}`,
+  );
+  await client.query(`SET LOCAL lock_timeout = ${lockWaitMs}`);
+  let rows = 0;
+  const missing = new Set<string>();
+  for (const values of runsOf(content)) {
+    const { rowCount } = await client.query({ text, values: names.map((name) => values[name]) });
+    rows += rowCount ?? 0;
+    if (rowCount === 0) missing.add(String(values.unit));
+  }
+  if (isTrial && missing.size > 0)
+    return failed(
+      `the statement changes no row for ${[...missing].join(', ')}: $unit is the name without .service.`,
+    );
+  await client.query(isTrial ? 'ROLLBACK' : 'COMMIT');
+  return { kind: 'delivered', detail: `${rows} ${rows === 1 ? 'row' : 'rows'}` };
+}
+
 /** What a person can do about it. */
 const hints: Readonly<Record<string, string>> = {
   '42P08': ' PostgreSQL cannot tell the type of a value: write $role::text',
   '42P18': ' PostgreSQL cannot tell the type of a value: write $role::text',
+  [lockNotAvailable]: ' It waited too long: the table or a row may be locked',
   '57014': ' It took too long: the table may be locked',
 };
 
