@@ -58,8 +58,6 @@ export type ControllerEvent =
   | { readonly kind: 'retired'; readonly key: string; readonly unreached: readonly string[] }
   | { readonly kind: 'gone'; readonly key: string };
 
-/** Groups start one after the other, this far apart: a thousand at once would only wait for each other. */
-const startSpacingMs = 1;
 const firstBackoffMs = 20;
 const longestBackoffMs = 5_000;
 const retireAgainMs = 500;
@@ -106,7 +104,7 @@ export class Controller {
       for (const key of store.keys()) this.#queue.add(key);
     });
     await store.start((key) => this.#queue.add(key));
-    for (const [index, key] of store.keys().entries()) this.#queue.addAfter(key, index * startSpacingMs);
+    for (const key of store.keys()) this.#queue.addAfter(key, 0);
   }
 
   /** Finishes the running passes, then closes every connection. Nothing changes on the nodes. */

@@ -34,10 +34,10 @@ export function batchedPhase(phase: number, groups: number): number {
 
 /**
  * How long (ms) a routine probe waits for groups that have just failed: not at all among a few groups, whose probes delay
- * nothing, and at most a quarter of the interval, so that leases are still renewed in time.
+ * nothing, and at most a second, so that even the shortest lease is renewed in time.
  */
 export function yieldOf(groups: number, probeMs: number): number {
-  return groups <= batchSize ? 0 : (Math.min(probeMs, 1_000) / 4) * Math.min(1, groups / groupsPerPeriod);
+  return groups <= batchSize ? 0 : Math.min(probeMs, 1_000) * Math.min(1, groups / 1_000);
 }
 
 /** A timer may fire early by this part of a period without causing a second probe. */

@@ -1,8 +1,11 @@
 import type { Timers } from '../ports/timers.ts';
 import { processTimers } from '../time/process-timers.ts';
+import { AdmissionControl } from './admission-control.ts';
 
 /** A failure that lasts longer than this (ms) is waiting for something other than the processor. */
 const precedenceMs = 1_000;
+/** How often (ms) routine work that waits for a failure checks whether that is over. */
+const recheckMs = 100;
 
 /**
  * Keys waiting for work, as in controller-runtime. Only one worker at a time works on a key. A key that is added during its
@@ -10,10 +13,10 @@ const precedenceMs = 1_000;
  */
 export class WorkQueue {
   readonly #work: (key: string) => Promise<void>;
-  readonly #running = new Set<string>();
+  readonly #admission: AdmissionControl;
   readonly #again = new Set<string>();
   readonly #timers = new Map<string, { readonly disarm: () => void; readonly due: number }>();
-  readonly #settled = new Map<string, Promise<void>>();
+  readonly #running = new Map<string, Promise<void>>();
   /** When the failure of a key began (ms). */
   readonly #failing = new Map<string, number>();
   readonly #timing: Timers;
@@ -23,17 +26,14 @@ export class WorkQueue {
   constructor(work: (key: string) => Promise<void>, timing: Timers = processTimers) {
     this.#work = work;
     this.#timing = timing;
+    this.#admission = new AdmissionControl((key) => this.#running.set(key, this.#run(key)), timing);
   }
 
   add(key: string): void {
     if (this.#closed) return;
     this.#disarm(key);
-    if (this.#running.has(key)) {
-      this.#again.add(key);
-      return;
-    }
-    this.#running.add(key);
-    this.#settled.set(key, this.#run(key));
+    if (this.#running.has(key)) this.#again.add(key);
+    else this.#admission.request(key, this.#failing.has(key));
   }
 
   /** Adds the key after a delay, unless it is due earlier already. */
@@ -41,12 +41,15 @@ export class WorkQueue {
     this.#arm(key, milliseconds, () => this.add(key));
   }
 
-  /** Like `addAfter`, but if another key has just failed when this one is due, it waits once more, for `yieldMs`. */
+  /** Like `addAfter`, but while another key has just failed, this one waits for up to `yieldMs` more. */
   addRoutine(key: string, milliseconds: number, yieldMs: number): void {
-    this.#arm(key, milliseconds, () => {
-      if (yieldMs > 0 && !this.#failing.has(key) && this.#hasFreshFailure()) this.addAfter(key, yieldMs);
-      else this.add(key);
-    });
+    const latest = this.#timing.now() + milliseconds + yieldMs;
+    const onDue = (): void => {
+      const leftMs = yieldMs > 0 ? latest - this.#timing.now() : 0;
+      if (leftMs <= 0 || this.#failing.has(key) || !this.#hasFreshFailure()) this.add(key);
+      else this.#arm(key, Math.min(leftMs, recheckMs), onDue);
+    };
+    this.#arm(key, milliseconds, onDue);
   }
 
   /** The start of a failure gives a key precedence over routine work. */
@@ -57,6 +60,7 @@ export class WorkQueue {
 
   forget(key: string): void {
     this.#disarm(key);
+    this.#admission.withdraw(key);
     this.#again.delete(key);
     this.#failing.delete(key);
   }
@@ -65,8 +69,9 @@ export class WorkQueue {
   async close(): Promise<void> {
     this.#closed = true;
     for (const key of [...this.#timers.keys()]) this.#disarm(key);
+    this.#admission.withdrawAll();
     this.#again.clear();
-    await Promise.all(this.#settled.values());
+    await Promise.all(this.#running.values());
   }
 
   async #run(key: string): Promise<void> {
@@ -77,7 +82,7 @@ export class WorkQueue {
       await this.#work(key);
     } while (this.#again.has(key) && !this.#closed);
     this.#running.delete(key);
-    this.#settled.delete(key);
+    this.#admission.ended(key);
   }
 
   #hasFreshFailure(): boolean {

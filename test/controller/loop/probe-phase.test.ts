@@ -51,8 +51,8 @@ test('many groups are probed in small batches, and a few keep their own phases',
   assert.equal(batchedPhase(0.37, 3), 0.37);
 });
 
-test('routine probes wait for failures only among many groups, and for at most a quarter of the interval', () => {
+test('routine probes wait for failures only among many groups, and for at most one interval', () => {
   const waits = [1, 10, 100, 500, 5_000].map((groups) => yieldOf(groups, 1_000));
-  assert.deepEqual(waits, [0, 0, 50, 250, 250]);
-  assert.deepEqual([yieldOf(1_000, 100), yieldOf(1_000, 5_000)], [25, 250]);
+  assert.deepEqual(waits, [0, 0, 100, 500, 1_000]);
+  assert.deepEqual([yieldOf(1_000, 100), yieldOf(1_000, 5_000)], [100, 1_000]);
 });

@@ -95,7 +95,7 @@ function clocked() {
   return { queue, until };
 }
 
-test('a key that has just failed goes before routine work, which waits only once', async () => {
+test('a key that has just failed goes before routine work, which waits no longer than it may', async () => {
   const { queue, until } = clocked();
   queue.addRoutine('routine', 10, 250);
   queue.addRoutine('failed', 10, 250);
@@ -104,6 +104,16 @@ test('a key that has just failed goes before routine work, which waits only once
   assert.deepEqual(await until(10), ['failed', 'deadline']);
   assert.deepEqual(await until(259), []);
   assert.deepEqual(await until(260), ['routine']);
+});
+
+test('routine work goes on soon after the failure is over', async () => {
+  const { queue, until } = clocked();
+  queue.setFailing('failed', true);
+  queue.addRoutine('routine', 10, 1_000);
+  assert.deepEqual(await until(10), []);
+  assert.deepEqual(await until(110), []);
+  queue.setFailing('failed', false);
+  assert.deepEqual(await until(210), ['routine']);
 });
 
 test('an event starts a key at once, although its routine work is waiting', async () => {
@@ -127,4 +137,58 @@ test('a failure that has ended, or has lasted for a second, delays nothing', asy
   queue.forget('deleted');
   queue.addRoutine('routine', 100, 250);
   assert.deepEqual(await until(1_000), ['routine']);
+});
+
+/** A thousand keys that are added at once, and whose work ends when the test says so. */
+function crowded() {
+  const begun: string[] = [];
+  const ends = new Map<string, () => void>();
+  const timers = new ManualTimers();
+  const queue = new WorkQueue((key) => {
+    begun.push(key);
+    return new Promise((resolve) => ends.set(key, resolve));
+  }, timers);
+  for (let index = 0; index < 1_000; index += 1) queue.add(`key-${index}`);
+  const until = (time: number): Promise<string[]> => timers.moveTo(time).then(() => begun.splice(0));
+  return { queue, until, ends };
+}
+
+test('of many keys that are due only a batch begins at once, and another key when one has ended', async () => {
+  const { until, ends } = crowded();
+  assert.equal((await until(0)).length, 16);
+  ends.get('key-3')?.();
+  assert.deepEqual(await until(0), ['key-16']);
+});
+
+test('work that waits for a dead node keeps no key from beginning', async () => {
+  const { until } = crowded();
+  const begun = [];
+  for (let time = 0; time < 1_000; time += 5) begun.push(...(await until(time)));
+  assert.deepEqual(
+    begun,
+    Array.from({ length: 1_000 }, (_, index) => `key-${index}`),
+  );
+});
+
+test('a failing key begins before those that have waited longer, and only once', async () => {
+  const { queue, until } = crowded();
+  await until(0);
+  queue.setFailing('key-900', true);
+  queue.add('key-900');
+  assert.deepEqual((await until(5)).slice(0, 2), ['key-900', 'key-16']);
+  const later = [];
+  for (let time = 10; time < 1_000; time += 5) later.push(...(await until(time)));
+  assert.equal(later.length, 1_000 - 32);
+  assert.ok(!later.includes('key-900'));
+});
+
+test('keys that wait for their turn never begin once they are forgotten, or the queue is closed', async () => {
+  const { queue, until, ends } = crowded();
+  await until(0);
+  queue.forget('key-16');
+  assert.equal((await until(5))[0], 'key-17');
+  const closed = queue.close();
+  for (const end of ends.values()) end();
+  await closed;
+  assert.deepEqual(await until(100), []);
 });
