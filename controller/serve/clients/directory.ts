@@ -108,22 +108,29 @@ export class Directory {
     this.#replicaListeners.add(listener);
   }
 
-  /** Groups of the same name have NAMESPACE/NAME instead: redis-py would take any one of them for its own. */
   groups(): readonly ListedGroup[] {
-    const listed = this.#terms.store.keys().flatMap((key) => this.#listed(key) ?? []);
-    const keys = new Map(listed.map(({ name, key }) => [name, key]));
-    const shared = new Set(listed.flatMap(({ name, key }) => (keys.get(name) === key ? [] : [name])));
-    return listed.map((group) => (shared.has(group.name) ? { ...group, name: group.key } : group));
+    return this.#named(this.#terms.store.keys());
   }
 
   /** By its name, or by NAMESPACE/NAME. */
   find(name: string): ListedGroup | undefined {
-    return this.groups().find((group) => group.name === name || group.key === name);
+    const bare = name.slice(name.lastIndexOf('/') + 1);
+    const suffix = `/${bare}`;
+    const namesakes = this.#terms.store.keys().filter((key) => key === bare || key.endsWith(suffix));
+    return this.#named(namesakes).find((group) => group.name === name || group.key === name);
   }
 
   /** Resolves when a primary of the group is known, or known again, or when `signal` gives up. */
   async found(key: string, signal: AbortSignal): Promise<void> {
     await once(this.#found, key, { signal }).catch(() => undefined);
+  }
+
+  /** Groups of the same name have NAMESPACE/NAME instead: redis-py would take any one of them for its own. */
+  #named(keys: readonly string[]): readonly ListedGroup[] {
+    const listed = keys.flatMap((key) => this.#listed(key) ?? []);
+    const last = new Map(listed.map(({ name, key }) => [name, key]));
+    const shared = new Set(listed.flatMap(({ name, key }) => (last.get(name) === key ? [] : [name])));
+    return listed.map((group) => (shared.has(group.name) ? { ...group, name: group.key } : group));
   }
 
   #listed(key: string, isFresh = this.#terms.isFresh?.(key) === true): ListedGroup | undefined {

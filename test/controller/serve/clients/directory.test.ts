@@ -149,3 +149,20 @@ test('groups of the same name in two namespaces are not taken for each other', (
   assert.equal(directory.find('trial/quantshift')?.key, 'trial/quantshift');
   assert.equal(directory.find('live/birds')?.name, 'birds');
 });
+
+test('finding one group among a thousand reads only that one from the store', () => {
+  const keys = Array.from({ length: 1_000 }, (_, index) => `market/group-${index}`);
+  const read = new Set<string>();
+  const get = (key: string) => {
+    read.add(key);
+    return {
+      key,
+      group: { metadata: { name: key.split('/')[1] }, spec },
+      status: ruledBy('a'),
+    } as StoredGroup;
+  };
+  const directory = new Directory({ store: { keys: () => keys, get }, isFresh: () => true });
+  assert.equal(directory.find('group-7')?.primary, 'a');
+  assert.equal(directory.find('market/group-7')?.name, 'group-7');
+  assert.deepEqual([...read], ['market/group-7']);
+});
