@@ -32,7 +32,7 @@ test('the CRD in the repository is the one that the schema gives: run npm run ge
 
 test('the schema is structural: each node has a type and only words that Kubernetes knows', () => {
   const words = new Set(
-    'description type format default enum required properties items additionalProperties minimum maximum minLength maxLength minItems maxItems maxProperties pattern x-kubernetes-validations x-kubernetes-list-type x-kubernetes-list-map-keys x-kubernetes-int-or-string'.split(
+    'description type format default enum required properties items additionalProperties minimum maximum minLength maxLength minItems maxItems maxProperties pattern x-kubernetes-validations x-kubernetes-list-type x-kubernetes-list-map-keys x-kubernetes-map-type x-kubernetes-int-or-string'.split(
       ' ',
     ),
   );

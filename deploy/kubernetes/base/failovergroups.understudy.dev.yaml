@@ -3436,3 +3436,4 @@ spec:
                       preserved:
                         description: Preserved snapshot of the data that only the old primary had, as node:path
                         type: string
+              x-kubernetes-map-type: atomic
