@@ -14,11 +14,11 @@ RUN npm install --no-save --omit=dev --omit=optional --ignore-scripts --loglevel
 COPY . ./
 RUN rm .npmrc package-lock.json crd/generate.ts && chmod -R u=rwX,go=rX . && mkdir -m 1777 .cache
 # What Node makes of the TypeScript, for starts that are quicker by half a second and need nothing to write to. Node
-# keeps it by user: it must be the one that the image runs as. Both starts end at once, for want of anything to do.
+# keeps it by user and flags: they must be those of the image. Both starts end at once, for want of anything to do.
 USER 65532:65532
 ENV NODE_COMPILE_CACHE=/opt/understudy/.cache/node-compile
 RUN for words in '--file /dev/null' '--kubernetes --kubeconfig /dev/null'; do \
-      timeout 60 node --disable-warning=ExperimentalWarning controller/main.ts run $words 2>/dev/null; \
+      timeout 60 node --disable-warning=ExperimentalWarning --max-semi-space-size=16 controller/main.ts run $words 2>/dev/null; \
     done; test -d "$NODE_COMPILE_CACHE"
 USER root
 RUN chown -R 0:0 .cache && chmod -R u=rwX,go=rX .cache
@@ -37,5 +37,5 @@ COPY --from=build /opt/understudy ./
 USER 65532:65532
 EXPOSE 8080
 # No shell in between: SIGTERM reaches Node.
-ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning", "/opt/understudy/controller/main.ts"]
+ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning", "--max-semi-space-size=16", "/opt/understudy/controller/main.ts"]
 CMD ["--help"]

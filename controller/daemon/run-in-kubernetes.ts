@@ -24,6 +24,7 @@ import { type HttpOptions, type HttpSide, httpSide } from './http-side.ts';
 import { openPort } from './open-port.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
 import type { SentinelOptions, SentinelSide } from './sentinel-side.ts';
+import { allowForManyGroups } from './small-heap.ts';
 import { StandbyPage } from './standby-page.ts';
 import { StoreAlarm } from './store-alarm.ts';
 import { LeaseProbe } from './store-probes.ts';
@@ -52,6 +53,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   const { namespace, selector, probeMs, over } = options;
   const log = stderrLog(options.logLevel);
   exitOnFault(log);
+  allowForManyGroups();
   const metrics = new Metrics();
   const access = KubeAccess.from(options.kubeconfig, { note: (call) => metrics.call(call) });
   const identity = `${options.identity ?? hostname()}_${randomBytes(8).toString('hex')}`;

@@ -7,3 +7,11 @@ export function keepHeapSmall(): void {
   // An old one of at most 1.4 times what lives in it is 300 MB less with a thousand groups.
   setFlagsFromString('--heap-growing-percent=40');
 }
+
+/**
+ * Lets the young generation grow again, up to the --max-semi-space-size of the launcher and the image. With hundreds of
+ * groups, the objects of a pass outlive a small one, and each burst of work then causes full collections.
+ */
+export function allowForManyGroups(): void {
+  setFlagsFromString('--semi-space-growth-factor=2');
+}

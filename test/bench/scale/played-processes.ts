@@ -54,7 +54,7 @@ export class ControllerUnderLoad {
   constructor(log: string) {
     const file = openSync(log, 'a');
     this.#child = fork(join(import.meta.dirname, 'controller-process.ts'), {
-      execArgv: ['--import', join(import.meta.dirname, 'heap-flags.ts')],
+      execArgv: ['--max-semi-space-size=16', '--import', join(import.meta.dirname, 'heap-flags.ts')],
       stdio: ['ignore', file, file, 'ipc'],
     });
     reapOnExit(this.#child);
