@@ -3,6 +3,7 @@ import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { Status } from '../../../crd/status.ts';
+import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { repository } from '../../support/tiers/tiers.ts';
 import type { CommandResult } from '../lab/command.ts';
@@ -48,7 +49,9 @@ class DebTarget implements Target {
     await this.#follow('monitoring', 'Web UI');
     await this.#on("sed -i 's/^UNDERSTUDY_HTTP=/&0.0.0.0:/' /etc/default/understudy");
     await this.#storeSecrets(secrets);
-    await this.editSpec(spec);
+    const written = parseDocument(await this.#on(`cat ${groupFile}`)).toJS().spec.failover;
+    assert.partialDeepStrictEqual(written, lanFailover);
+    await this.editSpec({ ...spec, failover: { ...written, ...(spec.failover as object) } });
     await this.#follow('two-hosts', 'Change the group');
   }
 
