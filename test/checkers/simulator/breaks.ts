@@ -7,8 +7,6 @@ export interface Break {
   readonly to: string;
   /** The rules that it breaks, or another verdict. Any other result does not count as finding it. */
   readonly foundAs: readonly string[];
-  /** How many seeds that may take, where it is more than usual. */
-  readonly seeds?: number;
 }
 
 /** Breaks that the simulator must find. */
@@ -82,14 +80,6 @@ export const breaks: readonly Break[] = [
     from: 'if (!isAheadBy(relation, maxLagBytes)) return undefined;',
     to: 'if (relation !== undefined) return undefined;',
     foundAs: ['S4'],
-  },
-  {
-    name: 'a candidate may have heard nothing for any time',
-    file: '/reconcilers/primary/enough-data.ts',
-    from: 'if (unreplicatedMs(node, from, group) <= tolerated) return undefined;',
-    to: 'if (tolerated >= 0) return undefined;',
-    foundAs: ['S4'],
-    seeds: 60,
   },
   {
     name: 'a primary that hangs is not stopped',

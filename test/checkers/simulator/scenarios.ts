@@ -476,4 +476,26 @@ export const scenarios: readonly Scenario[] = [
       { at: 33, fault: 'crash', node: 'a', lasts: 60 },
     ],
   },
+  {
+    name: 'a standby is not promoted after its primary wrote alone and unobserved for minutes',
+    setting: { ...two, mode: 'Automatic' },
+    minutes: 12,
+    foundAs: 'S4',
+    events: [
+      { at: 10, fault: 'cutPeers', node: 'b', lasts: 500 },
+      { at: 30, fault: 'kill', lasts: 500 },
+      { at: 500, fault: 'crash', node: 'a', lasts: 120 },
+    ],
+  },
+  {
+    name: 'a new controller does not promote a standby that status shows to be far behind',
+    setting: { ...two, mode: 'Automatic', writesPerSecond: 2_000 },
+    minutes: 5,
+    foundAs: 'S4',
+    events: [
+      { at: 10, fault: 'unplug', node: 'b', lasts: 62 },
+      { at: 65, fault: 'kill', lasts: 10 },
+      { at: 70, fault: 'crash', node: 'a', lasts: 120 },
+    ],
+  },
 ];

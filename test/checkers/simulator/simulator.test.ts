@@ -54,16 +54,13 @@ test('a seed is replayed to the letter, and another one is another story', async
   assert.notEqual((await run(4)).hash, first.hash);
 });
 
-/** What takes more seeds than that is looked for by .ci/proof only. */
-const isProof = process.env.UNDERSTUDY_PROOF === '1';
-
-for (const sabotage of breaks.filter(({ seeds }) => isProof || seeds === undefined)) {
-  test(`found within ${sabotage.seeds ?? mostSeeds} seeds: ${sabotage.name}`, async () => {
+for (const sabotage of breaks) {
+  test(`found within ${mostSeeds} seeds: ${sabotage.name}`, async () => {
     let found: RunResult | undefined;
     // What else is not held yet must not end a seed before the break is found.
     const except = rules.filter((rule) => !sabotage.foundAs.includes(rule));
     await runSeeds(
-      { first: 1, count: sabotage.seeds ?? mostSeeds, hours: day, except, sabotage, placement: 'apart' },
+      { first: 1, count: mostSeeds, hours: day, except, sabotage, placement: 'apart' },
       (result) => {
         if (sabotage.foundAs.includes(result.rule ?? result.verdict)) found ??= result;
         return found === undefined ? undefined : 'enough';

@@ -337,7 +337,9 @@ export class Stage {
     const hears = source.process === 'running' && this.reaches(server.name, source.name);
     if (!hears || !this.machine(source.name).powered) {
       server.coming = undefined;
-      if (this.now - server.heardAt > replTimeoutMs) this.#loseLink(server);
+      const timesOutAt = server.heardAt + replTimeoutMs;
+      // Time may have leapt over that moment. A replica that hung notices it only when it goes on.
+      if (this.now > timesOutAt) this.#loseLink(server, Math.max(timesOutAt, before));
       return;
     }
     if ((source.role === 'replica' && source.link !== 'up') || !logIn(server, source)) {
@@ -400,8 +402,8 @@ export class Stage {
     receivedWrites(server);
   }
 
-  #loseLink(server: Server): void {
-    if (server.link === 'up') server.linkLostAt = this.now;
+  #loseLink(server: Server, at = this.now): void {
+    if (server.link === 'up') server.linkLostAt = at;
     server.coming = undefined;
     this.servers.get(server.of ?? '')?.acknowledgedAt.delete(server.name);
     server.link = 'down';

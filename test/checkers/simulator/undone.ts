@@ -190,4 +190,16 @@ export const undone: readonly Undone[] = [
     from: 'from.replica !== undefined || isRemoved ? ',
     to: 'from !== undefined ? ',
   },
+  {
+    scenario: 'a standby is not promoted after its primary wrote alone and unobserved for minutes',
+    file: '/reconcilers/primary/enough-data.ts',
+    from: 'if (unreplicatedMs(node, from, group) <= tolerated) return undefined;',
+    to: 'if (tolerated >= 0) return undefined;',
+  },
+  {
+    scenario: 'a new controller does not promote a standby that status shows to be far behind',
+    file: '/reconcilers/facts/last-seen.ts',
+    from: 'sight.offset > copy.offset ? sight : undefined',
+    to: 'sight.offset < 0 ? sight : undefined',
+  },
 ];
