@@ -108,26 +108,22 @@ export class Chains {
     // A controller that begins after the edit does not know who was taken out.
     const watchMayStay =
       haste.kind === 'killed' || [from, through].some(({ leavesWatch }) => leavesWatch === true);
-    const all = differences(endState(direct), endState(stage));
-    const different = all.filter((difference) => !(watchMayStay && difference.startsWith('/leases/')));
+    const counts = (difference: string): boolean => !(watchMayStay && difference.startsWith('/leases/'));
+    const different = differences(endState(direct), endState(stage)).filter(counts);
     const obstacle = obstacleOf(direct) ?? obstacleOf(stage);
     if (different.length === 0 || obstacle === undefined) return { chain, differences: different };
     const isByHand = to.isStranger === true && obstacle === 'FailedOver';
     if (isByHand) return { chain, obstacle, differences: stage.violations };
-    return { chain, obstacle, differences: await this.#freed(direct, stage) };
+    const left = [...(await this.#freed(direct)), ...(await this.#freed(stage)).filter(counts)];
+    return { chain, obstacle, differences: left };
   }
 
-  /** Where the way mattered, since something stood in it: with the base document again, both end as it does. */
-  async #freed(...stages: readonly FieldStage[]): Promise<string[]> {
-    const base = endState(await this.settled(unchanged));
-    const found: string[] = [];
-    for (const stage of stages) {
-      const freed = stage.copy();
-      freed.take(unchanged.edits);
-      await freed.settle();
-      found.push(...differences(base, endState(freed)));
-    }
-    return found;
+  /** Where the way mattered, since something stood in it: with the base document again, it ends as that does. */
+  async #freed(stage: FieldStage): Promise<string[]> {
+    const freed = stage.copy();
+    freed.take(unchanged.edits);
+    await freed.settle();
+    return differences(endState(await this.settled(unchanged)), endState(freed));
   }
 
   async #hurried(
