@@ -39,12 +39,19 @@ export function admitOnly(source: NodeFacts, replicas: readonly NodeFacts[]): Ef
     : [{ kind: 'admitReplicas', node, runId: data.runId, replicas: names }];
 }
 
+/**
+ * For an unreachable node. One that was last seen as a primary may have writes of its own. With its guard off, the primary
+ * may have loaded the admission from disk.
+ */
+function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolean {
+  return memory.lastSeen === undefined && isGuarded(primary) && admittedBy(primary).includes(name);
+}
+
 /** The primary, and the nodes that may replicate from it. */
 export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
   return group.nodes.filter((node) => {
     if (node.name === primary.name) return true;
-    // With its guard off, the primary may have loaded the admission from disk.
-    if (node.data === undefined) return isGuarded(primary) && admittedBy(primary).includes(node.name);
+    if (node.data === undefined) return keepsAdmission(node, primary);
     return (node.follows === primary.name ? heldBack : atRisk)(group, node, primary) === undefined;
   });
 }

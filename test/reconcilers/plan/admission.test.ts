@@ -103,6 +103,19 @@ test('a standby that was promoted by hand loses its admission until its writes a
   assert.deepEqual(a.guard?.admitted, []);
 });
 
+test('a standby that was seen as a primary loses its admission although it is down by then', async () => {
+  const { group, world, a, b } = await written();
+  world.promote(b);
+  world.write();
+  group.storeFails = true;
+  await seconds(group, 1);
+  endProcess(b, 'stopped', world.now);
+  assert.deepEqual(a.guard?.admitted, ['b']);
+  group.storeFails = false;
+  await seconds(group, 2);
+  assert.deepEqual(a.guard?.admitted, []);
+});
+
 test('when one node cannot admit replicas, the others use the ordinary login again', async () => {
   const { group, a, b } = await written();
   removeGuards([b]);
