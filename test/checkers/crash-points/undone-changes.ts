@@ -15,7 +15,8 @@ export interface UndoneChange {
 async function restart(stage: CrashStage, node: NodeName): Promise<void> {
   await stopUnit(stage.directory(node), redisUnit);
   await stage.startRedis(node);
-  await stage.untilLinked('b');
+  // A restarted primary admits its replica only after the controller's next look (the resync guard).
+  if (node === 'b') await stage.untilLinked('b');
 }
 
 async function replicaOf(stage: CrashStage, node: NodeName, of: NodeName | undefined): Promise<void> {
