@@ -84,10 +84,14 @@ export class ConfirmedWrites {
   }
 }
 
-/** Every server runs in its saved role, and the controller has recorded that. Failovers may be manual or cooling down. */
+/**
+ * Every server runs in its saved role, the controller has recorded that, and no machine is shutting down. Failovers may be
+ * manual or cooling down.
+ */
 function isHealthy({ stage, store }: Bench): boolean {
   const { currentPrimary, primaryReplicationId, transition } = store.status;
   if (transition !== undefined || conditionOf(store, 'ReplicaInSync')?.status !== 'True') return false;
+  if ([...stage.machines.values()].some(({ leaving }) => leaving !== undefined)) return false;
   return [...stage.servers.values()].every(({ name, process, role, of, link, savedRole, data }) => {
     const isInPlace = name === currentPrimary ? role === 'primary' : of === currentPrimary && link === 'up';
     return (
