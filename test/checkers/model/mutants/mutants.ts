@@ -392,7 +392,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'reconcilers/plan/admission.ts',
-        find: 'return isGuarded(primary) && admittedBy(primary).includes(node.name);',
+        find: 'return keepsAdmission(node, primary);',
         replace: 'return true;',
       },
     ],
