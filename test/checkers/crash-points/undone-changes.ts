@@ -15,14 +15,7 @@ export interface UndoneChange {
 async function restart(stage: CrashStage, node: NodeName): Promise<void> {
   await stopUnit(stage.directory(node), redisUnit);
   await stage.startRedis(node);
-  await until(`${node} to answer`, () =>
-    stage
-      .admin(node, (admin) => admin.dbsize())
-      .then(
-        () => true,
-        () => false,
-      ),
-  );
+  await stage.admin(node, (admin) => admin.dbsize());
   // A restarted primary admits its replica only after the controller's next look (the resync guard).
   if (node === 'b') await stage.untilLinked('b');
 }
