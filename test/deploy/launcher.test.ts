@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -55,4 +55,15 @@ test('without its own Node, a package needs 22.19 or newer on PATH and says so',
     assert.equal(status, 1);
     assert.match(stderr, /no Node 22\.19 or newer.*--include=optional/);
   }
+});
+
+test('the image gives Node the flags of the launcher, also when it fills the compile cache', () => {
+  const flagsIn = (path: string): string[][] =>
+    readFileSync(join(import.meta.dirname, '../..', path), 'utf8')
+      .split('\n')
+      .flatMap((line) => /\bnode\b(.*?)(?:controller\/main\.ts|"\$main")/.exec(line)?.[1] ?? [])
+      .map((between) => between.match(/--[\w=-]+/g) ?? []);
+  const [launcher = []] = flagsIn('deploy/understudy').slice(-1);
+  assert.notDeepEqual(launcher, []);
+  assert.deepEqual(flagsIn('Dockerfile'), [launcher, launcher]);
 });
