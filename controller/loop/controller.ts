@@ -46,7 +46,10 @@ export type ControllerEvent =
   | { readonly kind: 'demoting'; readonly key: string; readonly node: string }
   /** Another controller manages the group's servers. */
   | { readonly kind: 'waiting'; readonly key: string }
+  /** The group's document is invalid. */
   | { readonly kind: 'problem'; readonly key: string; readonly message: string }
+  /** The store did not take the group's finalizer, so no pass was made. It is tried again. */
+  | { readonly kind: 'notClaimed'; readonly key: string; readonly message: string }
   /** No pass was made. `findings` are those on record. */
   | {
       readonly kind: 'fault';
@@ -237,7 +240,7 @@ export class Controller {
       return store.get(key);
     }
     if (this.#unclaimed.get(key) !== outcome.message)
-      tell({ kind: 'problem', key, message: outcome.message });
+      tell({ kind: 'notClaimed', key, message: outcome.message });
     this.#unclaimed.set(key, outcome.message);
     this.#queue.addAfter(key, longestBackoffMs / 10);
     return 'notClaimed';

@@ -48,6 +48,9 @@ export class EventLog {
       case 'problem':
         this.#log.write('warn', 'document rejected', { group, detail: event.message });
         break;
+      case 'notClaimed':
+        this.#log.write('warn', 'finalizer not added', { group, detail: event.message });
+        break;
       case 'fault':
         this.#fault(event.cause, group);
         break;

@@ -8,7 +8,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { KubernetesStore } from '../kubernetes-store.ts';
 import type { EventRecorder } from './event-recorder.ts';
 
-type Groups = Pick<KubernetesStore, 'uid' | 'get' | 'rejected'>;
+type Groups = Pick<KubernetesStore, 'uid'>;
 
 /** The last reported state of one group, so that only changes become events. */
 interface Told {
@@ -64,7 +64,9 @@ export class GroupEvents {
       case 'acted':
         return [...recordedNews(event, told), ...failureNews(event, told)];
       case 'problem':
-        return problemNews(this.#reasonOf(event), event.message, told);
+        return problemNews(Reason.SpecInvalid, event.message, told);
+      case 'notClaimed':
+        return problemNews(Reason.StoreUnavailable, event.message, told);
       case 'fault':
         return event.cause instanceof UnderstudyError
           ? problemNews(Reason.Unconnected, event.cause.message, told)
@@ -80,12 +82,6 @@ export class GroupEvents {
       case 'gone':
         return [];
     }
-  }
-
-  /** Either the document is invalid, or the API server does not accept a write. */
-  #reasonOf({ key, message }: { key: string; message: string }): Reason {
-    const problem = this.#groups.get(key)?.problem ?? this.#groups.rejected(key)?.problem;
-    return problem === message ? Reason.SpecInvalid : Reason.StoreUnavailable;
   }
 
   #record(key: string, { uid }: Told, news: GroupEvent): void {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
-import type { RejectedGroup, StoredGroup } from '../../../../controller/ports/store.ts';
 import { UnderstudyError } from '../../../../controller/ports/understudy-error.ts';
 import { GroupEvents } from '../../../../controller/stores/kubernetes/events/group-events.ts';
 import type { Action, Outcome } from '../../../../reconcilers/action.ts';
@@ -12,18 +11,14 @@ const key = 'prod/sim';
 
 function stage() {
   const lines: string[] = [];
-  const groups = { uid: 'u-1' as string | undefined, rejected: '' };
+  const groups = { uid: 'u-1' as string | undefined };
   const recorder = {
     record: (
       ref: { namespace: string; name: string; uid: string },
       news: { reason: string; message: string },
     ) => void lines.push(`${ref.namespace} ${ref.name} ${ref.uid} ${news.reason}: ${news.message}`),
   };
-  const events = new GroupEvents(recorder, {
-    uid: () => groups.uid,
-    get: () => undefined as StoredGroup | undefined,
-    rejected: () => ({ problem: groups.rejected }) as RejectedGroup,
-  });
+  const events = new GroupEvents(recorder, { uid: () => groups.uid });
   const take = (): string[] => lines.splice(0).map((line) => line.replace('prod sim u-1 ', ''));
   const acted = (action: Action, outcome: Outcome): ControllerEvent => ({
     kind: 'acted',
@@ -110,15 +105,21 @@ test('a deposed leader reports nothing', () => {
 });
 
 test('a document that is refused, and a secret that is not there, are told once each', () => {
-  const { events, groups, take } = stage();
-  groups.rejected = 'spec.primary names no node';
-  for (let times = 0; times < 3; times += 1) events.note({ kind: 'problem', key, message: groups.rejected });
+  const { events, take } = stage();
+  const message = 'spec.primary names no node';
+  for (let times = 0; times < 3; times += 1) events.note({ kind: 'problem', key, message });
   assert.deepEqual(take(), ['SpecInvalid: spec.primary names no node']);
   const cause = new UnderstudyError('SecretUnavailable', 'there is no secret redis-auth');
   for (let times = 0; times < 3; times += 1) events.note({ kind: 'fault', key, cause });
   assert.deepEqual(take(), ['Unconnected: there is no secret redis-auth']);
   events.note({ kind: 'fault', key, cause: new Error('a mistake of ours, with a stack') });
   assert.deepEqual(take(), []);
+});
+
+test('a finalizer that the API server does not take is told once, as a fault of the store', () => {
+  const { events, take } = stage();
+  for (let times = 0; times < 3; times += 1) events.note({ kind: 'notClaimed', key, message: 'forbidden' });
+  assert.deepEqual(take(), ['StoreUnavailable: forbidden']);
 });
 
 test('a deleted group is still known by its uid, and what was left on its nodes is told', () => {
