@@ -49,13 +49,18 @@ export function difference(later: TargetCounts, earlier: TargetCounts): TargetCo
   };
 }
 
-function redisCounts(log: string) {
+export function redisCounts(log: string) {
   const counts = { promotions: 0, demotions: 0, repoints: 0, starts: 0, stops: 0 };
   let wasPrimary = false;
+  let runs = false;
   for (const line of log.split('\n')) {
     if (marks.promotion.test(line)) counts.promotions += 1;
-    if (marks.ended.test(line)) counts.stops += 1;
-    if (marks.started.test(line)) counts.starts += 1;
+    if (marks.ended.test(line) || marks.started.test(line)) {
+      // A server that is killed after TimeoutStopSec logs no exit. Its next start shows that it had stopped.
+      if (runs) counts.stops += 1;
+      runs = marks.started.test(line);
+      if (runs) counts.starts += 1;
+    }
     if (marks.demotion.test(line)) wasPrimary = true;
     // A restart as a replica says the former, too, but not the latter.
     if (marks.started.test(line)) wasPrimary = false;
