@@ -8,7 +8,7 @@ import { ManualTimers } from './manual-timers.ts';
 test('a finalizer that the store does not take is logged once, and not as a fault of the document', async () => {
   const [store, timers, lines] = [new GroupsStore(), new ManualTimers(), [] as unknown[]];
   store.put('prod/cache');
-  store.claim = async () => ({ kind: 'unknown', message: 'no answer within 2 s' });
+  store.claim = async () => ({ kind: 'unknown', reason: 'OutcomeUnknown', message: 'no answer within 2 s' });
   const log = new EventLog(
     { write: (...line) => void lines.push(line), keeps: () => true, flush: () => undefined },
     'p',
