@@ -167,7 +167,7 @@ export class Reflector {
 
   async #watch(): Promise<void> {
     const version = this.#version;
-    if (version === undefined) return;
+    if (version === undefined || this.#stopping.signal.aborted) return;
     this.#watching = new AbortController();
     const { signal } = this.#watching;
     const { path, query = {} } = this.#terms;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { setImmediate as settled } from 'node:timers/promises';
 import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
 import { Reflector } from '../../../../controller/stores/kubernetes/reflector.ts';
 import { ScriptedApi } from '../../../e2e/kubernetes/scripted-api.ts';
@@ -94,4 +95,14 @@ test('what an abandoned watch had still to say is not believed', async (context)
   api.say('ADDED', stale);
   await listed;
   assert.deepEqual(told, []);
+});
+
+test('it opens no watch when it is stopped during a list', async (context) => {
+  const { api, reflector } = stage(context);
+  void reflector.start();
+  const stopped = reflector.stop();
+  await settled();
+  api.end();
+  await stopped;
+  assert.deepEqual(api.asked, ['list {}']);
 });
