@@ -1,9 +1,7 @@
 import type { GroupNode } from '../ports/group-nodes.ts';
-import type { ControllerConnection } from '../ports/presence.ts';
+import { type ControllerConnection, expiredSeconds } from '../ports/presence.ts';
 import type { Timers } from '../ports/timers.ts';
 
-/** A controller whose connections are idle this long is frozen or gone. Epochs fence what it still sends. */
-const expiredSeconds = 5;
 /** Keeps our connections from looking expired during a long action, a backoff or a long probe interval. */
 const touchMs = 2_500;
 /** A pass that is stuck for longer than this gives up the servers. */
@@ -30,6 +28,8 @@ interface Wait {
   rival?: Rival;
   /** The rival has outlasted its expiry, so it is not a predecessor's leftover connection. */
   isConfirmed: boolean;
+  /** We have written this wait into status. */
+  isRecorded?: boolean;
 }
 
 /**
@@ -62,6 +62,14 @@ export class Ownership {
   /** The controller that we are waiting for, once it is known to be alive. */
   get rival(): Rival | undefined {
     return this.#wait?.isConfirmed === true ? this.#wait.rival : undefined;
+  }
+
+  get isWaitRecorded(): boolean {
+    return this.#wait?.isRecorded === true;
+  }
+
+  noteWaitRecorded(): void {
+    if (this.#wait !== undefined) this.#wait.isRecorded = true;
   }
 
   /** Call between observing and acting, with the nodes that answered. If `isWaiting` afterwards, close the connections and `poll`. */

@@ -8,6 +8,9 @@ export interface ControllerConnection {
   readonly rank: 'older' | 'own' | 'newer';
 }
 
+/** A controller whose connections are idle this long is frozen or gone. Epochs fence what it still sends. */
+export const expiredSeconds = 5;
+
 /** Shows which controllers use a Redis server. Lists are undefined when the server is unreachable. */
 export interface PresencePort {
   /** Lists them over the controller's own connection, which the others can see. */

@@ -1,3 +1,5 @@
+import { expiredSeconds } from '../ports/presence.ts';
+
 /** A connection of some controller of this group that has announced an epoch. */
 export interface AnnouncedClaim {
   readonly clientId: number;
@@ -20,10 +22,10 @@ export function announcedClaims(clientList: string, connectionName: string): Ann
   });
 }
 
-/** Where the connections of controllers come from, whether they have claimed an epoch or only look. */
+/** Where the connections of live controllers come from, whether they have claimed an epoch or only look. */
 export function controllersIn(clientList: string, connectionName: string): string[] {
   const own = clientsIn(clientList).filter(({ name }) => name.replace(/:\d+$/, '') === connectionName);
-  return own.map(({ address }) => address);
+  return own.filter(({ idle }) => Number(idle) < expiredSeconds).map(({ address }) => address);
 }
 
 /**
