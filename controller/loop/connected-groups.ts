@@ -150,8 +150,8 @@ export class ConnectedGroups {
     });
   }
 
-  /** Writes into status why the controller cannot connect, since operators look there. */
-  async tellUnconnected(stored: StoredGroup, problem: Finding): Promise<void> {
+  /** Writes into status why the controller cannot connect, since operators look there. Resolves with whether status says so. */
+  async tellUnconnected(stored: StoredGroup, problem: Finding): Promise<boolean> {
     const { store, clock, notifier } = this.#options;
     const { group, commandOptions } = stored;
     const [generation, now] = [group.metadata.generation ?? 0, clock.now()];
@@ -161,7 +161,8 @@ export class ConnectedGroups {
       { spec, status: stored.status, now, ...(commandOptions === undefined ? {} : { commandOptions }) },
       unconnectedStatus(known, problem, { generation, now }),
     );
-    if (isWorthWriting(stored.status, status)) await store.writeStatus(stored.key, status, stored.version);
+    if (!isWorthWriting(stored.status, status)) return true;
+    return (await store.writeStatus(stored.key, status, stored.version)).kind === 'done';
   }
 
   async #hold(key: string, stored: StoredGroup): Promise<ConnectedGroup> {

@@ -7,7 +7,7 @@ import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { Decision } from '../../reconcilers/reconcile.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
-import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
+import { isFromPass, unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
 import { decideOrSkip } from '../../reconcilers/rest/skip-pass.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
 import type { StoredGroup } from '../ports/store.ts';
@@ -155,7 +155,9 @@ export class Controller {
         cause: new UnderstudyError('AlreadyRunning', finding.message),
         findings: stored.status.findings,
       });
-      await this.#groups.tellUnconnected(stored, finding);
+      // If a pass has overwritten our report, the owner uses the same store. Each further report would refuse its requests.
+      const isShared = ownership.isWaitRecorded && isFromPass(stored.status);
+      if (!isShared && (await this.#groups.tellUnconnected(stored, finding))) ownership.noteWaitRecorded();
     }
     this.#queue.addAfter(key, this.#owners.retryMs(stored));
   }

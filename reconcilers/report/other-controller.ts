@@ -10,7 +10,7 @@ export function otherController(
   const host = rival.address.replace(/:\d+$/, '');
   const message =
     rival.group === group
-      ? `Another controller, at ${host}, already manages these Redis servers as the group ${group}, so this one changes nothing. Stop one of the controllers, or delete its copy of the group.`
+      ? `Another controller, at ${host}, already manages these Redis servers as the group ${group}, so this one changes nothing. Stop one of the controllers. If each has its own copy of the group, you can delete one copy instead.`
       : `The group ${rival.group} (controller at ${host}) already manages a Redis server of this group, so this group changes nothing. Delete one of the groups, or correct spec.nodes.`;
   return { reason: Reason.OtherController, message };
 }

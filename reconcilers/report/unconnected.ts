@@ -29,3 +29,7 @@ export function unconnectedStatus(
     conditions: [judge('Ready', 'False'), ...others.map((condition) => judge(condition.type, 'Unknown'))],
   };
 }
+
+/** Whether a reconcile pass wrote this status. `unconnectedStatus` leaves every condition but Ready unknown. */
+export const isFromPass = ({ conditions = [] }: Status): boolean =>
+  conditions.some(({ type, status }) => type !== 'Ready' && status !== 'Unknown');
