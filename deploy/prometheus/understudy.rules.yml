@@ -97,6 +97,19 @@ groups:
           description: "There is no failover until one runs. On its machine, run: systemctl restart understudy"
           runbook_url: file:///opt/understudy/docs/monitoring.md#understudycontrollergone
 
+      - alert: UnderstudyShardGone
+        # Each shard has its own namespace. Its pods may vanish with their series, so the rule remembers them for a day.
+        expr: >-
+          (max by (namespace) (max_over_time(understudy_leader{namespace!=""}[1d])) == 1
+          unless max by (namespace) (understudy_leader) == 1)
+          and on () max(understudy_leader) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The shard in {{ $labels.namespace }} has no active controller"
+          description: "There is no failover of its groups. Run: kubectl -n {{ $labels.namespace }} get pods"
+          runbook_url: file:///opt/understudy/docs/monitoring.md#understudyshardgone
+
       - alert: UnderstudyControllerStuck
         expr: time() - understudy_last_pass_timestamp_seconds > 60
         for: 1m

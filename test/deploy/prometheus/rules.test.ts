@@ -163,8 +163,31 @@ test('when the controller is gone, that fires, and what it said last does not go
   );
 });
 
+test('a shard without a leader fires although another shard has one', () => {
+  const leader = (namespace: string, values: string) => ({
+    series: `understudy_leader{namespace="${namespace}"}`,
+    values,
+  });
+  for (const [red, blue, fired] of [
+    ['1x60', '1x60', []],
+    ['1x60', '1x4 0x55', ['UnderstudyShardGone']],
+    ['1x60', '1x4 stale', ['UnderstudyShardGone']],
+    ['1x4 stale', '1x4 stale', ['UnderstudyControllerGone']],
+  ] as const) {
+    const series = [leader('red', red), leader('blue', blue)];
+    assertAlerts('shards', { interval: '30s', series, minutes: 20 }, (minute) =>
+      minute === 20 ? fired : undefined,
+    );
+  }
+});
+
 test('every alert was seen to fire, and every recording is one of a scene', () => {
-  const others = ['UnderstudyControllerGone', 'UnderstudyControllerStuck', 'UnderstudyUntried'];
+  const others = [
+    'UnderstudyControllerGone',
+    'UnderstudyShardGone',
+    'UnderstudyControllerStuck',
+    'UnderstudyUntried',
+  ];
   const seen = new Set([...Object.values(scenes).flatMap((scene) => scene.alerts), ...others]);
   assert.deepEqual([...seen].sort(), alerts.map(({ alert }) => alert).sort());
   assert.deepEqual(recordingNames(), Object.keys(scenes).sort());
