@@ -102,8 +102,9 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     },
   );
   const sentinel = await sentinelFor(options, directory, { log, ending: ending.signal });
+  const labels = selector === undefined ? '' : `, selector ${selector}`;
   log.write('info', 'started', {
-    detail: `${namespace ?? 'the whole cluster'}; http port ${await served.side.open()}`,
+    detail: `${namespace ?? 'the whole cluster'}${labels}; http port ${await served.side.open()}`,
   });
   await Promise.race([replica.mirror(), ended]);
   const standbyPage = new StandbyPage({

@@ -7,9 +7,11 @@ import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
 import type { PerformTask } from '../../ports/task.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { EventLog } from '../../telemetry/event-log.ts';
 import type { Log } from '../../telemetry/log.ts';
 import type { Metrics } from '../../telemetry/metrics.ts';
+import type { ApiFault } from './api-fault.ts';
 import { EndpointPublisher } from './endpoints/endpoint-publisher.ts';
 import { EventRecorder } from './events/event-recorder.ts';
 import { GroupEvents } from './events/group-events.ts';
@@ -58,6 +60,8 @@ export class Replica {
   readonly #access: KubeAccess;
   readonly #recorder: EventRecorder;
   readonly #publisher: EndpointPublisher;
+  /** The API server's answer to a selector that it cannot parse. */
+  readonly #rejection = Promise.withResolvers<ApiFault>();
   #events: GroupEvents;
   /** Of the current or last term. */
   #shardStore: ShardStore | undefined;
@@ -69,7 +73,12 @@ export class Replica {
     this.faults = new FaultLog(terms.log);
     const note = (resource: string) => (fault: Parameters<FaultLog['note']>[1]) =>
       this.faults.note(resource, fault);
-    this.store = new KubernetesStore(access, namespace, note('failovergroups'), terms.shard?.selector);
+    const selector = terms.shard?.selector;
+    const onFault = (fault: ApiFault): void => {
+      this.faults.note('failovergroups', fault);
+      if (fault.code === 'Invalid' && selector !== undefined) this.#rejection.resolve(fault);
+    };
+    this.store = new KubernetesStore(access, namespace, onFault, selector);
     metrics.mirror('failovergroups', this.store);
     this.secrets = new KubernetesSecrets(access, note('secrets'));
     this.#recorder = new EventRecorder(access, {
@@ -85,11 +94,16 @@ export class Replica {
     });
   }
 
-  /** Resolves when the groups were listed. */
+  /** Resolves when the groups were listed. Throws UnderstudyError. */
   async mirror(): Promise<void> {
     // Not awaited: the controller also works in a cluster that refuses it Services and EndpointSlices. The log says so.
     void this.#publisher.start();
-    await this.store.mirror();
+    const fault = await Promise.race([this.store.mirror(), this.#rejection.promise]);
+    if (fault === undefined) return;
+    throw new UnderstudyError(
+      'BadUsage',
+      `The API server rejects --selector: ${fault.message}. Use a label selector, such as shard=a.`,
+    );
   }
 
   /** One term of leading, from the first look to the last. */
