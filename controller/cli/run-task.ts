@@ -34,10 +34,10 @@ export async function runTask<Kind extends Task['kind']>(
     }
     // Only a backup has something to clean up after Ctrl-C.
     if (task.kind !== 'backup') release();
-    const { group, secrets, commandOptions } = access;
+    const { group, secrets, commandOptions, controllerAdvice, hasPeers } = access;
     const { status } = await access.record();
     const context = { group, secrets, commandOptions, status, runBy: 'command', ...control } as const;
-    const result = await performTask(task, context, { to, isControllerRunning, hasPeers: access.hasPeers });
+    const result = await performTask(task, context, { to, isControllerRunning, controllerAdvice, hasPeers });
     return { result: result as TaskResults[Kind], runBy: 'command' };
   } finally {
     release();

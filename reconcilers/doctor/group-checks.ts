@@ -4,7 +4,7 @@ import { redisCommand } from '../facts/redis-command.ts';
 import { type Ailment, fixedBy, type Patient } from './patient.ts';
 
 export const groupAilments = (patient: Patient): Ailment[] => [
-  ...(patient.hasController ? [] : [withoutController]),
+  ...(patient.hasController ? [] : [withoutController(patient)]),
   ...programAilments(patient),
   ...refusedAilments(patient),
   ...patient.openSecrets.map(
@@ -18,12 +18,12 @@ export const groupAilments = (patient: Patient): Ailment[] => [
   ),
 ];
 
-const withoutController: Ailment = {
+const withoutController = ({ forController }: Patient): Ailment => ({
   subject: 'no-controller',
   urgency: 1,
   message: 'No controller manages the group, so there is no failover.',
-  ...fixedBy(runOn(theController, 'systemctl', 'start', 'understudy')),
-};
+  ...fixedBy(forController ?? runOn(theController, 'systemctl', 'start', 'understudy')),
+});
 
 const refusedAilments = ({ group, refusedLogins }: Patient): Ailment[] =>
   group.nodes.flatMap((node) => {

@@ -46,6 +46,8 @@ export interface Patient {
   readonly recorded?: readonly ReportedFinding[] | undefined;
   /** A controller looks after it. */
   readonly hasController: boolean;
+  /** What to run if none does. Default: start the service. */
+  readonly forController?: Remedy | undefined;
   /** Programs whose password a node refused in the last minutes, each with its address. */
   readonly refusedLogins: readonly { readonly node: string; readonly who: string }[];
   /** Files with secrets that others may read. */

@@ -11,6 +11,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import { startupConfig } from '../../execute/startup-config.ts';
 import { NodeScript } from '../../hosts/ssh/node-script.ts';
 import { checkSecrets, type SecretProblem } from '../../notify/secret-checks.ts';
+import type { ControllerAdvice } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -26,6 +27,7 @@ type Context = Omit<TaskContext, 'say' | 'signal'>;
 export async function examineGroup(
   context: Context,
   isControllerRunning: boolean = context.runBy === 'controller',
+  controllerAdvice: ControllerAdvice = fileAdvice(context.group.metadata.name),
 ): Promise<Examination> {
   const { group: document, status } = context;
   const recorded = isControllerRunning ? recordedFindings(status, Date.now()) : undefined;
@@ -44,7 +46,7 @@ export async function examineGroup(
   const source = {
     group: document,
     secrets: context.secrets,
-    controllerAdvice: fileAdvice(document.metadata.name),
+    controllerAdvice,
     location: document.metadata.name,
     commandOptions: context.commandOptions,
     record: async () => ({ status, generation: status.observedGeneration ?? 0 }),
@@ -60,6 +62,7 @@ export async function examineGroup(
     recorded,
     nodes: await Promise.all(all.map((node) => examined(node, group, { primary, script, all }))),
     hasController: isControllerRunning || look.controllers.length > 0,
+    forController: controllerAdvice.start.remedies?.[0],
     // During a rotation, the controller itself may try a password that a node does not accept yet.
     refusedLogins: status.passwordRotation === undefined ? await refusedLogins(all) : [],
     openSecrets: await openSecrets(document),

@@ -3,6 +3,7 @@ import type { Examination } from '../../../reconcilers/doctor/examine.ts';
 import type { BackupResult } from '../../backup/manual-backup.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { SinkTest } from '../../notify/test-sinks.ts';
+import type { ControllerAdvice } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { closeNodes, connectNodes } from '../connect-nodes.ts';
@@ -18,6 +19,7 @@ export interface LocalOptions {
   /** A directory of the caller's for the backup. */
   readonly to?: string | undefined;
   readonly isControllerRunning?: boolean;
+  readonly controllerAdvice?: ControllerAdvice;
   readonly hasPeers?: boolean | undefined;
   /** Restricts the hosts that may be connected to. */
   readonly over?: (connect: ConnectGroup) => ConnectGroup;
@@ -50,13 +52,17 @@ export async function performTask(
 async function dispatch(
   { kind, from, sink }: Task,
   context: TaskContext,
-  { to, isControllerRunning }: LocalOptions,
+  { to, isControllerRunning, controllerAdvice }: LocalOptions,
 ): Promise<TaskResults[Task['kind']]> {
   switch (kind) {
     case 'backup':
       return (await import('../../backup/manual-backup.ts')).manualBackup(context, { from, to });
     case 'doctor':
-      return (await import('../doctor/examine-group.ts')).examineGroup(context, isControllerRunning);
+      return (await import('../doctor/examine-group.ts')).examineGroup(
+        context,
+        isControllerRunning,
+        controllerAdvice,
+      );
     case 'notifyTest':
       return (await import('../../notify/test-sinks.ts')).testSinks(context, sink);
   }
