@@ -151,6 +151,7 @@ export const Reason = {
   Unconnected: 'Unconnected',
   OtherController: 'OtherController',
   ShardHandover: 'ShardHandover',
+  NoShard: 'NoShard',
   SpecInvalid: 'SpecInvalid',
   FileSkipped: 'FileSkipped',
   CrdTooOld: 'CrdTooOld',

@@ -21,11 +21,18 @@ export function conditionsOf({ decision, recorded, controllerRunning }: Look): r
   });
 }
 
-/** One probe cannot see these: only the running controller reads heartbeats and follows counters. */
+/** One probe cannot see these: only the controller reads heartbeats, follows counters and knows what keeps it from working. */
 const isRemembered = ({ type, reason }: Condition): boolean =>
   type === 'ProgramsAlive' || (type === 'Ready' && fromMemory.includes(reason));
 
-const fromMemory: readonly string[] = [Reason.ProgramHung, Reason.RunsElsewhere, Reason.OutOfMemory];
+const fromMemory: readonly string[] = [
+  Reason.ProgramHung,
+  Reason.RunsElsewhere,
+  Reason.OutOfMemory,
+  Reason.Unconnected,
+  Reason.ShardHandover,
+  Reason.NoShard,
+];
 
 /** With the commands that its message may name. */
 export function conditionOf(look: Look, type: ConditionType): (Condition & Advice) | undefined {

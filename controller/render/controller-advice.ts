@@ -12,8 +12,8 @@ export const fileAdvice = (path: string): ControllerAdvice => ({
 const listPods = ['get', 'pods', '--all-namespaces', '--selector', 'app.kubernetes.io/name=understudy'];
 
 export const clusterAdvice = (kubeconfig?: string): ControllerAdvice => ({
-  absent: 'No controller is running in this cluster',
-  start: say`To see why, run: ${runOn(theController, 'kubectl', ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]), ...listPods)}`,
+  absent: 'No controller in this cluster manages this group',
+  start: say`With shards, its labels must match a selector. To see the controllers, run: ${runOn(theController, 'kubectl', ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]), ...listPods)}`,
 });
 
 export const databaseAdvice = (group: string): ControllerAdvice => ({

@@ -33,6 +33,9 @@ const holderOf = async (stage: FailoverStage): Promise<string | undefined> =>
 const untilWaiting = (stage: FailoverStage): Promise<unknown> =>
   stage.untilStatus('the group waits', (status) => reasonOf(status, 'Ready') === 'ShardHandover');
 
+const untilUnselected = (stage: FailoverStage): Promise<unknown> =>
+  stage.untilStatus('no shard has the group', (status) => reasonOf(status, 'Ready') === 'NoShard');
+
 async function onStage(play: (stage: FailoverStage) => Promise<void>): Promise<void> {
   const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig });
   try {
@@ -146,6 +149,43 @@ describe('Shards', { concurrency: 4 }, () => {
       await until('the claim to be released', async () => (await holderOf(stage)) === '', patience);
     }));
 
+  test('a group that loses its label while its shard is down is not left Ready, and a shard takes it again', () =>
+    withShards(async ({ stage, old }) => {
+      await old.stop();
+      await label(stage, 'none');
+      stage.controller('restarted', { selector: 'shard=one' });
+      await untilUnselected(stage);
+      assert.equal(await mayHaveLeader(stage.access, await objectOf(stage)), false);
+      await label(stage, 'two');
+      await stage.patchSpec({ primary: 'b' });
+      await stage.untilLed('b');
+    }));
+
+  test('a controller without a selector does not keep a shard from switching over', () =>
+    withShards(async ({ stage }) => {
+      const stray = stage.controller('stray');
+      await stray.line('the owner', ({ detail = '' }) => detail.startsWith('Another controller'));
+      await stage.patchSpec({ primary: 'b' });
+      await stage.untilLed('b');
+      await stage.untilStatus('the group is ready', (status) => reasonOf(status, 'Ready') === 'Converged');
+      const writes = async (): Promise<string[]> =>
+        (await (await fetch(`http://127.0.0.1:${await stray.httpPort()}/metrics`)).text())
+          .split('\n')
+          .filter((line) => /method="PUT".*failovergroups/.test(line));
+      const before = await writes();
+      await outlastHold(stage, 'shard=one');
+      assert.notDeepEqual(before, []);
+      assert.deepEqual(await writes(), before);
+      assert.deepEqual(await stage.effects(stray), []);
+    }));
+
+  test('a selector that the API server rejects ends the controller with exit code 2', () =>
+    onStage(async (stage) => {
+      const typo = stage.controller('typo', { selector: 'shard in (a' });
+      await typo.line('the error', ({ msg }) => msg.includes('--selector'));
+      assert.equal((await typo.ended).code, 2);
+    }));
+
   test('a group relabelled during a switchover gets commands from one shard after the other, and loses no write', () =>
     withShards(async ({ stage, old, next }) => {
       const traffic = await stage.traffic();
@@ -220,7 +260,8 @@ test('two Helm releases manage disjoint groups and move one with only the rights
       const path = `/api/v1/namespaces/red/secrets/${shardedName('understudy-passwords', 'shard=red')}`;
       assert.equal(Object.keys((await first.call({ method: 'GET', path })).data ?? {}).length, 1);
       await label(first, 'none');
-      await until('the claim to be released', async () => (await holderOf(first)) === '', patience);
+      await untilUnselected(first);
+      assert.equal(await holderOf(first), '');
       await label(first, 'green');
       await first.patchSpec({ primary: 'b' });
       await first.untilLed('b');

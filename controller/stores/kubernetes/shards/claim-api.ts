@@ -1,9 +1,12 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import { ApiFault } from '../api-fault.ts';
 import { groupsPath } from '../group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
 import { type Claim, claimOn, heldBy, released } from './claim.ts';
+import { quietMs } from './contest.ts';
 import type { Shard } from './shard.ts';
+import { reportUnselected } from './unselected.ts';
 
 /** A write takes effect within this time (ms), or never. */
 export const writeMs = 5_000;
@@ -24,42 +27,55 @@ export class ClaimApi {
 
   /** The claims on the groups that match the selector, by uid. */
   async matching(): Promise<ReadonlyMap<string, Claim>> {
-    const claims = await this.#list(this.#namespace, { labelSelector: this.#shard.selector });
-    return new Map(claims.map((claim) => [claim.uid, claim]));
+    const objects = await this.#list(this.#namespace, { labelSelector: this.#shard.selector });
+    return new Map(objects.map(claimOn).map((claim) => [claim.uid, claim]));
+  }
+
+  /** The keys of all groups that name this shard as their holder, whatever their labels. */
+  async claimed(): Promise<string[]> {
+    const own = (await this.#list(this.#namespace, {})).filter(
+      (one) => claimOn(one).holder === this.#shard.id,
+    );
+    return own.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   }
 
   /**
    * Releases a group that no longer matches. The write is conditional on a version outside the shard, so it cannot undo
-   * a later claim, however late it arrives.
+   * a later claim, however late it arrives. If no shard then takes the group, its status says so.
    */
   async release(key: string, term: Leadership): Promise<void> {
     const [namespace, name] = key.split('/');
     const named = { fieldSelector: `metadata.name=${name}` };
     const path = `${groupsPath(namespace)}/${name}`;
     for (let attempt = 1; ; attempt += 1) {
-      const [claim] = await this.#list(namespace, named);
+      const [claim] = (await this.#list(namespace, named)).map(claimOn);
       if (claim?.holder !== this.#shard.id) return;
       const matching = await this.#list(namespace, { ...named, labelSelector: this.#shard.selector });
       if (matching.length > 0 || term.leftMs() < writeMs) return;
       const body = { metadata: { resourceVersion: claim.version, annotations: heldBy(released) } };
       try {
         await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge });
-        return;
+        break;
       } catch (cause) {
         if (!(cause instanceof ApiFault) || cause.code !== 'Conflict' || attempt === releaseAttempts)
           throw cause;
       }
     }
+    await delay(quietMs);
+    await reportUnselected(this.#access, key);
   }
 
   /** A list without a resourceVersion is a quorum read. */
-  async #list(namespace: string | undefined, query: Readonly<Record<string, string>>): Promise<Claim[]> {
+  async #list(
+    namespace: string | undefined,
+    query: Readonly<Record<string, string>>,
+  ): Promise<readonly KubeObject[]> {
     const { items } = await this.#access.call<{ readonly items: readonly KubeObject[] | null }>({
       method: 'GET',
       path: groupsPath(namespace),
       query,
       accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1',
     });
-    return (items ?? []).map(claimOn);
+    return items ?? [];
   }
 }

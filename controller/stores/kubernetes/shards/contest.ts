@@ -4,8 +4,8 @@ import type { Claim } from './claim.ts';
 export const holdMs = 20_000;
 /** An unanswered challenge wins after this long (ms). The margin covers requests in flight and clock drift. */
 export const takeoverMs = holdMs + 5_000;
-/** A live holder releases the group or answers within this time (ms), so a shorter wait stays out of status. */
-const quietMs = 2_000;
+/** A live shard releases, takes or answers for a group within this time (ms), so a shorter wait stays out of status. */
+export const quietMs = 2_000;
 /** Limits the writes that overlapping selectors cause. */
 const challengeAgainMs = 30_000;
 

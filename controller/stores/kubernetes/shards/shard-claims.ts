@@ -16,7 +16,7 @@ export interface ClaimsOptions {
   readonly shard: Shard;
   /** Mirrors the groups that match the selector. */
   readonly store: KubernetesStore;
-  readonly api: Pick<ClaimApi, 'matching' | 'release'>;
+  readonly api: Pick<ClaimApi, 'matching' | 'claimed' | 'release'>;
   readonly term: Leadership;
   readonly log: Log;
   readonly onFault: (fault: ApiFault) => void;
@@ -62,13 +62,14 @@ export class ShardClaims {
     };
     this.#timers = [setInterval(reviewAll, reviewMs), setInterval(() => void this.#renew(), renewMs)];
     reviewAll();
+    this.#inBackground(this.#releaseStrays());
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const timer of this.#timers) clearInterval(timer);
     await this.#options.store.stop();
-    await Promise.all(this.#releases);
+    while (this.#releases.size > 0) await Promise.all(this.#releases);
   }
 
   /** Undefined unless the shard may act on the group. */
@@ -88,8 +89,20 @@ export class ShardClaims {
     }
     this.#holds.delete(key);
     // If the release fails, the next shard's challenge wins.
-    const release: Promise<void> = api
-      .release(key, term)
+    this.#inBackground(api.release(key, term));
+  }
+
+  /** Groups that were relabelled while the shard had no leader. The mirror never shows them. */
+  async #releaseStrays(): Promise<void> {
+    const { api, store, term } = this.#options;
+    const strays = (await api.claimed()).filter(
+      (key) => store.claimOn(key) === undefined && !this.#holds.has(key),
+    );
+    for (const key of strays) this.#inBackground(api.release(key, term));
+  }
+
+  #inBackground(work: Promise<void>): void {
+    const release: Promise<void> = work
       .catch((cause: unknown) => this.#note(cause))
       .finally(() => this.#releases.delete(release));
     this.#releases.add(release);

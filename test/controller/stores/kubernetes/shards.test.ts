@@ -31,6 +31,7 @@ async function withLaggingWatch(context: TestContext, listed: (claim: Claim) => 
     onFault: assert.ifError,
     api: {
       matching: async () => new Map(listed(claimOn(object)).map((claim) => [claim.uid, claim])),
+      claimed: async () => [key],
       release: async (one) => void released.push(one),
     },
   });

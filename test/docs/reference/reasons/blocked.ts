@@ -20,6 +20,10 @@ export const blocked: Section = {
       meaning: 'The previous shard has not released the group.',
       remedy: 'Wait 25 s.',
     },
+    NoShard: {
+      meaning: 'The group left its shard, and no other took it.',
+      remedy: 'Correct its labels.',
+    },
     FailoverIsManual: {
       meaning: '`failover.mode` is `Manual`, so a failover needs your request.',
       remedy: 'When the primary is down, run `understudy switchover NODE`.',
