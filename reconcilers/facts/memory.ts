@@ -69,7 +69,7 @@ export interface Pace {
   readonly measuredAt?: number;
 }
 
-/** For each other node: the last time (ms) that it may have acknowledged this node's writes, and whether it certainly stopped. */
+/** For each other node: the last time (ms) that it may have acknowledged this node's writes, and whether that had stopped at the last look. */
 export type ReplicaContact = Readonly<Record<string, { readonly until: number; readonly isOver: boolean }>>;
 
 /** For each other node: since when (ms) it has received nothing of this node's replication stream, and where it stands in it. */

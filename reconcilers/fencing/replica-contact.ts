@@ -23,10 +23,9 @@ function contactWith(
   now: number,
 ): ReplicaContact[string] {
   const heardAt = mayHearUntil(other, node, now);
-  if (heardAt !== undefined) return { until: heardAt, isOver: false };
-  const { until, isOver } = known ?? { until: now, isOver: false };
-  const endedSinceThen = !isOver && now - until < recentMs;
-  return { until: endedSinceThen ? now : until, isOver: true };
+  if (heardAt !== undefined) return { until: heardAt, isOver: now - heardAt >= recentMs };
+  // A link that was alive at the last look may have lasted until now, however long ago that look was.
+  return { until: known?.isOver === true ? known.until : now, isOver: true };
 }
 
 /**

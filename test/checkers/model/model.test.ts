@@ -75,3 +75,21 @@ for (const name of few)
     const { caught } = await huntMutant(mutant);
     assert.ok(caught !== undefined, 'the checker does not see it');
   });
+
+test('a standby that is promoted by hand between two distant looks starts no program before the lease has ended', async () => {
+  const scope: ModelScope = {
+    ...mutantWorld,
+    only: [''],
+    events: 9,
+    writes: 9,
+    nodes: ['a', 'b'],
+    fences: false,
+  };
+  const path = 'at rest|tick|pull a|promote b by hand|pass|tick|tick|pass'.split('|');
+  const told: string[] = [];
+  await replay(scope, await rootsOf(scope), path, (line) => told.push(line));
+  assert.deepEqual(
+    told.filter((line) => line.startsWith('!!')),
+    [],
+  );
+});
