@@ -1,5 +1,6 @@
 import type { GroupFacts, NodeFacts } from './facts/group-facts.ts';
 import { othersThan } from './facts/group-facts.ts';
+import { roleName, withRole } from './facts/known-role.ts';
 import { sightsNow } from './facts/last-seen.ts';
 import type { Memory, NodeMemory } from './facts/memory.ts';
 import { longestUnseenMs } from './facts/memory.ts';
@@ -127,27 +128,19 @@ function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: bef
 /** How long (ms) an old role in the config file is left alone after the file was written for it. */
 const oldRolePutOffMs = 600_000;
 
-/**
- * Whoever changed its role by hand may not have written its config file, or an older file was put back. Our own orders end
- * with writing it.
- */
+/** Whoever changed its role by hand may not have written its config file, or an older file was put back. */
 function roleNow(
-  { data, memory, startsInOldRole }: NodeFacts,
+  { data, follows, memory, startsInOldRole }: NodeFacts,
   at: number,
-): Pick<NodeMemory, 'roleSeen' | 'isRoleWritten' | 'saved' | 'oldRoleFoundAt'> {
-  const { roleSeen, isRoleWritten, saved, oldRoleFoundAt } = memory;
-  if (data === undefined) return { roleSeen, isRoleWritten, saved, oldRoleFoundAt };
-  const now = data.role === 'primary' ? 'primary' : addressOf(data);
+): Pick<NodeMemory, 'knownRole' | 'isRoleWritten' | 'saved' | 'oldRoleFoundAt'> {
+  const { knownRole, isRoleWritten, saved, oldRoleFoundAt } = memory;
+  if (data === undefined) return { knownRole, isRoleWritten, saved, oldRoleFoundAt };
+  const role = roleName(data.role === 'primary' ? undefined : (follows ?? addressOf(data)));
   const isFileOld =
     startsInOldRole === true && (oldRoleFoundAt === undefined || at - oldRoleFoundAt >= oldRolePutOffMs);
-  const found = startsInOldRole === false ? undefined : isFileOld ? at : oldRoleFoundAt;
-  const isSame = (roleSeen === undefined || roleSeen === now) && !isFileOld;
-  return {
-    roleSeen: now,
-    isRoleWritten: isSame ? isRoleWritten : false,
-    saved: isSame ? saved : false,
-    oldRoleFoundAt: found,
-  };
+  return isFileOld
+    ? { knownRole: role, isRoleWritten: false, saved: false, oldRoleFoundAt: at }
+    : { ...withRole(memory, role), oldRoleFoundAt: startsInOldRole === false ? undefined : oldRoleFoundAt };
 }
 
 /**

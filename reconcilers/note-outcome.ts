@@ -1,4 +1,5 @@
 import type { Action, Effect, EffectOf, Outcome } from './action.ts';
+import { roleName, withRole } from './facts/known-role.ts';
 import type { Memory, NodeMemory } from './facts/memory.ts';
 import { nodeMemory, withNodeMemory } from './facts/memory.ts';
 import { runAsked, runBegun } from './facts/programs/unit-run.ts';
@@ -76,10 +77,12 @@ function noteDone(
       return noteWarmUp(memory, action.node, now);
     case 'rehearse':
       return withNodeMemory(memory, action.node, { rehearsedAt: now });
+    case 'handOver':
+      return noteRole(noteRole(memory, action.to), action.from, action.to);
     case 'promote':
-      return notHeld(memory, action.node);
+      return noteRole(notHeld(memory, action.node), action.node);
     case 'repoint': {
-      const moved = notHeld(memory, action.node);
+      const moved = noteRole(notHeld(memory, action.node), action.node, action.to);
       return action.wasPrimary ? withNodeMemory(moved, action.node, { demotedFor: action.to }) : moved;
     }
     case 'askWhetherOff':
@@ -94,6 +97,9 @@ function noteDone(
       return memory;
   }
 }
+
+const noteRole = (memory: Memory, node: string, follows?: string): Memory =>
+  withNodeMemory(memory, node, withRole(nodeMemory(memory, node), roleName(follows)));
 
 /** The node changed its role: its writes are no longer paused, and an earlier refusal no longer counts. */
 function notHeld(memory: Memory, node: string): Memory {

@@ -202,9 +202,9 @@ export interface NodeMemory extends WitnessMemory {
   readonly demotedFor?: string | undefined;
   /** When (ms) a setting was last changed that may soon change again. Its config file is written once the setting has lasted. */
   readonly passingSetAt?: number | undefined;
-  /** Its role at the last look: `primary`, or the address of its primary. Cleared when its config file is written. */
-  readonly roleSeen?: string | undefined;
-  /** false: somebody changed its role by hand, and its config file may have another one. */
+  /** Its role after the last look or action (`roleName`). */
+  readonly knownRole?: string | undefined;
+  /** false: its role has changed, and its config file may have another one. */
   readonly isRoleWritten?: boolean | undefined;
   /**
    * When (ms) its config file was last to be written because it named an old role. Cleared when it names the right one. A file

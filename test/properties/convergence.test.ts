@@ -55,13 +55,26 @@ const once: readonly (readonly WorldEvent[])[] = [
   ],
   // A replica that held the most was left in mid-sync from a primary that had come back with less.
   [{ kind: 'hang', node: 1 }, { kind: 'write' }, { kind: 'pass' }, { kind: 'crash', node: 0 }],
+  // An operator demotes the new primary between the rewrite of its config file and the next look.
+  [
+    { kind: 'request', node: 2 },
+    { kind: 'promoteByHand', node: 1 },
+    { kind: 'pass' },
+    { kind: 'swapByHand', node: 1 },
+  ],
 ];
+
+function assertRolesSaved({ world }: SimGroup): void {
+  for (const redis of world.redis.values())
+    assert.equal(redis.savedRole.role, redis.role, `${redis.name} would come back in another role`);
+}
 
 test('messes that once did not converge do', async () => {
   for (const events of once) {
     const group = await weather(['a', 'b', 'c'], { begun: true, leaseSeconds: 0 }, events);
     assert.ok(await settleWithOperator(group), JSON.stringify(events));
     assert.equal(group.status.transition, undefined);
+    assertRolesSaved(group);
   }
 });
 
@@ -93,8 +106,7 @@ for (const names of [
           primaries.map((redis) => redis.name),
           [group.status.currentPrimary],
         );
-        for (const redis of group.world.redis.values())
-          assert.equal(redis.savedRole.role, redis.role, `${redis.name} would come back in another role`);
+        assertRolesSaved(group);
         if (begin.hasAddress) assert.deepEqual(hostsWithAddress(group), [group.status.currentPrimary]);
         const before = { effects: group.meddling.effects.length, writes: group.statusWrites };
         for (let pass = 0; pass < 5; pass += 1) {

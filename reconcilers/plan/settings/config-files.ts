@@ -106,7 +106,7 @@ export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: 
   });
   if (outcome.kind !== 'done' || isPassing(action))
     return sets(action) ? becomes({ ...before, saved: false }) : memory;
-  const { unwritable, roleSeen: _seen, isRoleWritten: _written, ...known } = before;
+  const { unwritable, isRoleWritten: _written, ...known } = before;
   const message = outcome.detail?.[unsavedDetail];
   if (message === undefined) return becomes({ ...known, saved: true });
   const count = (unwritable?.count ?? 0) + 1;

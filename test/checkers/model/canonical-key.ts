@@ -383,7 +383,7 @@ class KeyWriter {
       this.#node(node.demotedFor),
       node.saved === true ? 1 : node.saved === false ? 2 : 0,
     );
-    this.#put(node.roleSeen?.slice(0, 1) ?? '', node.isRoleWritten === false ? 1 : 0);
+    this.#put(node.knownRole?.slice(-1) ?? '', node.isRoleWritten === false ? 1 : 0);
     // Whether a standby stalled, and whether the file waits for it: for how long yet moves nothing but a setting.
     this.#put(node.quietAt === undefined ? 0 : 1, node.passingSetAt === undefined ? 0 : 1);
     this.#lastSeen(node.lastSeen);
