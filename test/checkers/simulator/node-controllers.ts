@@ -25,6 +25,7 @@ export class NodeControllers {
   /** The database has been restored, and no controller has written its copy back yet. */
   #isRolledBack = false;
   #handOvers: HandOvers | undefined;
+  #frozenCount = 0;
 
   constructor(terms: SeatTerms, judge: Judge, chance: Chance) {
     const { network, store } = terms;
@@ -77,6 +78,7 @@ export class NodeControllers {
       this.#followMachine(seat);
       if (seat.canRenew() && !this.#isRolledBack) this.#copies.set(seat, store.status);
     }
+    this.#noteFreezes();
     this.#election.look();
     for (const follower of this.#followers) follower.advance();
     const leader = this.#handOvers?.leader;
@@ -91,6 +93,13 @@ export class NodeControllers {
       isLed: this.seats.some((seat) => seat.leads || seat.isStopping),
       couldBeLed: this.seats.some((seat) => this.#election.isAble(seat)),
     });
+  }
+
+  /** A freeze is announced long before it begins, at the controller's next order. */
+  #noteFreezes(): void {
+    const count = this.seats.filter(({ process }) => process.isFrozen).length;
+    if (count !== this.#frozenCount) this.rules.disturbed();
+    this.#frozenCount = count;
   }
 
   #followMachine(seat: ControllerSeat): void {
