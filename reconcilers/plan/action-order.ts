@@ -14,7 +14,10 @@ function restsOn(later: Action, failed: Action): boolean {
       // Units must have stopped before they start elsewhere, and before writes move to the new primary.
       return later.kind === 'startUnits' || later.kind === 'handOver';
     case 'admitReplicas':
-      return later.kind === 'setGuard' || later.kind === 'promote' || later.kind === 'handOver';
+      // A node passes the primary's data on as soon as it has its new role.
+      return later.kind === 'promote' || later.kind === 'repoint'
+        ? later.node === failed.node
+        : later.kind === 'setGuard' || later.kind === 'handOver';
     case 'preserve':
     case 'repoint':
       return 'node' in later && later.node === failed.node && later.kind !== 'stopUnits';

@@ -39,6 +39,23 @@ export function admitOnly(source: NodeFacts, replicas: readonly NodeFacts[]): Ef
     : [{ kind: 'admitReplicas', node, runId: data.runId, replicas: names }];
 }
 
+/** Revokes the admissions at `source` of all nodes but `allowed`, and adds none. */
+function revokeOthers(source: NodeFacts, allowed: readonly NodeFacts[]): EffectOf<'admitReplicas'>[] {
+  const admitted = admittedBy(source);
+  const kept = allowed.filter(({ name }) => admitted.includes(name));
+  return kept.length < admitted.length ? admitOnly(source, kept) : [];
+}
+
+/** While it is open which primary stays, each may restart from a config file that makes it a replica of another. */
+export function separatePrimaries(nodes: readonly NodeFacts[]): Effect[] {
+  return nodes.flatMap((source) => {
+    const { primary: own } = source;
+    if (own === undefined) return [];
+    const allowed = nodes.filter(({ primary }) => primary === undefined || !holdsMoreThan(primary, own));
+    return revokeOthers(source, allowed);
+  });
+}
+
 /**
  * For an unreachable node. One that was last seen as a primary may have writes of its own. With its guard off, the primary
  * may have loaded the admission from disk.
@@ -58,7 +75,7 @@ export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
 
 /**
  * Admissions and logins around a healthy primary. A standby in sync admits the same nodes as its primary, so that roles can be
- * swapped without a further step, also by hand.
+ * swapped without a further step, also by hand. No other node admits more, since a replica can resync through it.
  */
 export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
   const { nodes } = group;
@@ -67,11 +84,11 @@ export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
       .filter((node) => isGuarded(node) && heldBack(group, node, primary) === undefined)
       .map(({ name }) => ({ kind: 'setGuard', node: name, on: false }));
   const replicas = admissible(group, primary);
-  const sources = nodes.filter(({ name, inSyncWith }) => [name, inSyncWith].includes(primary.name));
+  const isSource = ({ name, inSyncWith }: NodeFacts): boolean => [name, inSyncWith].includes(primary.name);
   // setGuard rewrites the config file, which must not record the role of a second primary.
   const members = nodes.filter(({ name, follows }) => [name, follows].includes(primary.name));
   return [
-    ...sources.flatMap((source) => admitOnly(source, replicas)),
+    ...nodes.flatMap((node) => (isSource(node) ? admitOnly : revokeOthers)(node, replicas)),
     ...members
       .filter((node) => !isGuarded(node) || node.data?.guard?.needsSave === true)
       .map(({ name }): Effect => ({ kind: 'setGuard', node: name, on: true })),
@@ -84,14 +101,24 @@ export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeF
 }
 
 /**
- * Before the promotion of a failover. The old primary and unreachable nodes may have writes that `to` lacks, and a config
- * file that points at `to`, so they lose their admission.
+ * The nodes that keep their admission in a failover. The old primary and unreachable nodes may have writes that `to` lacks,
+ * and a config file that points at `to` or at one of its replicas.
  */
-export function admitForFailover({ nodes }: GroupFacts, to: NodeFacts): Effect[] {
+function admissibleInFailover({ nodes }: GroupFacts, to: NodeFacts): NodeFacts[] {
   const { data } = to;
-  if (data === undefined || !nodes.some(isGuarded)) return [];
-  return admitOnly(
-    to,
-    nodes.filter(({ replica }) => replica !== undefined && !holdsMoreThan(replica, data)),
+  return nodes.filter(
+    ({ name, replica }) =>
+      name === to.name || (data !== undefined && replica !== undefined && !holdsMoreThan(replica, data)),
   );
+}
+
+/** Before the promotion of a failover. */
+export function admitForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
+  return group.nodes.some(isGuarded) ? admitOnly(to, admissibleInFailover(group, to)) : [];
+}
+
+/** Before the other replicas follow `to`. */
+export function revokeForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
+  const allowed = admissibleInFailover(group, to);
+  return othersThan(group.nodes, to).flatMap((node) => revokeOthers(node, allowed));
 }

@@ -6,7 +6,7 @@ import { historyOf } from '../facts/replication/replication-history.ts';
 import { isWatched } from '../fencing/lease.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { admitForFailover } from './admission.ts';
+import { admitForFailover, revokeForFailover } from './admission.ts';
 import { fenceOldPrimary } from './fence-old-primary.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
@@ -47,6 +47,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan
       // Clients are led to the new primary before programs have stopped on the old one.
       ...(lead?.actions ?? []),
       ...start.actions,
+      ...revokeForFailover(group, to),
       ...(isBefore ? [] : moved),
       { kind: 'persistRole', node: to.name },
     ],

@@ -3,6 +3,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
+import { separatePrimaries } from './admission.ts';
 import { allowStop } from './allow-stop.ts';
 import { changePrimary } from './change-primary.ts';
 import { withoutRescue } from './no-rescue.ts';
@@ -38,6 +39,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     ...stopDuplicates(nodes, current ?? spec.primary),
     ...nodes.flatMap((node) => endUnits(node, held, group.now)),
     ...openReplicas(nodes),
+    ...(current === undefined ? separatePrimaries(nodes) : []),
   ];
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
   if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {

@@ -41,3 +41,9 @@ test('a unit that does not start keeps no replica from joining', () => {
 test('a node whose data could not be kept is not demoted, and the others are looked after', () => {
   assert.deepEqual(withoutDependents([repoint, other], [preserve]), [other]);
 });
+
+test('a node whose admissions could not be revoked keeps its role, and the failover goes on without it', () => {
+  const revoke: Action = { kind: 'admitReplicas', node: 'c', runId: 'r', replicas: ['b'] };
+  assert.deepEqual(withoutDependents([other, promote, start], [revoke]), [promote, start]);
+  assert.deepEqual(withoutDependents([promote, start], [{ ...revoke, node: 'b' }]), []);
+});

@@ -37,6 +37,30 @@ test('an old primary that restarts as a replica of the new one is preserved befo
   assert.deepEqual(group.preserved, [log]);
 });
 
+test('a primary that returns as a replica of a standby does not resync through it', async () => {
+  const { group, world, a } = await written(['a', 'b', 'c']);
+  world.write();
+  const { log } = a.data;
+  Object.assign(a, { appendOnly: true, savedRole: { role: 'replica', of: 'c' }, savesForMs: 3_000 });
+  endProcess(a, 'crashed', world.now);
+  a.snapshot = { ...freshData('a-aof'), log };
+  startProcess(a, world.now);
+  assert.ok(await group.settle());
+  assert.equal(group.status.currentPrimary, 'b');
+  assert.deepEqual(group.preserved, [log]);
+});
+
+test('while an operator has to choose between two primaries, neither can resync from the other', async () => {
+  const { group, world, a, b } = await written();
+  world.promote(b);
+  world.write();
+  group.status = {};
+  group.restart();
+  await seconds(group, 2);
+  assert.equal(group.condition('Ready')?.reason, 'SplitBrainUndecided');
+  assert.deepEqual([a.guard?.admitted, b.guard?.admitted], [[], []]);
+});
+
 test('without host access, a replica keeps the writes that a regrown AOF has lost', async () => {
   const group = new SimGroup(['a', 'b']);
   const { world } = group;

@@ -40,6 +40,7 @@ test('a failover locks the old primary out, brings writes back, and then the pro
     'promote b',
     'stopUnits a',
     'startUnits b',
+    'admitReplicas c',
     'repoint c',
     'persistRole b',
   ]);
