@@ -1,5 +1,5 @@
 import type { GroupNode } from '../ports/group-nodes.ts';
-import { type ControllerConnection, expiredSeconds } from '../ports/presence.ts';
+import { type ControllerConnection, expiredSeconds, isLive } from '../ports/presence.ts';
 import type { Timers } from '../ports/timers.ts';
 
 /** Keeps our connections from looking expired during a long action, a backoff or a long probe interval. */
@@ -155,8 +155,6 @@ export class Ownership {
     arm();
   }
 }
-
-const isLive = ({ idleSeconds }: ControllerConnection): boolean => idleSeconds < expiredSeconds;
 
 async function connectionsAt({ name, presence }: Node, how: 'list' | 'peek'): Promise<Rival[] | undefined> {
   return (await presence?.[how]())?.map((connection) => ({ ...connection, node: name }));

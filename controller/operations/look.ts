@@ -4,11 +4,11 @@ import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
 import { recordedRival } from '../../reconcilers/report/other-controller.ts';
-import { controllerPrefix } from '../connect-group.ts';
 import { Observer } from '../loop/observe.ts';
 import { overridesOf } from '../loop/overrides.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
+import { liveAddresses } from '../ports/presence.ts';
 import type { Look } from '../render/look.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
 import { closeNodes, connectNodes } from './connect-nodes.ts';
@@ -133,10 +133,12 @@ export class Looker {
 
   /** The controllers' addresses, from the node that most are connected to: each keeps a connection to every node. */
   async #controllers({ nodes }: Observation): Promise<readonly string[]> {
-    const name = `${controllerPrefix}:${this.#access.group.metadata.name}`;
+    const { name } = this.#access.group.metadata;
     const answering = nodes.filter(({ redis }) => redis.state === 'answers').map((node) => node.name);
     const asked = this.#nodes.filter((node) => answering.includes(node.name));
-    const lists = await Promise.all(asked.map(({ redis }) => redis.controllers?.(name) ?? []));
+    const lists = await Promise.all(
+      asked.map(async ({ presence }) => liveAddresses(name, await presence?.list())),
+    );
     const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
     // One controller has a connection for each node, and two nodes may have led it to one server.
     const isDoubled = nodes.some(

@@ -67,11 +67,6 @@ export interface RedisNodePort {
   /** Path of the last snapshot, on the node. Refused while a snapshot is being written, and when the last one failed. */
   savedFile(): Promise<Reply<string>>;
   /**
-   * The addresses (host:port) of the controllers that are connected to the node, found by the name of their connections.
-   * Used only by the command line. Empty when the node does not answer.
-   */
-  controllers?(connectionName: string): Promise<readonly string[]>;
-  /**
    * When a program last wrote this key: by the time in its value, or just now, if it has another value and exists.
    */
   signOfLife?(key: string): Promise<Reply<SignOfLife>>;

@@ -1,5 +1,3 @@
-import { expiredSeconds } from '../ports/presence.ts';
-
 /** A connection of some controller of this group that has announced an epoch. */
 export interface AnnouncedClaim {
   readonly clientId: number;
@@ -20,12 +18,6 @@ export function announcedClaims(clientList: string, connectionName: string): Ann
     const epoch = name.startsWith(prefix) ? name.slice(prefix.length) : '';
     return id === '' || !/^\d+$/.test(epoch) ? [] : [{ clientId: Number(id), epoch: Number(epoch), address }];
   });
-}
-
-/** Where the connections of live controllers come from, whether they have claimed an epoch or only look. */
-export function controllersIn(clientList: string, connectionName: string): string[] {
-  const own = clientsIn(clientList).filter(({ name }) => name.replace(/:\d+$/, '') === connectionName);
-  return own.filter(({ idle }) => Number(idle) < expiredSeconds).map(({ address }) => address);
 }
 
 /**

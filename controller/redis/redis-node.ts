@@ -3,9 +3,8 @@ import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
 import { list } from './answers.ts';
-import { controllersIn } from './claims.ts';
 import { Demotion, killClients } from './demotion.ts';
-import { EpochClaim, failureOf, listClients } from './epoch-claim.ts';
+import { EpochClaim, failureOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/replication-login.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
@@ -19,7 +18,7 @@ import { Look } from './probe/look.ts';
 import { RedisReason, refused, unknown } from './refusals.ts';
 import { dropLink, killReplica } from './replication-link.ts';
 import { savedFile, startSave } from './snapshot.ts';
-import { type Answer, type Command, garbledView, textOf } from './transport/connection.ts';
+import { type Answer, type Command, garbledView } from './transport/connection.ts';
 import { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 import { readFirst } from './transport/unread-order.ts';
@@ -116,11 +115,6 @@ export class RedisNode implements RedisNodePort {
     if (failure !== undefined) return failure;
     this.#lastLook.over(opened.connection);
     return positionIn(reply.kind === 'answered' ? reply.answers : []);
-  }
-
-  async controllers(connectionName: string): Promise<readonly string[]> {
-    const reply = await this.query([listClients]);
-    return reply.kind === 'done' ? controllersIn(textOf(reply.value[0]), connectionName) : [];
   }
 
   /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
