@@ -2,12 +2,8 @@ import type { FailoverGroup } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../reconcilers/facts/memory.ts';
-import { afterDeliveries } from '../../reconcilers/notices/deliveries.ts';
-import { withNotices } from '../../reconcilers/notices/with-notices.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
-import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
-import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
 import type { Rest } from '../../reconcilers/rest/skip-pass.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
@@ -22,6 +18,7 @@ import { ConfigFileRoles } from './config-file-roles.ts';
 import { Observer } from './observe.ts';
 import { PathProbes } from './path-probes.ts';
 import { phaseOf } from './probe-phase.ts';
+import { recordUnconnected } from './record-unconnected.ts';
 import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
 import { refuseSharedHosts } from './shared-hosts.ts';
 import { BackupWatch } from './watches/backup-watch.ts';
@@ -120,7 +117,7 @@ export class ConnectedGroups {
       const problem = unconnected(cause);
       const known = this.#held.get(key);
       if (known !== undefined) return { held: known, group: known.group, problem };
-      await this.tellUnconnected(stored, problem);
+      await recordUnconnected(this.#options, stored, problem);
       throw cause;
     } finally {
       this.#connecting.delete(key);
@@ -148,21 +145,6 @@ export class ConnectedGroups {
         other !== key && other.endsWith(`/${group.metadata.name}`) ? store.get(other) : undefined;
       return stored?.status.currentPrimary === undefined ? [] : [[other, stored] as const];
     });
-  }
-
-  /** Writes into status why the controller cannot connect, since operators look there. Resolves with whether status says so. */
-  async tellUnconnected(stored: StoredGroup, problem: Finding): Promise<boolean> {
-    const { store, clock, notifier } = this.#options;
-    const { group, commandOptions } = stored;
-    const [generation, now] = [group.metadata.generation ?? 0, clock.now()];
-    const { spec } = group;
-    const known = afterDeliveries({ spec, status: stored.status, now }, notifier?.take(stored));
-    const status = withNotices(
-      { spec, status: stored.status, now, ...(commandOptions === undefined ? {} : { commandOptions }) },
-      unconnectedStatus(known, problem, { generation, now }),
-    );
-    if (!isWorthWriting(stored.status, status)) return true;
-    return (await store.writeStatus(stored.key, status, stored.version)).kind === 'done';
   }
 
   async #hold(key: string, stored: StoredGroup): Promise<ConnectedGroup> {

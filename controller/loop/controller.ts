@@ -17,14 +17,15 @@ import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { TaskRunner } from '../tasks/task-runner.ts';
 import { processTimers } from '../time/process-timers.ts';
 import type { ConnectedGroup, Connecting } from './connected-groups.ts';
-import { ConnectedGroups, closeNode } from './connected-groups.ts';
+import { ConnectedGroups } from './connected-groups.ts';
 import { GroupOwners } from './group-owners.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
 import type { KeepLeases, PassEvent } from './reconcile-pass.ts';
 import { reconcilePass } from './reconcile-pass.ts';
-import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';
+import { recordUnconnected } from './record-unconnected.ts';
+import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
 import { WorkQueue } from './work-queue.ts';
 
@@ -64,8 +65,6 @@ export type ControllerEvent =
 const firstBackoffMs = 20;
 const longestBackoffMs = 5_000;
 const retireAgainMs = 500;
-/** How long an unreachable node may delay the deletion of its group (ms). */
-const longestRetirementMs = 60_000;
 /** No change needs more passes in a row than this. After that, something keeps undoing our actions, so the loop slows down. */
 const mostBusy = 20;
 
@@ -76,13 +75,12 @@ export class Controller {
   readonly #queue: WorkQueue;
   readonly #groups: ConnectedGroups;
   readonly #owners: GroupOwners;
+  readonly #retirement: Retirement;
   readonly #leases: LeaseKeeper;
   readonly #warmUp = new PlannerWarmUp();
   readonly #tasks: TaskRunner | undefined;
   /** The last reported reason why a group could not be claimed. */
   readonly #unclaimed = new Map<string, string>();
-  /** When the release of a deleted group began (ms). */
-  readonly #retiring = new Map<string, number>();
 
   constructor(options: ControllerOptions) {
     this.#options = options;
@@ -98,6 +96,7 @@ export class Controller {
         options.tell({ kind: 'lost', key, node });
       },
     });
+    this.#retirement = new Retirement(options, this.#groups, this.#owners);
     this.#tasks = taskRunnerFor(options, this.#groups, (key) => this.#queue.add(key));
   }
 
@@ -157,7 +156,8 @@ export class Controller {
       });
       // If a pass has overwritten our report, the owner uses the same store. Each further report would refuse its requests.
       const isShared = ownership.isWaitRecorded && isFromPass(stored.status);
-      if (!isShared && (await this.#groups.tellUnconnected(stored, finding))) ownership.noteWaitRecorded();
+      if (!isShared && (await recordUnconnected(this.#options, stored, finding)))
+        ownership.noteWaitRecorded();
     }
     this.#queue.addAfter(key, this.#owners.retryMs(stored));
   }
@@ -254,9 +254,9 @@ export class Controller {
     const rejected = store.rejected(key);
     if (rejected === undefined) {
       this.#options.notifier?.forget(key);
-      this.#retiring.delete(key);
+      this.#retirement.forget(key);
       this.#owners.forget(key);
-      if (store.handOver === undefined) await this.#leave(key);
+      if (store.handOver === undefined) await this.#retirement.leave(key);
       this.#groups.release(key);
       this.#queue.forget(key);
       tell({ kind: 'gone', key });
@@ -277,44 +277,9 @@ export class Controller {
     if (outcome.kind !== 'done') this.#queue.addAfter(key, longestBackoffMs / 10);
   }
 
-  /**
-   * A group whose file was deleted returns to ordinary replication. A group that was renamed has watches under its new name:
-   * those under the old one would stop its programs some day.
-   */
-  async #leave(key: string): Promise<void> {
-    const { store, clock } = this.#options;
-    const held = this.#groups.get(key);
-    const groups = store.keys().flatMap((other) => store.get(other)?.group ?? []);
-    if (held === undefined) return;
-    if (!groups.some((group) => hasSameRedis(held.group, group))) return releaseGuards(held, clock.now());
-    this.#groups.release(key, [...held.nodes.keys()]);
-    for (const node of held.nodes.values()) void endWatch(node).finally(() => closeNode(node));
-  }
-
-  /** The group was deleted: Redis and the units stay as they are, but the watches that would stop them are removed. */
   async #retire(key: string, stored: StoredGroup): Promise<void> {
-    const { clock } = this.#options;
-    const retiring = this.#retiring;
-    const since = retiring.get(key) ?? clock.now();
-    retiring.set(key, since);
-    const reached = await this.#groups.reach(key, stored).catch(() => undefined);
-    const { group, status } = stored;
-    const { isWaiting, rival } = this.#owners.of(stored);
-    // Hosts keep leases by group name, so these may be the other controller's.
-    if (isWaiting && (rival === undefined || rival.group === group.metadata.name))
-      return this.#vanish(key, []);
-    // A group that never had a primary was never connected, so nothing of ours is on its nodes.
-    const touched = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
-    const unreached =
-      reached === undefined ? touched : await withoutLeases(reached.held.nodes.values(), status.epoch ?? 0);
-    if (unreached.length > 0 && clock.now() - since < longestRetirementMs) {
-      this.#queue.addAfter(key, retireAgainMs);
-      return;
-    }
-    if (isWaiting) return this.#vanish(key, unreached);
-    await takeWritesAlone(reached?.held.nodes.get(status.currentPrimary ?? ''), status.epoch ?? 0);
-    if (reached !== undefined) await releaseGuards({ ...reached.held, status }, clock.now());
-    await this.#vanish(key, unreached);
+    const unreached = await this.#retirement.retire(key, stored);
+    return unreached === undefined ? this.#queue.addAfter(key, retireAgainMs) : this.#vanish(key, unreached);
   }
 
   async #vanish(key: string, unreached: readonly string[]): Promise<void> {
@@ -323,7 +288,7 @@ export class Controller {
       this.#queue.addAfter(key, retireAgainMs);
       return;
     }
-    this.#retiring.delete(key);
+    this.#retirement.forget(key);
     this.#owners.forget(key);
     this.#queue.setFailing(key, false);
     this.#groups.release(key);
