@@ -11,6 +11,3 @@ export async function called<T = KubeObject>(api: KubeAccess, call: ApiCall): Pr
     throw cause;
   }
 }
-
-export const isConflict = (error: unknown): boolean =>
-  error instanceof UnderstudyError && error.cause instanceof ApiFault && error.cause.code === 'Conflict';

@@ -14,8 +14,9 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { clusterAdvice } from '../../render/controller-advice.ts';
 import { readGroupObject, withSpec } from '../../stores/kubernetes/group-object.ts';
 import { KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
+import { retryOnConflict } from '../../stores/kubernetes/retry-on-conflict.ts';
 import { SecretReader } from '../../stores/kubernetes/secret-reader.ts';
-import { called, isConflict } from './api-call.ts';
+import { called } from './api-call.ts';
 import { revertingTool } from './gitops-tools.ts';
 import { mayHaveLeader } from './leader-probe.ts';
 
@@ -142,18 +143,14 @@ async function changeAnnotation(
   name: string,
   edit: (value: string) => string,
 ): Promise<void> {
-  for (;;) {
+  await retryOnConflict(Number.POSITIVE_INFINITY, async () => {
     const { annotations, resourceVersion } = (await called(api, { method: 'GET', path })).metadata;
     const before = (annotations as Readonly<Record<string, string>> | undefined)?.[name] ?? '';
     const after = edit(before);
     if (after === before) return;
-    try {
-      const changed = { [name]: after === '' ? null : after };
-      return await patch(api, path, { metadata: { resourceVersion, annotations: changed } });
-    } catch (error) {
-      if (!isConflict(error)) throw error;
-    }
-  }
+    const changed = { [name]: after === '' ? null : after };
+    await patch(api, path, { metadata: { resourceVersion, annotations: changed } });
+  });
 }
 
 /** Delay (ms) before a watch is reopened. For a user who may not watch, this is the polling interval. */

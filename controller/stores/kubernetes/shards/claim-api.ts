@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Leadership } from '../../../leadership/leadership.ts';
-import { ApiFault } from '../api-fault.ts';
 import { groupsPath } from '../group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
+import { retryOnConflict } from '../retry-on-conflict.ts';
 import { type Claim, claimOn, heldBy, released } from './claim.ts';
 import { quietMs } from './contest.ts';
 import type { Shard } from './shard.ts';
@@ -47,20 +47,16 @@ export class ClaimApi {
     const [namespace, name] = key.split('/');
     const named = { fieldSelector: `metadata.name=${name}` };
     const path = `${groupsPath(namespace)}/${name}`;
-    for (let attempt = 1; ; attempt += 1) {
+    const isReleased = await retryOnConflict(releaseAttempts, async () => {
       const [claim] = (await this.#list(namespace, named)).map(claimOn);
-      if (claim?.holder !== this.#shard.id) return;
+      if (claim?.holder !== this.#shard.id) return false;
       const matching = await this.#list(namespace, { ...named, labelSelector: this.#shard.selector });
-      if (matching.length > 0 || term.leftMs() < writeMs) return;
+      if (matching.length > 0 || term.leftMs() < writeMs) return false;
       const body = { metadata: { resourceVersion: claim.version, annotations: heldBy(released) } };
-      try {
-        await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge });
-        break;
-      } catch (cause) {
-        if (!(cause instanceof ApiFault) || cause.code !== 'Conflict' || attempt === releaseAttempts)
-          throw cause;
-      }
-    }
+      await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge });
+      return true;
+    });
+    if (!isReleased) return;
     await delay(quietMs);
     await reportUnselected(this.#access, key);
   }

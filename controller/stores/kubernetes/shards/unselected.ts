@@ -1,8 +1,8 @@
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
-import { ApiFault } from '../api-fault.ts';
 import { groupsPath, readGroupObject } from '../group-object.ts';
 import type { KubeAccess, KubeObject } from '../kube-access.ts';
+import { retryOnConflict } from '../retry-on-conflict.ts';
 import { toStored } from '../stored-status.ts';
 import { released } from './claim.ts';
 
@@ -12,7 +12,7 @@ const attempts = 3;
 export async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
   const [namespace, name] = key.split('/');
   const message = `No running shard selects this group, so there is no failover. Check its labels: kubectl -n ${namespace} get failovergroup ${name} --show-labels`;
-  for (let attempt = 1; ; attempt += 1) {
+  await retryOnConflict(attempts, async () => {
     // The controller may list groups, but not get one.
     const { items } = await access.call<{ readonly items: readonly KubeObject[] }>({
       method: 'GET',
@@ -30,11 +30,6 @@ export async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: st
       { generation, now: Date.now() },
     );
     const body = { ...object, status: toStored(told, lastValidSpec) };
-    try {
-      await access.call({ method: 'PUT', path: `${groupsPath(namespace)}/${name}/status`, body });
-      return;
-    } catch (cause) {
-      if (!(cause instanceof ApiFault) || cause.code !== 'Conflict' || attempt === attempts) throw cause;
-    }
-  }
+    await access.call({ method: 'PUT', path: `${groupsPath(namespace)}/${name}/status`, body });
+  });
 }
