@@ -22,7 +22,7 @@ const withoutController = ({ forController }: Patient): Ailment => ({
   subject: 'no-controller',
   urgency: 1,
   message: 'No controller manages the group, so there is no failover.',
-  ...fixedBy(forController ?? runOn(theController, 'systemctl', 'start', 'understudy')),
+  ...(forController && fixedBy(forController)),
 });
 
 const refusedAilments = ({ group, refusedLogins }: Patient): Ailment[] =>

@@ -46,7 +46,7 @@ export interface Patient {
   readonly recorded?: readonly ReportedFinding[] | undefined;
   /** A controller looks after it. */
   readonly hasController: boolean;
-  /** What to run if none does. Default: start the service. */
+  /** What to run if none does. */
   readonly forController?: Remedy | undefined;
   /** Programs whose password a node refused in the last minutes, each with its address. */
   readonly refusedLogins: readonly { readonly node: string; readonly who: string }[];
