@@ -8,10 +8,11 @@ import { Observer } from '../loop/observe.ts';
 import { overridesOf } from '../loop/overrides.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import { liveAddresses } from '../ports/presence.ts';
+import type { ControllerConnection } from '../ports/presence.ts';
 import type { Look } from '../render/look.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
 import { closeNodes, connectNodes } from './connect-nodes.ts';
+import { addressesOf, adviceIfStuck } from './controller-connections.ts';
 import { recalled } from './recalled-memory.ts';
 
 export type LookSource = Pick<
@@ -96,13 +97,17 @@ export class Looker {
   }
 
   async look(observer = this.#observer): Promise<Look> {
-    const { location, group, commandOptions, controllerAdvice, specProblem } = this.#access;
-    const [record, controllerRunning, observation] = await Promise.all([
+    const { location, group, commandOptions, specProblem } = this.#access;
+    const [record, isRunning, observation] = await Promise.all([
       this.#access.record(),
       this.#access.isControllerRunning(),
       observer.observe(this.#nodes),
     ]);
-    const controllers = await this.#controllers(observation);
+    const connections = await this.#connections(observation);
+    const controllers = addressesOf(connections, observation);
+    const stuck = isRunning ? adviceIfStuck(this.#access.controllerAdvice, connections.flat()) : undefined;
+    const controllerRunning = isRunning && stuck === undefined;
+    const controllerAdvice = stuck ?? this.#access.controllerAdvice;
     const now = this.#clock.now();
     const invalid =
       specProblem === undefined ? undefined : { reason: Reason.SpecInvalid, message: specProblem };
@@ -131,20 +136,16 @@ export class Looker {
     };
   }
 
-  /** The controllers' addresses, from the node that most are connected to: each keeps a connection to every node. */
-  async #controllers({ nodes }: Observation): Promise<readonly string[]> {
+  /** The connections of this group's controllers, for each node that answers. */
+  #connections({ nodes }: Observation): Promise<ControllerConnection[][]> {
     const { name } = this.#access.group.metadata;
     const answering = nodes.filter(({ redis }) => redis.state === 'answers').map((node) => node.name);
     const asked = this.#nodes.filter((node) => answering.includes(node.name));
-    const lists = await Promise.all(
-      asked.map(async ({ presence }) => liveAddresses(name, await presence?.list())),
+    return Promise.all(
+      asked.map(async ({ presence }) =>
+        ((await presence?.list()) ?? []).filter(({ group }) => group === name),
+      ),
     );
-    const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
-    // One controller has a connection for each node, and two nodes may have led it to one server.
-    const isDoubled = nodes.some(
-      ({ redis }) => redis.state === 'unusable' && redis.sameServerAs !== undefined,
-    );
-    return isDoubled ? longest.slice(0, 1) : longest;
   }
 
   close(): void {

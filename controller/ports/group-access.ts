@@ -36,6 +36,8 @@ export interface ControllerAdvice {
   readonly absent: string;
   /** How to start it. Ends with a command. */
   readonly start: Advice;
+  /** How to restart one that is stuck. Absent where a lease expires instead. */
+  readonly restart?: Advice;
 }
 
 export interface WritableSecret {

@@ -13,10 +13,6 @@ export const expiredSeconds = 5;
 
 export const isLive = ({ idleSeconds }: ControllerConnection): boolean => idleSeconds < expiredSeconds;
 
-/** Where the live controllers of a group connect from. */
-export const liveAddresses = (group: string, connections: readonly ControllerConnection[] = []): string[] =>
-  connections.filter((one) => one.group === group && isLive(one)).map(({ address }) => address);
-
 /** Shows which controllers use a Redis server. Lists are undefined when the server is unreachable. */
 export interface PresencePort {
   /** Lists them over the controller's own connection, which the others can see. */

@@ -7,6 +7,7 @@ import { optionsForFile } from '../stores/file/options-for-file.ts';
 export const fileAdvice = (path: string): ControllerAdvice => ({
   absent: 'No controller is running on this machine',
   start: say`To start it, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}\nIf it is not set up as a service, run: ${understudy({ commandOptions: optionsForFile(path) }, 'run')}`,
+  restart: say`To restart it, run: ${runOn(theController, 'systemctl', 'restart', 'understudy')}`,
 });
 
 const listPods = ['get', 'pods', '--all-namespaces', '--selector', 'app.kubernetes.io/name=understudy'];

@@ -59,10 +59,10 @@ export async function examineGroup(
   const patient: Patient = {
     group,
     primary,
-    recorded,
+    recorded: look.controllerRunning ? recorded : undefined,
     nodes: await Promise.all(all.map((node) => examined(node, group, { primary, script, all }))),
-    hasController: isControllerRunning || look.controllers.length > 0,
-    forController: controllerAdvice.start.remedies?.[0],
+    hasController: look.controllerRunning || look.controllers.length > 0,
+    forController: look.document.controllerAdvice.start.remedies?.[0],
     // During a rotation, the controller itself may try a password that a node does not accept yet.
     refusedLogins: status.passwordRotation === undefined ? await refusedLogins(all) : [],
     openSecrets: await openSecrets(document),
