@@ -5,10 +5,16 @@ import type { GroupAccess } from '../ports/group-access.ts';
 export const expectsController = async (access: GroupAccess): Promise<boolean> =>
   access.isRemote === true || access.isControllerRunning();
 
+const absence = (access: GroupAccess): string =>
+  `${access.controllerAdvice.absent}. The next one that starts acts on it.`;
+
+/** After a wait in vain: the controller that was expected back is still away. */
+export const stillAbsent = async (access: GroupAccess): Promise<string | undefined> =>
+  (await access.isControllerRunning()) ? undefined : absence(access);
+
 /** Why a submitted request has to wait, as the end of a message. */
 export async function nobodyActs(access: GroupAccess): Promise<string | undefined> {
-  if (!(await expectsController(access)))
-    return `${access.controllerAdvice.absent}. The next one that starts acts on it.`;
+  if (!(await expectsController(access))) return absence(access);
   if (!access.group.spec.paused) return undefined;
   return `The group is paused, so the controller acts on it when you run: ${operatorCommand(access, 'resume')}`;
 }

@@ -7,7 +7,7 @@ import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { endedStates } from '../../operations/unit-states.ts';
-import { nobodyActs } from '../../operations/who-acts.ts';
+import { nobodyActs, stillAbsent } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { checkNode } from '../check-node.ts';
 import type { ExitCode as Code } from '../exit-code.ts';
@@ -62,7 +62,7 @@ export async function drainCommand(
   const undrain = operatorCommand(access, `undrain ${node}`);
   const text = isFree
     ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
-    : `Do not shut ${node} down yet. ${nobody ?? whatIsLeft((await access.record()).status, node)} ${howOn(access, options, undrain)}`;
+    : `Do not shut ${node} down yet. ${nobody ?? (await stillAbsent(access)) ?? whatIsLeft((await access.record()).status, node)} ${howOn(access, options, undrain)}`;
   const code = isFree || options.wait !== true ? ExitCode.done : ExitCode.timeout;
   const outcome = isFree ? 'done' : code === ExitCode.done ? 'requested' : 'timeout';
   return printOutcome(terminal, options, {
@@ -103,7 +103,8 @@ export async function undrainCommand(
   const { currentPrimary } = (await access.record()).status;
   const isElsewhere = access.group.spec.primary === node && currentPrimary !== node;
   const back = isElsewhere ? ` To make it primary again, run: ${operatorCommand(access, 'failback')}` : '';
-  const text = `${node} is no longer drained: it may take over again.${nobody === undefined ? back : ` ${nobody}`}`;
+  const why = nobody ?? (isOver ? undefined : await stillAbsent(access));
+  const text = `${node} is no longer drained: it may take over again.${why === undefined ? back : ` ${why}`}`;
   return printOutcome(terminal, options, {
     code: nobody !== undefined || isOver ? ExitCode.done : ExitCode.timeout,
     text,
