@@ -97,7 +97,7 @@ function changed(record: TransitionRecord, target: Target): News {
       text: sentence([
         standstill(record),
         ...lossTexts(record),
-        ...(from === undefined ? [] : [`${from} was primary before`]),
+        ...(from === undefined ? [] : [`the previous primary was ${from}`]),
       ]),
     };
   if (kind !== 'Failover') {
