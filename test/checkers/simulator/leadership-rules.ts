@@ -25,6 +25,11 @@ export class LeadershipRules {
     this.#leaderlessSince = undefined;
   }
 
+  /** A freeze explains further handovers, but no time without a leader. */
+  frozeOrResumed(): void {
+    this.#handOvers = [];
+  }
+
   handedOver(): void {
     const { now } = this.#time;
     this.#handOvers = [...this.#handOvers.filter((at) => now - at < flappingMs), now];

@@ -98,7 +98,7 @@ export class NodeControllers {
   /** A freeze is announced long before it begins, at the controller's next order. */
   #noteFreezes(): void {
     const count = this.seats.filter(({ process }) => process.isFrozen).length;
-    if (count !== this.#frozenCount) this.rules.disturbed();
+    if (count !== this.#frozenCount) this.rules.frozeOrResumed();
     this.#frozenCount = count;
   }
 
