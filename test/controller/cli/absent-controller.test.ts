@@ -20,13 +20,19 @@ before(async () => {
 });
 after(() => stage.stop());
 
+/** It is live, and must not count for this group. */
+const ofOtherGroup = { group: 'other', address: '10.0.0.3:1', idleSeconds: 0, rank: 'older' } as const;
+
 /** Runs `work` with nodes on which the controller's connections have been idle for that long. */
 const idleFor = <T>(idleSeconds: number, work: (access: GroupAccess, nodes: GroupNode[]) => Promise<T>) =>
   withGroup({ file: stage.file }, async (access) => {
     const nodes = await connectNodes(access, { status: await stage.status(), commandTimeoutMs: 5_000 });
     const aged = nodes.map(({ presence, ...node }) => {
       assert.ok(presence);
-      const list = async () => (await presence.list())?.map((one) => ({ ...one, idleSeconds }));
+      const list = async () => [
+        ...((await presence.list()) ?? []).map((one) => ({ ...one, idleSeconds })),
+        ofOtherGroup,
+      ];
       return { ...node, presence: { ...presence, list } };
     });
     return work(access, aged).finally(() => closeNodes(nodes));
