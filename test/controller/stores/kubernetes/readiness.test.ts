@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -8,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { KubeConfig } from '@kubernetes/client-node';
-import { reapOnExit } from '../../../../controller/demo/reap-on-exit.ts';
 import { mayNamePrimary, whyNotReady } from '../../../../controller/stores/kubernetes/readiness.ts';
+import { ControllerProcess, mainFile } from '../../../support/controller/controller-process.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
 
@@ -53,12 +52,9 @@ async function startReplica(context: TestContext, ...more: readonly string[]) {
   config.loadFromClusterAndUser(cluster, { name: 'one', token: 'none' });
   await writeFile(kubeconfig, config.exportConfig());
   const place = `127.0.0.1:${await freePort()}`;
-  const main = join(import.meta.dirname, '../../../../controller/main.ts');
   const words = ['run', '--kubernetes', '--kubeconfig', kubeconfig, '--http', place, ...more];
-  const child = spawn(process.execPath, ['--import', `data:text/javascript,${later}`, main, ...words], {
-    stdio: 'ignore',
-  });
-  reapOnExit(child);
+  const command = [process.execPath, '--import', `data:text/javascript,${later}`, mainFile];
+  const { child } = new ControllerProcess(words, { command });
   context.after(() => child.kill('SIGKILL'));
   const says = (what: string, status: number, text: RegExp) =>
     until(

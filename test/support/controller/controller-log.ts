@@ -1,0 +1,31 @@
+/** One line of the log, as controller/telemetry/log.ts writes it. */
+export interface LogLine {
+  readonly level: number;
+  readonly time: string;
+  readonly msg: string;
+  readonly group?: string;
+  readonly action?: string;
+  readonly node?: string;
+  readonly epoch?: number;
+  readonly outcome?: string;
+  readonly reason?: string;
+  readonly detail?: string;
+  readonly ms?: number;
+}
+
+export type LineFilter = (line: LogLine) => boolean;
+
+/** Matches the line that reports an action's outcome. */
+export function acted(action: string, outcome = 'done'): LineFilter {
+  return (line) => line.msg === 'acted' && line.action === action && line.outcome === outcome;
+}
+
+/** Text that is not JSON, such as a stack trace, becomes the `msg` of a line with level 0. */
+export function parseLogLine(text: string): LogLine {
+  const plain = { level: 0, time: '', msg: text };
+  try {
+    return text.startsWith('{') ? (JSON.parse(text) as LogLine) : plain;
+  } catch {
+    return plain;
+  }
+}
