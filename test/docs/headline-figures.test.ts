@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { read } from './pages.ts';
+
+const timesIn = (text: string): string[] => text.match(/\d[\d.,]* m?s\b/g) ?? [];
+
+test('every headline figure of the README is one of docs/performance.md', () => {
+  const section = read('README.md')
+    .split(/^## /m)
+    .find((text) => text.startsWith('Headline figures'));
+  const headlines = timesIn(section ?? '');
+  const measured = timesIn(read('docs/performance.md'));
+  assert.ok(headlines.length > 0);
+  assert.deepEqual(
+    headlines.filter((time) => !measured.includes(time)),
+    [],
+  );
+});
