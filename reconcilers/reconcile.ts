@@ -97,6 +97,7 @@ function decision(
   const isNews = isWorthWriting(situation.status, status);
   const isPutOff = isNews && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const lookAgainInMs = nextLook(group, verdict, plan, isPutOff);
+  // safeguard: record-first
   return {
     verdict,
     plan,

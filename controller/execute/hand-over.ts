@@ -24,7 +24,7 @@ export async function handOver(
     () => to.redis.claim(terms.epoch),
     async () => openToWrites(to, await to.redis.observe()),
     // A replaced controller may have paused the new primary's writes earlier: they are resumed first.
-    () => to.redis.resumeWrites(),
+    () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
   if (claimed.kind !== 'done') return claimed;
   // The demotion takes effect at most one command timeout after the last look at the clock.

@@ -39,6 +39,7 @@ function notPersisted(outcome: Exclude<Outcome, { kind: 'done' }>): Outcome {
   if (outcome.reason === RedisReason.NoConfigFile) return done;
   const isServersWord =
     outcome.reason === RedisReason.CommandRefused || outcome.reason === RedisReason.NotAuthorised;
+  // safeguard: unsaved-role
   return isServersWord ? { kind: 'done', detail: { [unsavedDetail]: outcome.message } } : outcome;
 }
 
@@ -73,6 +74,7 @@ export async function promote(
       reason: Reason.OutcomeUnknown,
       message: `${node.name} does not answer: ${view.state}.`,
     };
+  // safeguard: syncing-recheck
   if (view.role === 'replica' && view.link === 'syncing' && !terms.evenWhileSyncing)
     return refused(
       Reason.CandidateSyncing,
@@ -85,6 +87,7 @@ export async function promote(
   const open = await openToWrites(node, view);
   if (open.kind !== 'done') return open;
   // A controller may have paused the node's writes to copy its data, and not resumed them.
+  // safeguard: resume-before-promote
   const resumed = await node.redis.resumeWrites();
   if (resumed.kind !== 'done' || view.role === 'primary') return resumed;
   const promoted = await node.redis.promote();
@@ -186,6 +189,7 @@ async function holdsUnseen(
   const isPrimary = seen.value.role === 'primary';
   if (isPrimary && !wasPrimary)
     return refused(Reason.RoleChanged, `${node.name} was promoted after it was checked.`);
+  // safeguard: offset-recheck
   if (expectedOffset === undefined) return done;
   const position = isPrimary ? await node.redis.pauseWrites(demotionPauseMs) : seen;
   if (position.kind !== 'done') return position;

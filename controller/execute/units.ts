@@ -18,10 +18,12 @@ export async function startUnits(
   for (const other of reach.nodes.values()) {
     if (other.name === node.name) continue;
     const proof = start.proofs.find((candidate) => candidate.node === other.name)?.proof;
+    // safeguard: stop-recheck
     if (proof === 'Stopped' && !isJustStopped(other.name, start, done))
       unproved.push(stopUnits(other, start.units, epoch));
   }
   const failure = (await Promise.all(unproved)).find((outcome) => outcome.kind !== 'done');
+  // safeguard: failed-stop
   if (failure !== undefined) return failure;
   if (node.host === undefined) return noHost(node);
   return node.host.startUnits(start.units, epoch);

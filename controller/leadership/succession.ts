@@ -9,7 +9,7 @@ import type { ElectionTimes } from './election.ts';
  * starts to refuse writes for want of a replica, and a term must end while it may still renew the nodes' leases (3 s).
  */
 export const nodeElectionTimes: ElectionTimes = {
-  leaseMs: 5_500,
+  leaseMs: 5_500 /* safeguard: election-lease */,
   renewDeadlineMs: 2_500,
   retryMs: 400,
   attemptMs: 2_000,
@@ -92,7 +92,7 @@ const rules: readonly Rule[] = [
   {
     // The primary keeps running on its side of a partition, so no write is lost and no program stops.
     why: 'only it reaches the primary',
-    holdMs: 1_000,
+    holdMs: 1_000 /* safeguard: follow-primary */,
     holds: (standing, peer) =>
       standing.status.transition === undefined && onlyPeerReachesPrimary(standing, peer),
   },
@@ -112,7 +112,7 @@ const rules: readonly Rule[] = [
     why: "it would outlive the primary's machine",
     holdMs: 10_000,
     holds: (standing, { node, reach }) =>
-      standing.own.node === primaryOf(standing) &&
+      standing.own.node === primaryOf(standing) /* safeguard: leave-primary-only */ &&
       node !== standing.own.node &&
       covers(reach, standing.own.reach) &&
       isTrue(standing.status, 'ReplicaInSync') &&

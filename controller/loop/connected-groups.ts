@@ -233,6 +233,7 @@ function unconnected(cause: unknown): Finding {
 /** The parts of the spec that the connections depend on. */
 function wiringOf({ spec }: FailoverGroup): string {
   const { nodes, redis, ssh, units, failover } = spec;
+  // safeguard: rewire-units
   const names = units.map(({ name }) => name);
   return JSON.stringify([nodes, redis, ssh, names, failover.leaseSeconds, failover.killAfterSeconds]);
 }

@@ -167,6 +167,7 @@ export class Controller {
     const { held, group, problem } = await this.#groups.reach(key, stored);
     if (stored.problem !== held.problem && stored.problem !== undefined)
       tell({ kind: 'problem', key, message: stored.problem });
+    // safeguard: manage-despite-problem
     held.problem = stored.problem;
     held.passes += 1;
     const pass = held.passes;

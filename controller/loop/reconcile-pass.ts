@@ -139,6 +139,7 @@ async function renewLate(
   for (const action of actions) {
     if (action.kind !== 'startUnits' || leases.has(action.node)) continue;
     const terms = kept.get(action.node);
+    // safeguard: renew-before-start
     if (terms !== undefined) await nodes.get(action.node)?.host?.observe(terms);
   }
 }
@@ -169,8 +170,10 @@ async function carryOut(
     const ended = clock.now();
     remembered = noteOutcome(remembered, action, outcome, { endedAt: ended, epoch });
     tell({ kind: 'acted', action, epoch, outcome, milliseconds: ended - begun });
+    // safeguard: unknown-is-failed
     if (outcome.kind !== 'done') failed.push(action);
     else if (action.kind !== 'record') done.push(action);
+    // safeguard: skip-dependents
     rest = outcome.kind === 'done' ? later : withoutDependents(later, [action]);
     const leftOut = later.filter((one) => !rest.includes(one));
     if (leftOut.length > 0) tell({ kind: 'leftOut', actions: leftOut, after: action, outcome });

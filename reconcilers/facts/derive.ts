@@ -108,6 +108,7 @@ function looked(
     followed?.state === 'answers' &&
     followed.role === 'primary' &&
     isInSync(replica, followed, group.failover);
+  // safeguard: role-on-disk
   return {
     name,
     spec,
@@ -177,6 +178,7 @@ function nodeAt({ of }: ReplicaView, { nodes }: FailoverGroupSpec): string | und
 /** A unit of ours that does its work, or may be about to, or may not have ended yet. */
 function isActive(unit: UnitView): boolean {
   const { notSetUp, state } = unit;
+  // safeguard: open-gate-is-active
   if (notSetUp === true || isBehindGate(unit)) return false;
   return state === 'running' || state === 'starting' || state === 'stopping';
 }

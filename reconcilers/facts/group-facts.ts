@@ -111,6 +111,7 @@ export function othersThan(nodes: readonly NodeFacts[], { name }: Pick<NodeFacts
  * a Redis server only when it refuses an order.
  */
 export function highestEpoch({ nodes, status }: Pick<GroupFacts, 'nodes' | 'status'>): number {
+  // safeguard: newer-epoch
   const seen = nodes.map(({ host, memory }) =>
     Math.max(host.state === 'answers' ? host.epoch : 0, memory.newerEpoch ?? 0),
   );

@@ -20,6 +20,7 @@ export const lastSightOf = (status: Status, { name, lastSeen }: Pick<NodeFacts, 
 /** The recorded position of the primary `node`, if this copy of its history has not got that far. */
 export function sightAheadOf(status: Status, node: string, copy: History): LastSeen | undefined {
   const sight = sightOnRecord(status, node);
+  // safeguard: recorded-position
   return sight?.replicationId === copy.replicationId && sight.offset > copy.offset ? sight : undefined;
 }
 

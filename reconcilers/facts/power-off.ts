@@ -8,6 +8,7 @@ export function proofOfPowerOff(
   { name, redis, host }: Pick<NodeObservation, 'name' | 'redis' | 'host'>,
   { overrides, status, memory }: Pick<Situation, 'overrides' | 'status' | 'memory'>,
 ): FencingProof | undefined {
+  // safeguard: back-after-fence
   if (host.state === 'answers' || redis.state === 'answers') return undefined;
   const confirmed = overrides.confirmedFenced;
   if (confirmed?.node === name && isCurrentOverride(status, confirmed.epoch)) return 'OperatorConfirmed';

@@ -34,6 +34,7 @@ export function runsOutsideUnit(
 ): boolean {
   if (host.state !== 'answers') return known.wasOutside;
   if (!hasUnitEnded(host)) return false;
+  // safeguard: outside-unit
   return known.wasOutside || (run !== undefined && run === known.runBesideEndedUnit);
 }
 
@@ -46,6 +47,7 @@ function unitEvidence(unit: UnitView): ProcessEvidence {
   if (unit.state === 'failed') return 'crashed';
   if (unit.state === 'running') return 'processThere';
   if (unit.result !== 'success') return 'crashed';
+  // safeguard: still-stopping
   if (unit.state === 'stopping') return 'stopping';
   if (unit.state !== 'starting') return 'stoppedCleanly';
   return unit.restarts > 0 ? 'crashed' : 'processThere';

@@ -60,6 +60,7 @@ export function cpuNow(
   if (before === undefined || seconds < before.seconds) return { seconds, at: now, works: false };
   const elapsedMs = now - before.at;
   if (elapsedMs < shortestMeasureMs) return before;
+  // safeguard: busy-not-hung
   const works = (seconds - before.seconds) * 1000 >= leastShare * elapsedMs;
   const { idleSince = before.at, worksSince } = before;
   const measured = { seconds, at: now, works, worksSince };

@@ -127,6 +127,7 @@ export function refusesWritesAt(node: NodeFacts, now: number): number | undefine
   // While the controller reaches the node's Redis, the watch allows writes as if a replica were attached.
   const { redisDownSince = now } = node.memory;
   const asked = redisDownSince + longestUnseenMs + leaseTimes.heardMs;
+  // safeguard: writes-end
   return Math.max(at, asked, goesOnUntil(node, lastHeard(node, now))) + endingMs(watchdogOf(node));
 }
 
@@ -144,9 +145,12 @@ export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined
   const at = runsOutAt(node);
   // Until no node is its replica, one may hear it again and extend its lease.
   const { aloneSince } = node.memory;
+  // safeguard: alone-first
   if (at === undefined || aloneSince === undefined) return undefined;
   const watchdog = watchdogOf(node);
   // An older script also counts a replica that hears nothing, but whose acknowledgements arrive.
+  // safeguard: lease-extension
   const heardAt = watchdog.killAfterSeconds === undefined ? aloneSince : lastHeard(node, now);
+  // safeguard: units-end
   return Math.max(0, Math.max(at, goesOnUntil(node, heardAt)) + endingMs(watchdog) - now);
 }

@@ -17,6 +17,7 @@ export function proofOfStop(
   { spec, now }: Pick<GroupFacts, 'spec' | 'now'>,
 ): FencingProof | undefined {
   if (spec.units.length === 0) return 'Stopped';
+  // safeguard: unreachable-host
   if (node.activeUnits === undefined) return proofOfFence(node, now);
   return node.activeUnits.length === 0 ? 'Stopped' : undefined;
 }
@@ -33,6 +34,7 @@ export function proofsElsewhere(
   const proofs: ProvedStopped[] = [];
   const unproved: NodeFacts[] = [];
   for (const other of othersThan(group.nodes, node)) {
+    // safeguard: stop-proof
     const proof = stopping.includes(other.name) ? 'Stopped' : proofOfStop(other, group);
     if (proof !== undefined) proofs.push({ node: other.name, proof });
     else if (!mayBeAssumedStopped(other, group)) unproved.push(other);

@@ -42,6 +42,7 @@ export function lastReplicaContact({ memory }: NodeFacts, now: number): number {
 
 /** The last time (ms) that `other` may have heard the node; undefined when it is certainly not its replica now. */
 function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): number | undefined {
+  // safeguard: missing-replica
   if (isMissing(other)) return now;
   const { replica, follows } = other;
   if (replica === undefined || replica.link === 'down' || follows !== name) return undefined;

@@ -71,6 +71,7 @@ function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
   const ended = endedAt(from, now);
   if (ended !== undefined) return lostAt >= ended - roundingMs && lostAt <= ended + silentMs;
   const restarted = restartedAt(from, now);
+  // safeguard: ended-by-restart
   if (restarted !== undefined) return lostAt <= restarted + silentMs;
   // A closed port shows that the process has ended, not when.
   const { redis, host } = from;

@@ -35,6 +35,7 @@ export function replicaPatienceMs(lease: Watchdog & { readonly endsAt: number },
   const isShort = lease.seconds * 1000 <= leaseTimes.heardMs;
   if (isShort && lease.killAfterSeconds !== undefined) return leaseTimes.shortExtensionMs;
   const outlivedIt = heardAt + attachedMs >= lease.endsAt;
+  // safeguard: replica-patience
   return outlivedIt ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
 }
 

@@ -12,6 +12,7 @@ function restsOn(later: Action, failed: Action): boolean {
   switch (failed.kind) {
     case 'stopUnits':
       // Units must have stopped before they start elsewhere, and before writes move to the new primary.
+      // safeguard: stop-before-start
       return later.kind === 'startUnits' || later.kind === 'handOver';
     case 'admitReplicas':
       // A node passes the primary's data on as soon as it has its new role.

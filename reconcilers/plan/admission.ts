@@ -16,6 +16,7 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping 
   if (isAdmitted || !holdsMoreThan(data, source.data)) return undefined;
   // A larger AOF proves nothing: writes after the restart may hide a lost tail.
   if (data.role === 'replica' && appendOnlySurplus(group, source, data) === 0) return undefined;
+  // safeguard: preserve-before-resync
   return whatKeeps(group, node, source.name);
 }
 
@@ -68,6 +69,7 @@ function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolea
 export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
   return group.nodes.filter((node) => {
     if (node.name === primary.name) return true;
+    // safeguard: unseen-replica
     if (node.data === undefined) return keepsAdmission(node, primary);
     return (node.follows === primary.name ? heldBack : atRisk)(group, node, primary) === undefined;
   });
@@ -79,6 +81,7 @@ export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
  */
 export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
   const { nodes } = group;
+  // safeguard: resync-guard
   if (nodes.some(cannotAdmit))
     return nodes
       .filter((node) => isGuarded(node) && heldBack(group, node, primary) === undefined)

@@ -74,6 +74,7 @@ function addressMove(address: GroupFacts, { from, to }: Pick<Terms, 'from' | 'to
  */
 function expectingAddress(address: GroupFacts, { from, to }: Pick<Terms, 'from' | 'to'>): readonly string[] {
   const isRemoved = nodeOf(address, from.name).activeUnits?.length === 0;
+  // safeguard: address-removed-first
   return from.replica !== undefined || isRemoved ? [] : (nodeOf(address, to.name).activeUnits ?? []);
 }
 

@@ -51,6 +51,7 @@ export function fenceOldPrimary(
     analysis?.reason === Reason.PrimaryStopped &&
     from.redis.state === 'silent' &&
     group.nodes.some(isGuarded);
+  // safeguard: fence
   const need = mayBeBack ? 'stopRedis' : (analysis?.fence ?? 'none');
   const steps = need === 'none' ? [] : fenceSteps(group, from, need);
   if ('reason' in steps) return steps;
@@ -138,6 +139,7 @@ function refusalByLease(
   // Another silent node may still be its replica, and keep it accepting writes forever.
   if (byWatch === undefined || missingNode(othersThan(nodes, from)) !== undefined) return undefined;
   const { redisDownSince } = from.memory;
+  // safeguard: refuses-alone
   if (from.lastSeen?.refusesAlone !== true || redisDownSince === undefined) return byWatch;
   // Its replicas may have acknowledged writes until a little after they last heard it.
   const silent = now - Math.max(redisDownSince, lastReplicaContact(from, now));

@@ -78,6 +78,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
       continue;
     }
     const hasOwnData = holdsMoreThan(data, primary.primary);
+    // safeguard: preserve-diverged
     const keep = hasOwnData ? whatKeeps(group, node, primary.name) : undefined;
     // The place of the copy is recorded first: once the node is a replica, nothing else shows it.
     if (keep !== undefined) {

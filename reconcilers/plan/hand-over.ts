@@ -87,12 +87,12 @@ const commands: Readonly<Record<Stage, HandOverCommand>> = {
   poll: { run: 'position', node: 'to' },
   watch: { run: 'position', node: 'from' },
   confirm: { run: 'position', node: 'from' },
-  demote: { run: 'follow', node: 'from' },
+  demote: { run: 'follow', node: 'from' } /* safeguard: demote-first */,
   lookDemoted: { run: 'position', node: 'from' },
-  promote: { run: 'promote', node: 'to' },
+  promote: { run: 'promote', node: 'to' } /* safeguard: promote-second */,
   lookPromoted: { run: 'position', node: 'to' },
   promoteAgain: { run: 'promote', node: 'from' },
-  rollBack: { run: 'resumeWrites', node: 'from' },
+  rollBack: { run: 'resumeWrites', node: 'from' } /* safeguard: rollback */,
   drop: { run: 'dropClients', node: 'from' },
   release: { run: 'resumeWrites', node: 'from' },
 };
@@ -120,6 +120,7 @@ export function beginHandOver(
     polls: 0,
     promotions: 0,
   };
+  // safeguard: write-pause
   return { state, next: { run: 'pauseWrites', node: 'from', milliseconds: budgetMs } };
 }
 
@@ -170,7 +171,9 @@ const afterPoll: Advance = (state, reply, now) => {
   if (position === undefined || target === undefined) return rollBack(state, endOf(reply));
   if (position.role !== 'replica')
     return rollBack(state, refusal(Reason.RoleChanged, 'The new primary is no longer a replica.'));
+  // safeguard: caught-up
   const reached = position.replicationId === target.replicationId && position.offset >= target.offset;
+  // safeguard: rejected-last-write
   const hasRejected = (position.errorReplies ?? 0) > (state.knownErrorReplies ?? 0);
   if (hasRejected || (reached && lacksKeys(position, target))) return rollBack(state, incomplete);
   const polls = state.polls + 1;
@@ -203,6 +206,7 @@ function withinPause(state: HandOverState, stage: Stage, now: number): HandOverS
 }
 
 const afterDemote: Advance = (state, reply) => {
+  // safeguard: demotion-confirmed
   if (reply.kind === 'done') return go(state, 'promote');
   return reply.kind === 'refused'
     ? rollBack(state, refusal(reply.reason, reply.message))

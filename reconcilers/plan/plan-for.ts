@@ -31,6 +31,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const { spec, nodes } = group;
   const { current, change, settled, remedy, analysis, blocked } = verdict;
   if (verdict.blocked?.reason === Reason.OtherFailoverAgent) return { actions: [] };
+  // safeguard: paused
   if (spec.paused) return { actions: [...releaseGuard(group, 'paused'), ...whilePaused(group, current)] };
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
   if (settled && current !== undefined) return arrangeAround(group, nodeOf(group, current));

@@ -43,7 +43,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts): Plan {
     ...start.actions,
     ...endUnits(primary, toEnd(group, primary), group.now),
     ...guardActions(group, primary),
-    ...replicas.actions,
+    ...replicas.actions /* safeguard: repoint-replicas */,
     ...unfinished.persist,
     ...redisStarts(group),
     ...withWaitingRestarted(group, primary, rotationActions(group)),

@@ -96,7 +96,7 @@ export const analysisTable: readonly Row[] = [
     port: ['loading'],
     host: 'any',
     links: 'any',
-    verdict: 'dead',
+    verdict: 'dead' /* safeguard: endless-load */,
     after: 'halfOfBlockedAfterSeconds',
     afterRequest: 'unreachableAfterSeconds',
     fence: 'units',
@@ -107,7 +107,7 @@ export const analysisTable: readonly Row[] = [
     port: ['busy'],
     host: ['crashed', 'stoppedCleanly', 'stopping', 'processThere', 'processWorks'],
     links: 'any',
-    verdict: 'dead',
+    verdict: 'dead' /* safeguard: endless-script */,
     after: 'halfOfBlockedAfterSeconds',
     fence: 'stopRedis',
     message: 'A script has been running on {node} for too long: Redis there answers every client with BUSY.',
@@ -145,8 +145,8 @@ export const analysisTable: readonly Row[] = [
     port: [...gone, ...unreachable],
     host: 'any',
     links: ['up'],
-    until: 'unreachableAfterSeconds',
-    verdict: 'wait',
+    until: 'unreachableAfterSeconds' /* safeguard: heard-limit */,
+    verdict: 'wait' /* safeguard: heard-is-alive */,
     message:
       '{node} does not answer, though its replicas heard from it a moment ago. The controller waits a little to see whether it is down.',
   },
@@ -165,7 +165,7 @@ export const analysisTable: readonly Row[] = [
     host: ['crashed'],
     links: ['down'],
     verdict: 'dead',
-    fence: 'none',
+    fence: 'none' /* safeguard: no-needless-fence */,
     message: 'Redis on {node} has crashed: its host and its replicas confirm it.',
   },
   {
@@ -196,7 +196,7 @@ export const analysisTable: readonly Row[] = [
     links: ['down'],
     verdict: 'dead',
     // No host tells a crash from a restart.
-    after: 'stoppedGraceSeconds',
+    after: 'stoppedGraceSeconds' /* safeguard: restart-grace */,
     fence: 'units',
     message: 'Redis on {node} has ended: its port is closed, and its replicas have lost contact.',
   },
@@ -227,7 +227,7 @@ export const analysisTable: readonly Row[] = [
     links: ['down'],
     verdict: 'dead',
     after: 'unreachableAfterSeconds',
-    fence: 'stopRedis',
+    fence: 'stopRedis' /* safeguard: stop-hung */,
     message: 'Redis on {node} is running, but answers neither the controller nor its replicas.',
   },
   {
@@ -274,6 +274,7 @@ export function analyse(evidence: Evidence, policy: Policy, isAsked = false): An
 
 /** How long all evidence of the row has lasted: hours of a silent port do not count if the process stopped just now. */
 function heldMs({ host, links }: Row, { heldMs: held }: Evidence): number {
+  // safeguard: newest-evidence
   return Math.min(
     held.port,
     host === 'any' ? Number.POSITIVE_INFINITY : held.host,

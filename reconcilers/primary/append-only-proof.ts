@@ -66,6 +66,7 @@ function surplus(before: LastSeen, returned: number, replica: ServerView, now: n
   const written = writtenSince(before, replica);
   if (written !== undefined) return grown - written;
   const notInFile = held - before.offset - grown;
+  // safeguard: aof-tail
   return isOnlyProtocol(notInFile, linkedSeconds(before, replica, now)) ? 0 : -notInFile;
 }
 

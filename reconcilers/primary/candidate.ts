@@ -30,6 +30,7 @@ const mayBePromoted: Check<Candidacy> = ({ group, node, data }) =>
     : undefined;
 
 /** Only for a switchover. In a failover a node with a failing disk takes over if it has the most data. */
+// safeguard: data-before-disk
 const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
   planned && data.diskFailing
     ? {
@@ -127,15 +128,15 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
 const checks: readonly Check<Candidacy>[] = [
   isReplicaOfIt,
   holdsWhatWasLost,
-  isNotSyncing,
-  wasNotEmptied,
-  appliedEveryWrite,
+  isNotSyncing /* safeguard: not-syncing */,
+  wasNotEmptied /* safeguard: not-emptied */,
+  appliedEveryWrite /* safeguard: applied-every-write */,
   linkIsUp,
   wasInSync,
   isCloseBehind,
-  heardEnough,
+  heardEnough /* safeguard: heard-enough */,
   diskWorks,
-  hasRoom,
+  hasRoom /* safeguard: has-room */,
   mayBePromoted,
 ];
 

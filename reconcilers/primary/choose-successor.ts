@@ -32,6 +32,7 @@ export function chooseSuccessor(
   const { status } = group;
   const most = withMostData(status, eligible);
   if (most === undefined) return { refusals };
+  // safeguard: most-data
   const equals = eligible.filter((node) => !holdsMore(status, most, node));
   const best =
     equals.find(({ name }) => name === asked) ??

@@ -169,6 +169,7 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
   const open = group.status.transition;
   const continues = open !== undefined && open.to === best.name;
   // If the old primary dies during a planned change, before it was demoted, the change is a failover: data may be lost.
+  // safeguard: becomes-failover
   const becomesFailover = continues && isPlanned(open) && analysis.reason !== Reason.PrimaryDemoted;
   // Without a recorded change, a demoted primary that becomes primary again is no failover: nothing has moved.
   const kind = continues && !becomesFailover ? open.kind : best.name === from.name ? 'Adoption' : 'Failover';

@@ -44,6 +44,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
       message: `The data of ${node.name} is not a copy of ${from.name}'s.`,
     });
   }
+  // safeguard: max-lag
   if (!isAheadBy(relation, maxLagBytes)) return undefined;
   return orGiveUp(candidacy, {
     reason: Reason.CandidateTooFarBehind,
@@ -148,6 +149,7 @@ export const heardEnough: Check<Candidacy> = ({ group, node, from, accepted }) =
   if (accepted || name === from.name || from.data !== undefined) return undefined;
   // Otherwise a long wait for another replica would itself disqualify every candidate.
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
+  // safeguard: unreplicated-time
   if (unreplicatedMs(node, from, group) <= tolerated) return undefined;
   return {
     reason: Reason.CandidateStalenessUnknown,

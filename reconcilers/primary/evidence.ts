@@ -88,6 +88,7 @@ function hostSince({ memory }: NodeFacts, now: number): number {
 function linksEvidence(group: GroupFacts, node: NodeFacts): Evidence['links'] {
   const lost = lostSinces(group, node);
   if (lost.length === 0) return isOff(node) ? 'down' : 'unknown';
+  // safeguard: replica-witness
   return lost.includes('heard') ? 'up' : 'down';
 }
 
@@ -114,6 +115,7 @@ const longestPauseMs = 2_000;
 function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): number {
   if (heard === undefined) return 0;
   const heardItThen = redisHeardAt - heard.at <= longestPauseMs && redisHeardAt > 0;
+  // safeguard: heard-until-promoted
   return heardItThen ? Math.max(heard.at, now - longestUnseenMs) : heard.at;
 }
 
@@ -133,6 +135,7 @@ function silentSince({ memory }: NodeFacts, replica: ReplicaView, now: number): 
 export function lostSince(group: GroupFacts, node: NodeFacts): number | undefined {
   if (node.data !== undefined) return undefined;
   const lost = lostSinces(group, node);
+  // safeguard: heard-is-not-lost
   if (lost.length === 0 || lost.includes('heard')) return undefined;
   if (node.memory.lostSince !== undefined) return node.memory.lostSince;
   const silent = othersThan(group.nodes, node).flatMap(({ data, memory }) =>

@@ -57,6 +57,7 @@ function isFulfilled(group: GroupFacts, transition: Transition): boolean {
   const oldRemains = transition.from !== undefined && nodeOf(group, transition.from).primary !== undefined;
   const to = nodeOf(group, transition.to);
   if (to.primary !== undefined) return !(planned && oldRemains);
+  // safeguard: handed-over
   if (planned) return !oldRemains && progress?.handedOver === true;
   // This process promoted the new primary, and it does not answer just now. Clients may have written to it already, so the
   // old primary must not be primary again, even if it is back.

@@ -38,6 +38,7 @@ const isAsked = ({ group, from, to }: Failover): boolean =>
 
 const modeAllows: Check<Failover> = (failover) => {
   const { group, to } = failover;
+  // safeguard: manual-mode
   if (group.spec.failover.mode === 'Automatic' || isAsked(failover)) return undefined;
   // An operator promoted it already.
   if (to?.primary !== undefined) return undefined;
@@ -77,6 +78,7 @@ const replicasAnswer: Check<Failover> = (failover) => {
 export const policyGuards: readonly Check<Failover>[] = [modeAllows];
 
 /** Guards that end by themselves. They say when, by retryInMs, if that is known. */
+// safeguard: cooldown
 export const passingGuards: readonly Check<Failover>[] = [hasCooledDown, replicasAnswer];
 
 /**
@@ -133,6 +135,7 @@ const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
 /** Otherwise, clients of the old primary could go on writing to it, and those acknowledged writes would be lost. */
 const oldPrimaryWillRefuseWrites: Check<Switchover> = ({ group, from }) => {
   const { name, data } = from;
+  // safeguard: read-only-replica
   if (data?.config['replica-read-only'] !== 'no') return undefined;
   const advice = say`${name} has replica-read-only no: as a replica it would accept writes and then drop them. The controller sets it to yes first. If this lasts, run on ${name}: ${redisCommand(group.spec, from, ['CONFIG', 'SET', 'replica-read-only', 'yes'])}`;
   return { reason: Reason.ReplicaWritable, ...advice };

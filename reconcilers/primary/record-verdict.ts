@@ -163,7 +163,7 @@ function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Se
     cause: Reason.PromotedByHand,
     startTime: time,
     completionTime: time,
-    ...lossFound(group, current),
+    ...lossFound(group, current) /* safeguard: report-found-loss */,
   };
   return {
     ...status,

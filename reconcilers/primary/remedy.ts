@@ -38,6 +38,7 @@ export function redisToStart(
     name === primary.name ? !mayWipe(primary, others) : !wouldBeCopied(name, primary),
   );
   if (node === undefined || isPausing(node, now)) return undefined;
+  // safeguard: start-redis
   return { kind: 'startRedis', node: node.name };
 }
 

@@ -22,11 +22,13 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   const { status, progress } = group;
   const isCurrent = status.currentPrimary === name;
   const isPromoted = status.transition?.to === name;
+  // safeguard: stale-after-promotion
   if (primary === undefined || !(isCurrent || isPromoted)) return false;
   if (isPromoted && goesOnAs(progress?.promotedWith, primary)) return false;
   return othersThan(group.nodes, node).some(({ data, follows }) => {
     if (data === undefined || (!isCurrent && isLeftBehind(group, data, primary))) return false;
     const own = data.role === 'replica' ? follows === name : branchedOff(status, data, name);
+    // safeguard: stale-primary
     return own && holdsLostData(group, data, node);
   });
 }
@@ -59,8 +61,11 @@ export function holdsLostData(group: GroupFacts, view: ServerView, node: NodeFac
   const { primary, memory } = node;
   if (own === undefined || primary === undefined || primary.replicationId === own) return false;
   if (view.replicationId !== own && view.previousReplicationId !== own) return false;
+  // safeguard: whole-aof
   if (appendOnlyFileIsWhole(group, node, view)) return false;
+  // safeguard: continued-history
   if (wentOnThroughSeenLife(memory.seenBefore, primary, view)) return false;
+  // safeguard: further-offset
   if (hasComeFurther(primary, view)) return false;
   const { maxLagBytes } = group.spec.failover;
   return holdsMoreThan(view, primary) && !isLeftBehindBy(own, view, { primary, maxLagBytes });

@@ -13,9 +13,11 @@ import { Reason } from '../reasons.ts';
 export function estimateLoss(open: Ended, current: History): LostBytes | undefined {
   if (open.lastSeen === undefined) return undefined;
   const lost = lostBytes(open.lastSeen, current);
+  // safeguard: exact-loss
   if (lost.exact) return lost;
   const pace = Math.max(open.lastSeen.bytesPerSecond ?? 0, paceSince(open, current));
   const seconds = Math.max(unseenSeconds(open), hidesWhatItLacks(open, current) ? demotedSeconds : 0);
+  // safeguard: estimated-loss
   return { bytes: lost.bytes + Math.ceil(pace * seconds), exact: false };
 }
 

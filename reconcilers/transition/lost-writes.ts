@@ -87,6 +87,7 @@ function better(known: LostBytes, other: LostBytes | undefined): LostBytes {
 /** The new primary's history when it took over. After a restart it shows another one, so the one at its promotion counts. */
 function baseOf({ lastSeen }: Lost, current: History, progress: Progress | undefined): History {
   const isRestarted = lastSeen !== undefined && relate(lastSeen, current).kind === 'unrelated';
+  // safeguard: history-at-promotion
   return (isRestarted ? progress?.promotedWith : undefined) ?? current;
 }
 

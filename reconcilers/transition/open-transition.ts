@@ -54,7 +54,7 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
     kind: change.kind,
     ...(change.from === change.to ? {} : { from: change.from }),
     to: change.to,
-    epoch: highestEpoch(group) + 1,
+    epoch: highestEpoch(group) + 1 /* safeguard: new-epoch */,
     fromEpoch: open?.fromEpoch ?? epochOf(status),
     step: first,
     cause: open?.kind === change.kind ? open.cause : change.cause,

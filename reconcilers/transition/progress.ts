@@ -21,6 +21,7 @@ export function noteProgress(
 ): Memory {
   const { progress } = noted;
   // The group's epoch may have risen since the change was recorded; it goes on under the newer one.
+  // safeguard: overtaken-epoch
   if (progress === undefined || epoch < progress.epoch) return noted;
   if (action.kind === 'askWhetherOff' || action.kind === 'switchOn') return noted;
   return { ...noted, progress: advance(progress, action, outcome, endedAt) };

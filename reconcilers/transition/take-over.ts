@@ -11,6 +11,7 @@ export function takenOver(group: GroupFacts): Status | undefined {
   const { status, spec } = group;
   const { transition } = status;
   if (transition === undefined || spec.paused || group.progress !== undefined) return undefined;
+  // safeguard: takeover-epoch
   const epoch = highestEpoch(group) + 1;
   return { ...status, epoch, transition: { ...transition, epoch } };
 }

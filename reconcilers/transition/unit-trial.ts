@@ -47,6 +47,7 @@ export function failedTrial(node: NodeFacts, group: Wanted): Finding | undefined
   const ended = runnable(group, host.units)
     .filter((unit) => !isBehindGate(unit))
     .find(({ name, state }) => (unitRuns?.[name]?.crashes ?? 0) > 0 || (state === 'stopped' && isRestarted));
+  // safeguard: unit-trial
   if (ended === undefined) return undefined;
   const advice = say`${ended.name} did not stay up on ${node.name}. ${unitLog(node, ended.name)}`;
   return { reason: Reason.UnitsNotRunning, ...advice };

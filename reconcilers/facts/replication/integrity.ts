@@ -30,6 +30,7 @@ export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe)
   const fault = hasRejected ? 'RejectedWrites' : lastingFault(before, data, source);
   if (fault === undefined) return before === undefined ? undefined : { runId, errorReplies };
   const baseline = isComparable(data, source) ? baselineOf(data, source) : {};
+  // safeguard: remember-fault
   return { ...before, ...baseline, runId, errorReplies, fault };
 }
 

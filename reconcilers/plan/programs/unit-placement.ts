@@ -93,6 +93,7 @@ export function startBeside(
     const finding = loop ?? doNotStay(node, units, starts?.refusal);
     return { actions: [], blocked: { ...finding, retryInMs } };
   }
+  // safeguard: no-needless-stop
   return { actions: [{ kind: 'startUnits', node: node.name, units, proofs }], ...blocked };
 }
 

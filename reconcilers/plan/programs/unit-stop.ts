@@ -54,5 +54,6 @@ export function endUnits(
 function killedBy({ memory }: NodeFacts, { name, state, stopSeconds }: UnitView): number {
   const since = memory.unitRuns?.[name]?.stoppingSince;
   if (state !== 'stopping' || stopSeconds === undefined || since === undefined) return 0;
+  // safeguard: stop-timeout
   return since + stopSeconds * 1000 + killMs;
 }

@@ -14,7 +14,7 @@ const sets = (action: Action) =>
   action.kind === 'setPasswordHash' ||
   action.kind === 'setGuard' ||
   // For a former primary, the record shows the demotion as unfinished until its file is written.
-  (action.kind === 'repoint' && !action.wasPrimary);
+  (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 
 /** A setting that may soon change again is written later. */
 const isPassing = (action: Action) =>

@@ -31,7 +31,7 @@ const ownSettings: Readonly<Record<string, string>> = {
   'tcp-keepalive': '3',
   // A primary that has had no replica for an hour takes another replication id, names no former one, and stops counting
   // what it writes. A standby that comes back then seems to hold what the primary has lost.
-  'repl-backlog-ttl': '0',
+  'repl-backlog-ttl': '0' /* safeguard: keep-backlog */,
 };
 
 /**
