@@ -1,12 +1,12 @@
-import { type ConfigLines, RedisProcess } from '../../support/redis/redis-process.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 import { groupName } from './scale-group.ts';
 
 /** A real Sentinel that watches the played nodes: what the controller costs is judged by what this costs. */
 export class ReferenceSentinel {
-  readonly #process: RedisProcess;
+  readonly #process: RedisServer;
 
-  private constructor(process: RedisProcess) {
+  private constructor(process: RedisServer) {
     this.#process = process;
   }
 
@@ -15,17 +15,18 @@ export class ReferenceSentinel {
     pairs: readonly (readonly [primary: number, replica: number])[],
     password: string,
   ): Promise<ReferenceSentinel> {
-    const config = pairs.flatMap(([primary, replica], pair): ConfigLines => {
+    const config = pairs.flatMap(([primary, replica], pair): string[] => {
       const name = groupName(pair);
       return [
-        ['sentinel', `monitor ${name} 127.0.0.1 ${primary} 1`],
-        ['sentinel', `auth-pass ${name} ${password}`],
+        `sentinel monitor ${name} 127.0.0.1 ${primary} 1`,
+        `sentinel auth-pass ${name} ${password}`,
         // Each replica that it finds by itself is a write to disk: with many at once it would begin in TILT mode.
-        ['sentinel', `known-replica ${name} 127.0.0.1 ${replica}`],
+        `sentinel known-replica ${name} 127.0.0.1 ${replica}`,
       ];
     });
-    const sentinel = new ReferenceSentinel(await RedisProcess.prepare(config, ['--sentinel']));
-    await sentinel.#process.launch();
+    const sentinel = new ReferenceSentinel(
+      await RedisServer.start({ password: '', mode: 'sentinel', config }),
+    );
     await sentinel.#untilAllAreUp(pairs.length);
     return sentinel;
   }
@@ -41,7 +42,7 @@ export class ReferenceSentinel {
   }
 
   async #untilAllAreUp(count: number): Promise<void> {
-    const admin = await this.#process.connect();
+    const admin = await this.#process.admin();
     await until(`Sentinel to find ${count} primaries up`, async () => {
       // master0:name=group-0000,status=ok,address=127.0.0.1:6379,slaves=1,sentinels=1
       const up = (await admin.info('sentinel')).match(/status=ok,\S*slaves=1,/g);

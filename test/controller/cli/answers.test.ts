@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import { GroupStage, runCommandLine } from './group-stage.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
+import { GroupStage } from './group-stage.ts';
 
 test('what the controller asks is answered by the command that status prints', async (t) => {
   const stage = await GroupStage.start();
@@ -20,7 +21,7 @@ test('what the controller asks is answered by the command that status prints', a
 
   const { out } = await stage.command('status');
   const command = /understudy (accept-data-of b .*)$/m.exec(out)?.[1] ?? '';
-  const ended = await runCommandLine(command.split(' '));
+  const ended = await runCommand(command.split(' '));
   assert.equal(ended.code, 0, `${command}: ${ended.err}\n${out}`);
   const { currentPrimary } = await stage.untilStatus('the answer to be taken', (status) =>
     status.conditions?.every(({ reason }) => reason !== 'SplitBrainUndecided'),

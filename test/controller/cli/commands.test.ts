@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import type { Ended } from './group-stage.ts';
-import { GroupStage, runCommandLine } from './group-stage.ts';
+import { type Ended, runCommand } from '../../support/controller/controller-process.ts';
+import { GroupStage } from './group-stage.ts';
 
 /** The last line of stdout, which is the one document of --json. */
 function documentOf({ out }: Ended): Record<string, unknown> {
@@ -48,8 +48,8 @@ test('a running controller carries out what the commands ask for', async (t) => 
     await mkdir(dirname(copy));
     await copyFile(stage.file, copy);
     const seen = /managed by the controller at 127\.0\.0\.1:\d+, which uses another\s+file/;
-    assert.match((await runCommandLine(['--file', copy, 'plan'])).out, seen);
-    const refused = await runCommandLine(['--file', copy, 'switchover', 'b']);
+    assert.match((await runCommand(['--file', copy, 'plan'])).out, seen);
+    const refused = await runCommand(['--file', copy, 'switchover', 'b']);
     assert.equal(refused.code, 3);
     assert.match(refused.err, seen);
   });
@@ -114,7 +114,9 @@ test('a running controller carries out what the commands ask for', async (t) => 
 
   await t.test('Ctrl-C ends the command, not the switchover, and it says so', async () => {
     stage.signalController('SIGSTOP');
-    const ended = await runCommandLine(['--file', stage.file, 'switchover', 'b'], /requested in/);
+    const ended = await runCommand(['--file', stage.file, 'switchover', 'b'], {
+      interruptAt: /requested in/,
+    });
     stage.signalController('SIGCONT');
     assert.equal(ended.code, 4, ended.err);
     assert.match(ended.err, /The switchover to b continues without this command/);

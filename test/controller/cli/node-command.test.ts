@@ -7,10 +7,10 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
 import { type Arrival, newKey, say } from '../hosts/ssh/ssh-server.ts';
 import { startServer } from '../hosts/ssh/ssh-stage.ts';
-import { runCommandLine } from './group-stage.ts';
 
 /** A host whose root takes the controller's key, and a group's file that leads there. */
 async function stage(context: TestContext, installer: (arrival: Arrival) => void = installed) {
@@ -39,8 +39,7 @@ spec:
   units: [{ name: bot.service }]
 `,
   );
-  const node = (...words: readonly string[]) =>
-    runCommandLine(['--file', file('group.yaml'), 'node', ...words]);
+  const node = (...words: readonly string[]) => runCommand(['--file', file('group.yaml'), 'node', ...words]);
   return { server, file, node };
 }
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runCommandLine } from './group-stage.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 
 const goodGroup = (name: string, more = '') => `apiVersion: understudy.dev/v1alpha1
 kind: FailoverGroup
@@ -26,7 +26,7 @@ test('a bad file is told with its line, by every command, with 2', async (t) => 
   const folder = await folderWith(t, { 'bad.yaml': goodGroup('one').replace('primary: a', 'primary: c') });
   const file = join(folder, 'bad.yaml');
   for (const words of [['run'], ['status'], ['plan'], ['switchover', 'b'], ['pause'], ['validate']]) {
-    const ended = await runCommandLine(['--file', file, ...words]);
+    const ended = await runCommand(['--file', file, ...words]);
     assert.equal(ended.code, 2, words.join(' '));
     assert.match(ended.err, /bad\.yaml:5:3 spec\.primary: /);
     assert.equal(ended.out, '');
@@ -34,14 +34,14 @@ test('a bad file is told with its line, by every command, with 2', async (t) => 
 });
 
 test('what an option cannot do is told before anything starts, with 2', async () => {
-  const ended = await runCommandLine(['run', '--kubernetes', '--http-token-from', 'token']);
+  const ended = await runCommand(['run', '--kubernetes', '--http-token-from', 'token']);
   assert.equal(ended.code, 2);
   assert.match(ended.err, /--http-token-from <file>' cannot be used with option '--kubernetes/);
 });
 
 test('validate says 0 of a good file and gives one document with --json', async (t) => {
   const folder = await folderWith(t, { 'good.yaml': goodGroup('one') });
-  const ended = await runCommandLine(['validate', join(folder, 'good.yaml'), '--json']);
+  const ended = await runCommand(['validate', join(folder, 'good.yaml'), '--json']);
   assert.equal(ended.code, 0);
   assert.deepEqual(JSON.parse(ended.out), { ok: true, exitCode: 0, groups: ['one'], problems: [] });
 });
@@ -55,20 +55,20 @@ test('a typing error is bad usage, and the message suggests the right word', asy
     [['run', '--log-level', 'loud'], /debug, info/],
     [['--file', '/nowhere/group.yaml', 'status'], /does not exist/],
   ] as const) {
-    const ended = await runCommandLine(words);
+    const ended = await runCommand(words);
     assert.equal(ended.code, 2, words.join(' '));
     assert.match(ended.err + ended.out, meant);
   }
 });
 
 test('--version prints the version', async () => {
-  const { code, out } = await runCommandLine(['--version']);
+  const { code, out } = await runCommand(['--version']);
   assert.equal(code, 0);
   assert.match(out, /^\d+\.\d+\.\d+\n$/);
 });
 
 test('the exit codes are in the help', async () => {
-  const { code, out } = await runCommandLine(['--help']);
+  const { code, out } = await runCommand(['--help']);
   assert.equal(code, 0);
   for (const line of [/0 {2}done/, /1 {2}failed/, /2 {2}bad usage/, /3 {2}refused/, /4 {2}still running/])
     assert.match(out, line);
@@ -76,12 +76,12 @@ test('the exit codes are in the help', async () => {
 
 test('in a folder of several groups one must be named', async (t) => {
   const folder = await folderWith(t, { 'one.yaml': goodGroup('one'), 'two.yaml': goodGroup('two') });
-  const which = await runCommandLine(['--file', folder, 'status']);
+  const which = await runCommand(['--file', folder, 'status']);
   assert.equal(which.code, 2);
   assert.match(which.err, /--group: one, two/);
-  const wrong = await runCommandLine(['--file', folder, '--group', 'twoo', 'status']);
+  const wrong = await runCommand(['--file', folder, '--group', 'twoo', 'status']);
   assert.match(wrong.err, /Did you mean two\?/);
-  const found = await runCommandLine(['--file', folder, '--group', 'two', 'status']);
+  const found = await runCommand(['--file', folder, '--group', 'two', 'status']);
   assert.equal(found.code, 1);
   assert.match(found.out, /^two /);
 });
@@ -98,7 +98,7 @@ test('a key for SSH that cannot be had, or is none, is told by its field and nev
     [join(folder, 'notAKey'), /spec\.ssh\.privateKeyFrom \(.*notAKey\) holds no private key/],
   ] as const) {
     const groups = await folderWith(t, { 'ssh.yaml': group(key) });
-    const ended = await runCommandLine(['--file', join(groups, 'ssh.yaml'), 'status']);
+    const ended = await runCommand(['--file', join(groups, 'ssh.yaml'), 'status']);
     assert.equal(ended.code, 2);
     assert.match(ended.err, why);
     assert.doesNotMatch(ended.err, /geheim/);
@@ -117,7 +117,7 @@ test('a password that cannot be read is reported by its field, never by its valu
     ['env.yaml', /UNDERSTUDY_TEST_NO_SUCH is not set/],
     ['secret.yaml', /Kubernetes cluster only/],
   ] as const) {
-    const ended = await runCommandLine(['--file', join(folder, name), 'plan']);
+    const ended = await runCommand(['--file', join(folder, name), 'plan']);
     assert.equal(ended.code, 2);
     assert.match(ended.err, why);
   }

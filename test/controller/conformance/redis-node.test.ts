@@ -1,8 +1,7 @@
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
-import { startBareRedis } from '../../support/redis/bare-redis.ts';
-import { startPair, untilLinked } from '../../support/redis/redis-pair.ts';
-import type { RedisServer } from '../../support/redis/redis-server.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 import { redisNodeConformance, type StagedServer } from './redis-node.suite.ts';
 
@@ -34,8 +33,8 @@ redisNodeConformance('real Redis', async () => {
     replica,
     inSync: () => inSync([pair.primary, pair.replica]),
     withoutConfigFile: async () => {
-      const bare = await startBareRedis();
-      stops.push(bare.stop);
+      const bare = await RedisServer.start({ password: '', mode: 'no config file' });
+      stops.push(() => bare.stop());
       const never = () => Promise.reject(new Error('not for a bare server'));
       return {
         ...primary,
@@ -104,7 +103,7 @@ async function inSync(servers: readonly RedisServer[]): Promise<void> {
   const follower = servers[roles.indexOf('slave')];
   const leader = admins[roles.indexOf('master')];
   if (follower === undefined || leader === undefined) throw new Error(`no pair: ${roles.join(', ')}`);
-  await untilLinked(follower);
+  await follower.untilLinked();
   await until('the replica to have everything', async () => {
     const pair = await Promise.all(admins.map(async (admin) => (await admin.role()) as unknown[]));
     const offsets = pair.map((role) => Number(role[0] === 'master' ? role[1] : role[4]));

@@ -3,8 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { appendFile, mkdir, rm, symlink, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
-import { GroupStage, runCommandLine } from '../cli/group-stage.ts';
+import { GroupStage } from '../cli/group-stage.ts';
 import { webhook } from './webhook.ts';
 
 async function notifyingGroup(context: TestContext) {
@@ -33,7 +34,7 @@ describe('a controller on a folder', { concurrency: 2 }, () => {
     await writeFile(path('late.yaml'), 'a: [\n');
     const names = ['dangling', 'pipe', 'huge', 'empty', 'late'].map((name) => `${name}.yaml`);
     for (const name of names) await sink.gets(new RegExp(name));
-    const { out } = await runCommandLine(['--file', stage.folder, 'status']);
+    const { out } = await runCommand(['--file', stage.folder, 'status']);
     for (const text of [stage.log, out]) {
       for (const name of names) assert.ok(text.includes(name), `${name} in ${text}`);
       assert.doesNotMatch(text, /kustomization/);

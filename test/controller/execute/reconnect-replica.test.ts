@@ -8,7 +8,7 @@ import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { acceptsConnection } from '../../../controller/redis/transport/accepts-connection.ts';
 import { info } from '../../support/redis/info.ts';
-import { startPair, untilLinked } from '../../support/redis/redis-pair.ts';
+import { startPair } from '../../support/redis/redis-pair.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 
@@ -48,7 +48,7 @@ test('only a stalled link with a sufficient backlog is closed, and it resumes wi
   const relay = await relayTo(t, primary);
   await source.config('SET', 'repl-ping-replica-period', '1');
   await copy.replicaof('127.0.0.1', relay.port);
-  await untilLinked(replica);
+  await replica.untilLinked();
   const link = async () => /^id=\d+/.exec(String(await copy.call('CLIENT', 'LIST', 'TYPE', 'master')))?.[0];
   const before = { link: await link(), fullResyncs: (await info(source, 'stats')).sync_full };
   const terms = { epoch: 1, maxLagBytes: 100_000 };

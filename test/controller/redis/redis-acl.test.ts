@@ -8,12 +8,7 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
-import {
-  type RedisPair,
-  startPair,
-  untilLinked,
-  untilNothingIsSaved,
-} from '../../support/redis/redis-pair.ts';
+import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 
@@ -153,8 +148,8 @@ describe('the ACL user of docs/redis-acl.md', () => {
       node.close();
     }
     await trial.replicaReconnects();
-    await untilLinked(trial.pair.replica);
-    await untilNothingIsSaved(trial.pair.primary);
+    await trial.pair.replica.untilLinked();
+    await trial.pair.primary.untilNothingIsSaved();
   });
 
   after(() => trial.pair.stop());
@@ -163,7 +158,7 @@ describe('the ACL user of docs/redis-acl.md', () => {
     await trial.grant(rules);
     assert.equal(await trial.askEverything(), '');
     await trial.replicaReconnects();
-    await untilLinked(trial.pair.replica);
+    await trial.pair.replica.untilLinked();
     assert.deepEqual(await trial.denied(), []);
   });
 
@@ -203,7 +198,7 @@ describe('the ACL user of docs/redis-acl.md', () => {
 
   it('is enough for a hand-over, and for what follows it', async (t) => {
     await trial.grant(rules);
-    await untilLinked(trial.pair.replica);
+    await trial.pair.replica.untilLinked();
     const group = trial.servers.map((server, index): GroupNode => {
       const redis = trial.connect(server);
       t.after(() => redis.close());
@@ -223,7 +218,7 @@ describe('the ACL user of docs/redis-acl.md', () => {
       const outcome = await executeAction(reach, action, { epoch });
       assert.equal(outcome.kind, 'done', `${action.kind}: ${inspect(outcome)}`);
     }
-    await untilLinked(trial.pair.primary);
+    await trial.pair.primary.untilLinked();
     assert.deepEqual(await trial.denied(), []);
   });
 });

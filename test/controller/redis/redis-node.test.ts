@@ -7,7 +7,6 @@ import { Secret } from '../../../controller/ports/secret.ts';
 import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { FaultProxy } from '../../support/network/fault-proxy.ts';
-import { startBareRedis } from '../../support/redis/bare-redis.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
@@ -142,7 +141,7 @@ test('a user that may not do something is unauthorised, and told what it lacks',
 });
 
 test('a password that the server does not ask for is unauthorised; none where one is asked for, too', async (t) => {
-  const bare = await startBareRedis();
+  const bare = await RedisServer.start({ password: '', mode: 'no config file' });
   t.after(() => bare.stop());
   const needless = await node(t, { ...bare.endpoint, password: 'needless-one' }).observe();
   assert.deepEqual(needless, {
@@ -158,7 +157,11 @@ test('a password that the server does not ask for is unauthorised; none where on
 });
 
 test('a server that repeats the password in its error does not bring it into the view', async (t) => {
-  const bare = await startBareRedis(['rename-command AUTH ""']);
+  const bare = await RedisServer.start({
+    password: '',
+    mode: 'no config file',
+    config: ['rename-command AUTH ""'],
+  });
   t.after(() => bare.stop());
   const view = await node(t, { ...bare.endpoint, password: 'much-too-secret' }).observe();
   assert.ok(view.state === 'unusable');

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { printed } from '../../../reconcilers/facts/advice.ts';
 import { installNode } from '../../../reconcilers/facts/operator-command.ts';
-import { runCommandLine } from '../../controller/cli/group-stage.ts';
 import { say } from '../../controller/hosts/ssh/ssh-server.ts';
 import { startServer } from '../../controller/hosts/ssh/ssh-stage.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { ApiServer } from './api-server.ts';
 import { OwnGroup } from './own-group.ts';
 
@@ -23,7 +23,7 @@ test('the commands that a message names work on a group in a cluster', async () 
   await group.patch(`${group.path}/status`, { status });
   const run = async (...words: string[]) => {
     const where = ['--namespace', namespace, '--group', 'pair', '--kubeconfig', server.kubeconfig];
-    const { code, err } = await runCommandLine([...words, ...where]);
+    const { code, err } = await runCommand([...words, ...where]);
     assert.equal(code, 0, `${words}: ${err}`);
     const { metadata, spec } = await group.access.call({ method: 'GET', path: group.path });
     return { annotations: metadata.annotations, spec: spec as { primary: string; paused: boolean } };
@@ -38,7 +38,7 @@ test('the commands that a message names work on a group in a cluster', async () 
   // The request for b was met before a failover: it takes a failback to have it again.
   const { annotations, spec } = await run('switchover', 'b');
   assert.deepEqual([spec.primary, annotations], ['b', { ...accepted, ...said('failback', '7') }]);
-  const { code, err } = await runCommandLine(['resume', '-n', 'nowhere', '--kubeconfig', server.kubeconfig]);
+  const { code, err } = await runCommand(['resume', '-n', 'nowhere', '--kubeconfig', server.kubeconfig]);
   assert.deepEqual([code, err], [2, 'The namespace nowhere has no failovergroup.\n']);
 });
 
@@ -71,7 +71,7 @@ test('node install, as messages print it in a cluster, takes the group and its k
   await group.patch(group.path, { spec });
   const command = printed(installNode({ commandOptions: `--namespace ${namespace} --group pair` }, 'a'));
   const words = command.split(' ').slice(1);
-  const { code, out, err } = await runCommandLine([...words, '--kubeconfig', server.kubeconfig]);
+  const { code, out, err } = await runCommand([...words, '--kubeconfig', server.kubeconfig]);
   assert.equal(code, 0, err);
   assert.match(out, /^done so\n/);
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
 import type { Status } from '../../../crd/status.ts';
-import { runCommandLine } from '../../controller/cli/group-stage.ts';
 import { webhook } from '../../controller/daemon/webhook.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
 import { ApiServer } from './api-server.ts';
 import { FailoverStage, messageOf, reasonOf } from './failover-stage.ts';
@@ -43,7 +43,7 @@ describe('in a cluster', { concurrency: 3 }, () => {
       (status) => reasonOf(status, 'Ready') === 'SpecInvalid',
     );
     const run = (...words: string[]) =>
-      runCommandLine([...words, '--namespace', stage.namespace, '--kubeconfig', server.kubeconfig]);
+      runCommand([...words, '--namespace', stage.namespace, '--kubeconfig', server.kubeconfig]);
     assert.equal((await run('undrain', 'b')).code, 0);
     const shown = await run('status');
     assert.equal(shown.code, 1);

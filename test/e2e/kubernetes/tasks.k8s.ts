@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
-import { runCommandLine } from '../../controller/cli/group-stage.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { ApiServer } from './api-server.ts';
 import { FailoverStage } from './failover-stage.ts';
 
@@ -38,7 +38,7 @@ test('the leader runs backup, notify test and doctor, which reports a space afte
 
   const where = ['--namespace', stage.namespace, '--kubeconfig', server.kubeconfig, '--json'];
   const run = async (...words: readonly string[]) => {
-    const { out, err } = await runCommandLine([...words, ...where]);
+    const { out, err } = await runCommand([...words, ...where]);
     assert.equal(JSON.parse(out).runBy, 'controller', out + err);
     return out;
   };

@@ -3,8 +3,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { freePort } from '../../support/redis/free-port.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RealGroup } from './real-group.ts';
-import type { RealNode } from './real-node.ts';
 
 /** Sends one command and collects the raw replies. */
 function send(t: TestContext, port: number, command: string): { text: string; isClosed: boolean } {
@@ -21,7 +21,7 @@ function send(t: TestContext, port: number, command: string): { text: string; is
   return client;
 }
 
-async function repliesToBlocked(t: TestContext, group: RealGroup, node: RealNode, demote: () => unknown) {
+async function repliesToBlocked(t: TestContext, group: RealGroup, node: RedisServer, demote: () => unknown) {
   const clients = ['BRPOP jobs 0', 'XREAD BLOCK 0 STREAMS events $'].map((line) => send(t, node.port, line));
   await group.until('both clients to block', async () => (await node.info('blocked_clients')) === '2');
   await demote();

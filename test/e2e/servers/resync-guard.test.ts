@@ -4,10 +4,10 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
+import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
-import type { RealNode } from './real-node.ts';
 
-const configOf = (node: RealNode) => readFile(node.configFile, 'utf8');
+const configOf = (node: RedisServer) => readFile(node.configFile, 'utf8');
 const enabledUser = /^user understudy-replica-\S+ on /m;
 
 const skip =
@@ -27,19 +27,19 @@ async function guardedGroup(t: TestContext, options: GroupOptions = {}) {
   return group;
 }
 
-async function restartEmpty(node: RealNode, args: string[] = []) {
+async function restartEmpty(node: RedisServer, args: string[] = []) {
   await node.kill();
   await rm(join(node.directory, 'dump.rdb'), { force: true });
   await node.start(args);
 }
 
-async function assertRefused(group: RealGroup, replica: RealNode) {
+async function assertRefused(group: RealGroup, replica: RedisServer) {
   replica.log = '';
   await group.until('the replica to be refused', () => replica.log.includes('WRONGPASS'));
   assert.equal(await replica.keys(), 200);
 }
 
-async function assertPreserved(group: RealGroup, { name }: RealNode) {
+async function assertPreserved(group: RealGroup, { name }: RedisServer) {
   const copy = await group.until('a snapshot', ({ preserved }) =>
     preserved?.find(({ node }) => node === name),
   );

@@ -14,6 +14,9 @@ export const mainFile: string = join(checkout, 'controller/main.ts');
 /** The shell script that operators run. It sets Node's flags and the compile cache. */
 export const shippedCommand: string = join(checkout, 'deploy/understudy');
 
+/** Caches compiled code where the shipped command does. Compiling is most of what a start costs. */
+export const compileCache: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: join(checkout, '.cache/node-compile') };
+
 export interface LaunchOptions {
   /** What runs in place of `node controller/main.ts`: `[shippedCommand]`, an installed command, another entry point. */
   readonly command?: readonly string[];
@@ -51,7 +54,7 @@ export class ControllerProcess {
     const argv = [...(options.command ?? [process.execPath, mainFile]), ...args];
     const [program = '', ...rest] = options.wrap?.(argv) ?? argv;
     const file = options.logFile === undefined ? undefined : openSync(options.logFile, 'a');
-    const env = { ...process.env, ...options.env };
+    const env = { ...(options.command === undefined && compileCache), ...process.env, ...options.env };
     this.child = spawn(program, rest, { stdio: ['ignore', 'pipe', 'pipe'], env, ...options.spawn });
     reapOnExit(this.child);
     const { stdout, stderr } = this.child;

@@ -3,7 +3,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { test } from 'node:test';
 import { connectAdmin } from '../../../controller/demo/admin-connection.ts';
 import { info } from './info.ts';
-import { startPair, untilLinked } from './redis-pair.ts';
+import { startPair } from './redis-pair.ts';
 import { RedisServer } from './redis-server.ts';
 
 test('a server asks for its password, which stands only in a private config file', async (t) => {
@@ -56,7 +56,7 @@ test('a pair is in sync when it is handed out and links again after a restart', 
   assert.equal(await admin.wait(1, 5_000), 1);
   assert.equal((await info(admin, 'replication')).connected_slaves, '1');
   await pair.replica.restart();
-  await untilLinked(pair.replica);
+  await pair.replica.untilLinked();
 });
 
 test('a server that cannot start says why', async () => {

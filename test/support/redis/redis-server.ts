@@ -1,98 +1,229 @@
+import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Redis } from 'ioredis';
-import type { RedisAddress } from '../../../controller/demo/admin-connection.ts';
-import { type ConfigLines, RedisProcess } from './redis-process.ts';
+import { closeAdmin, connectAdmin, type RedisAddress } from '../../../controller/demo/admin-connection.ts';
+import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { freePort } from './free-port.ts';
+import { info } from './info.ts';
+import { redisBinary } from './redis-binary.ts';
+import { until } from './until.ts';
 
 export interface RedisServerOptions {
-  /** requirepass and masterauth; random when absent. Both nodes of a pair need the same one. */
-  password?: string;
-  appendonly?: boolean;
+  /** Its name in a group. */
+  readonly name?: string;
+  /** Holds its data and config file; absent: a temporary folder. */
+  readonly directory?: string;
+  /** requirepass and masterauth; random when absent, none when ''. */
+  readonly password?: string;
+  readonly appendonly?: boolean;
   /** Redis's `save` setting; absent or '' means no snapshots. */
-  save?: string;
-  replicaOf?: RedisAddress;
-  /** Any other setting of redis.conf. */
-  settings?: Readonly<Record<string, string>>;
+  readonly save?: string;
+  readonly replicaOf?: RedisAddress;
+  /** Any other settings of redis.conf, by name or as lines. */
+  readonly settings?: Readonly<Record<string, string>>;
+  readonly config?: readonly string[];
+  /** `no config file`: Redis reads its settings from stdin, so CONFIG REWRITE fails. */
+  readonly mode?: 'sentinel' | 'no config file';
 }
 
-/** A real redis-server with a password, for tests and benches. */
+/** A real redis-server on 127.0.0.1. Its port, folder and config file survive its restarts. */
 export class RedisServer {
-  readonly password: string;
-  readonly #process: RedisProcess;
+  readonly host = '127.0.0.1';
+  readonly name: string;
+  readonly port: number;
+  readonly directory: string;
+  /** What the test logs in with. */
+  password: string;
+  /** The output of every process so far. */
+  log = '';
+  readonly #mode: RedisServerOptions['mode'];
+  readonly #connections = new Set<Redis>();
+  #child: ChildProcess | undefined;
 
-  private constructor(process: RedisProcess, password: string) {
-    this.#process = process;
-    this.password = password;
+  private constructor(port: number, directory: string, options: RedisServerOptions) {
+    this.name = options.name ?? `redis-server on ${port}`;
+    this.port = port;
+    this.directory = directory;
+    this.password = options.password ?? randomBytes(16).toString('hex');
+    this.#mode = options.mode;
   }
 
-  /** Starts a server and resolves when it answers. */
+  /** Writes the folder and the config file. Nothing runs yet. */
+  static async prepare(options: RedisServerOptions = {}): Promise<RedisServer> {
+    const directory = options.directory ?? (await mkdtemp(join(tmpdir(), 'understudy-redis-')));
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    const server = new RedisServer(await freePort(), directory, options);
+    await writeFile(server.configFile, configOf(server, options), { mode: 0o600 });
+    return server;
+  }
+
   static async start(options: RedisServerOptions = {}): Promise<RedisServer> {
-    const password = options.password ?? randomBytes(16).toString('hex');
-    const server = new RedisServer(await RedisProcess.prepare(configOf(options, password)), password);
+    const server = await RedisServer.prepare(options);
     try {
-      await server.#process.launch(password);
+      await server.start();
       return server;
     } catch (error) {
       await server.stop();
-      // Another test took the port between our look at it and the start.
-      if (String(error).includes('Address already in use')) return RedisServer.start(options);
+      // Another test took the port after we found it free.
+      if (server.log.includes('Address already in use')) return RedisServer.start(options);
       throw error;
     }
   }
 
-  get host(): string {
-    return this.#process.host;
-  }
-
-  get port(): number {
-    return this.#process.port;
-  }
-
+  /** Of the running process, if this object started it. */
   get pid(): number | undefined {
-    return this.#process.pid;
-  }
-
-  get directory(): string {
-    return this.#process.directory;
+    return this.#child?.pid;
   }
 
   get configFile(): string {
-    return this.#process.configFile;
+    return join(this.directory, 'redis.conf');
+  }
+
+  get endpoint(): { host: string; port: number } {
+    return { host: this.host, port: this.port };
   }
 
   get address(): Required<RedisAddress> {
-    return { host: this.host, port: this.port, password: this.password };
+    return { ...this.endpoint, password: this.password };
+  }
+
+  /** The file that new writes are appended to. Since Redis 7.0 it is in a subfolder. */
+  async appendOnlyFile(): Promise<string> {
+    const names = await readdir(this.directory, { recursive: true });
+    return join(this.directory, names.find((name) => name.endsWith('.aof')) ?? '');
+  }
+
+  /** Starts the process and returns at once. */
+  spawn(args: readonly string[] = [], binary: string = redisBinary()): ChildProcess {
+    if (this.#child !== undefined) throw new Error(`${this.name} is already running`);
+    const source = this.#mode === 'no config file' ? '-' : this.configFile;
+    const child = spawn(binary, [source, ...(this.#mode === 'sentinel' ? ['--sentinel'] : []), ...args]);
+    reapOnExit(child);
+    this.#child = child;
+    if (source === '-') void readFile(this.configFile).then((config) => child.stdin.end(config));
+    else child.stdin.end();
+    const output = [child.stdout, child.stderr] as Socket[];
+    for (const stream of output)
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        this.log += text;
+      });
+    child.once('exit', () => {
+      this.#child = undefined;
+      // A background save may outlive the server, and must not keep the test alive.
+      for (const stream of output) stream.unref();
+    });
+    return child;
+  }
+
+  /** Starts the process and waits until it has loaded its data. Throws with its log if it exits first. */
+  async start(args?: readonly string[], binary?: string): Promise<void> {
+    const exited = new AbortController();
+    this.spawn(args, binary).once('close', () => exited.abort());
+    closeAdmin(await this.#connect(exited.signal));
+  }
+
+  /** Starts it again, after a clean shutdown if it is still running. */
+  async restart(): Promise<void> {
+    await this.kill('SIGTERM');
+    await this.start();
+  }
+
+  /** Sends the signal and waits for the exit, except for SIGSTOP and SIGCONT. */
+  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
+    const child = this.#child;
+    if (child === undefined) return;
+    child.kill(signal);
+    if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') await once(child, 'exit');
+  }
+
+  /** Closes the connections, kills the process and removes its folder. */
+  async stop(): Promise<void> {
+    for (const connection of this.#connections) closeAdmin(connection);
+    await this.kill();
+    await rm(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
 
   /** A new connection; stop() closes it if the caller has not. */
-  admin(): Promise<Redis> {
-    return this.#process.connect(this.password);
+  async admin(): Promise<Redis> {
+    const connection = await this.#connect();
+    this.#connections.add(connection);
+    connection.once('end', () => this.#connections.delete(connection));
+    return connection;
   }
 
-  /** Sends the signal; resolves when the process is gone, or at once for SIGSTOP and SIGCONT. */
-  kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    return this.#process.kill(signal);
+  /** Opens a connection for this one use, since the controller disconnects clients. */
+  async withClient<T>(use: (client: Redis) => Promise<T>): Promise<T> {
+    const client = await this.#connect();
+    return use(client).finally(() => closeAdmin(client));
   }
 
-  /** Starts it again on the same port, folder and config file, ending it cleanly first if it still runs. */
-  async restart(): Promise<void> {
-    await this.#process.kill('SIGTERM');
-    await this.#process.launch(this.password);
+  call(command: string, ...args: readonly (string | number)[]): Promise<unknown> {
+    return this.withClient((client) => client.call(command, ...args));
   }
 
-  /** Ends it and removes its folder. */
-  stop(): Promise<void> {
-    return this.#process.stop();
+  /** One field of INFO. */
+  async info(field: string): Promise<string | undefined> {
+    const read = () => this.withClient((client) => info(client, 'default'));
+    // A demotion may close the first connection.
+    return (await read().catch(read))[field];
+  }
+
+  async keys(): Promise<number> {
+    return Number(await this.call('DBSIZE'));
+  }
+
+  /** Writes `PREFIX:0` and so on, and waits until that many replicas have confirmed them. */
+  async fill(count: number, { prefix = 'key', replicas = 1 } = {}): Promise<void> {
+    const confirmed = await this.withClient(async (client) => {
+      await Promise.all(Array.from({ length: count }, (_, at) => client.set(`${prefix}:${at}`, 'value')));
+      return client.wait(replicas, 30_000);
+    });
+    if (confirmed < replicas)
+      throw new Error(`only ${confirmed} of ${replicas} replicas confirmed the writes`);
+  }
+
+  /** Waits until it is a replica whose link is up. */
+  untilLinked(): Promise<void> {
+    return this.#untilInfo('replication', { master_link_status: 'up', master_sync_in_progress: '0' });
+  }
+
+  /** The child that fed a replica exits a moment after the link is up, and no save can begin before that. */
+  untilNothingIsSaved(): Promise<void> {
+    return this.#untilInfo('persistence', { rdb_bgsave_in_progress: '0' });
+  }
+
+  async #untilInfo(section: string, fields: Readonly<Record<string, string>>): Promise<void> {
+    await this.withClient((client) =>
+      until(`${JSON.stringify(fields)} at ${this.name}`, async () => {
+        const seen = await info(client, section);
+        return Object.entries(fields).every(([field, value]) => seen[field] === value);
+      }),
+    );
+  }
+
+  #connect(signal?: AbortSignal): Promise<Redis> {
+    return connectAdmin(this.address, signal && { signal }).catch((cause: unknown) => {
+      const tail = this.log.split('\n').slice(-20).join('\n');
+      throw new Error(`${this.name} ${signal?.aborted ? 'exited' : 'is unreachable'}:\n${tail}`, { cause });
+    });
   }
 }
 
-function configOf(options: RedisServerOptions, password: string): ConfigLines {
-  const { replicaOf } = options;
+function configOf({ host, port, directory, password }: RedisServer, options: RedisServerOptions): string {
+  const { mode, save, appendonly, replicaOf, settings = {}, config = [] } = options;
   return [
-    ['requirepass', password],
-    ['masterauth', password],
-    ['appendonly', options.appendonly ? 'yes' : 'no'],
-    ['save', options.save || '""'],
-    ...(replicaOf ? [['replicaof', `${replicaOf.host} ${replicaOf.port}`] as const] : []),
-    ...Object.entries(options.settings ?? {}),
-  ];
+    ...[`bind ${host}`, `port ${port}`, `dir ${directory}`],
+    ...(password === '' ? [] : [`requirepass ${password}`, `masterauth ${password}`]),
+    ...(mode === 'sentinel' ? [] : [`save ${save || '""'}`]),
+    ...(appendonly ? ['appendonly yes'] : []),
+    ...(replicaOf ? [`replicaof ${replicaOf.host} ${replicaOf.port}`] : []),
+    ...Object.entries(settings).map(([name, value]) => `${name} ${value}`),
+    ...config,
+    '',
+  ].join('\n');
 }

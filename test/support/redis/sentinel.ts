@@ -1,6 +1,5 @@
 import type { Redis } from 'ioredis';
-import { type ConfigLines, RedisProcess } from './redis-process.ts';
-import type { RedisServer } from './redis-server.ts';
+import { RedisServer } from './redis-server.ts';
 import { until } from './until.ts';
 
 export interface SentinelOptions {
@@ -17,7 +16,7 @@ export interface SentinelOptions {
 /** Sentinels that watch one primary under the name `name`. */
 export class SentinelGroup {
   readonly name = 'bench';
-  readonly #processes: RedisProcess[] = [];
+  readonly #processes: RedisServer[] = [];
 
   /** Starts them; resolves when each knows all others and a replica it could promote. */
   static async start(options: SentinelOptions): Promise<SentinelGroup> {
@@ -25,9 +24,8 @@ export class SentinelGroup {
     const count = options.count ?? 3;
     const config = sentinelConfig(group.name, options);
     for (let made = 0; made < count; made += 1) {
-      group.#processes.push(await RedisProcess.prepare(config, ['--sentinel']));
+      group.#processes.push(await RedisServer.start({ password: '', mode: 'sentinel', config }));
     }
-    await Promise.all(group.#processes.map((process) => process.launch()));
     await Promise.all(group.#processes.map((_, index) => group.#untilReady(index, count - 1)));
     return group;
   }
@@ -44,7 +42,7 @@ export class SentinelGroup {
   admin(index = 0): Promise<Redis> {
     const process = this.#processes[index];
     if (process === undefined) throw new Error(`no Sentinel ${index}`);
-    return process.connect();
+    return process.admin();
   }
 
   async stop(): Promise<void> {
@@ -66,14 +64,14 @@ export class SentinelGroup {
   }
 }
 
-function sentinelConfig(name: string, options: SentinelOptions): ConfigLines {
+function sentinelConfig(name: string, options: SentinelOptions): string[] {
   const { primary, count = 3 } = options;
   const quorum = options.quorum ?? Math.floor(count / 2) + 1;
   return [
-    ['sentinel', `monitor ${name} ${primary.host} ${primary.port} ${quorum}`],
-    ['sentinel', `auth-pass ${name} ${primary.password}`],
-    ['sentinel', `down-after-milliseconds ${name} ${options.downAfterMs}`],
-    ['sentinel', `failover-timeout ${name} ${options.failoverTimeoutMs ?? 10_000}`],
+    `sentinel monitor ${name} ${primary.host} ${primary.port} ${quorum}`,
+    `sentinel auth-pass ${name} ${primary.password}`,
+    `sentinel down-after-milliseconds ${name} ${options.downAfterMs}`,
+    `sentinel failover-timeout ${name} ${options.failoverTimeoutMs ?? 10_000}`,
   ];
 }
 

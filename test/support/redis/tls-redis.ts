@@ -1,5 +1,4 @@
 import { freePort } from './free-port.ts';
-import { untilLinked } from './redis-pair.ts';
 import { RedisServer } from './redis-server.ts';
 import type { Certificate, TlsAuthority } from './tls-authority.ts';
 
@@ -35,6 +34,6 @@ export async function startTlsRedis(options: TlsRedisOptions): Promise<TlsRedis>
       replicaOf: { host: primary.server.host, port: primary.tlsPort },
     }),
   });
-  if (primary !== undefined) await untilLinked(server);
+  if (primary !== undefined) await server.untilLinked();
   return { server, tlsPort };
 }
