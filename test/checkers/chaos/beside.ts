@@ -38,6 +38,7 @@ const awakening: ReadonlySet<Fault['kind']> = new Set([
   'promoted by hand',
   'redis killed',
   'redis stopped',
+  'power loss',
   'primary dies alone',
   'redis loads slowly',
   'standby maintenance',

@@ -1,6 +1,5 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readBotRuns } from '../../../controller/demo/bot-record.ts';
 import type { ChaosStage } from './chaos-stage.ts';
 import { type EndView, leaderOf } from './end-state.ts';
 import type { History, KeptData } from './history.ts';
@@ -29,7 +28,7 @@ export async function historyOf(
     probes: keeper.probes,
     copies,
     untold: await untoldCopies(stage, copies, missing),
-    botRuns: readBotRuns(stage.records),
+    botRuns: stage.botRuns(),
     faults: done,
     spoilt: done.flatMap(({ spoiltAt: at, node, from }) =>
       at === undefined || node === undefined ? [] : [{ node, from, at }],
@@ -47,12 +46,12 @@ async function untoldCopies(
 ): Promise<KeptData[]> {
   const untold: KeptData[] = [];
   for (const node of stage.nodes) {
-    const folder = join(stage.units(node), 'preserved');
-    for (const name of await readdir(folder).catch(() => [])) {
+    const folder = stage.preserved(node);
+    for (const name of await readdir(stage.fileOf(node, folder)).catch(() => [])) {
       const path = join(folder, name);
-      if (!name.endsWith('.rdb') || told.some((copy) => copy.path === path)) continue;
+      if (!name.endsWith('.rdb') || told.some((copy) => copy.node === node && copy.path === path)) continue;
       // One that its maker did not live to finish is none.
-      const holds = await keysHeld([...missing], path).catch(() => new Set<string>());
+      const holds = await keysHeld([...missing], stage.fileOf(node, path)).catch(() => new Set<string>());
       untold.push({ node, path, epoch: Number(/epoch(\d+)/.exec(name)?.[1] ?? 0), holds });
     }
   }

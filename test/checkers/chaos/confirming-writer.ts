@@ -9,7 +9,7 @@ const waitMs = 500;
 /** A writer that follows each write with WAIT 1, and logs whether a replica confirmed it. */
 export async function writeConfirmed(
   writer: number,
-  { file, nodes, password, restMs }: WriterOrder,
+  { file, nodes, restMs }: WriterOrder,
   stop: AbortSignal,
 ): Promise<void> {
   const log = new WriteLog(file);
@@ -31,14 +31,14 @@ export async function writeConfirmed(
     }
   };
   while (!stop.aborted)
-    for (const { name, host, port } of nodes) {
+    for (const { name, ...address } of nodes) {
       const once = {
         lazyConnect: true,
         retryStrategy: () => null,
         enableReadyCheck: false,
         enableOfflineQueue: false,
       };
-      const client = new Redis({ host, port, password, connectTimeout: 500, commandTimeout: 1_000, ...once });
+      const client = new Redis({ ...address, connectTimeout: 500, commandTimeout: 1_000, ...once });
       client.on('error', () => {});
       await writeTo(client, name).catch(() => delay(20));
       client.disconnect();

@@ -1,7 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { readBotRuns } from '../../../controller/demo/bot-record.ts';
 import { missingKeys } from '../../../controller/demo/missing-keys.ts';
-import { processesOf } from '../../../controller/demo/own-processes.ts';
 import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
 import { bots, type ChaosStage } from './chaos-stage.ts';
 import { type EndView, leaderOf, type NodeEnd } from './end-state.ts';
@@ -24,11 +22,9 @@ export async function viewTheEnd(
   for (const { name, info } of infos) {
     const last = await stage.admin(name, (admin) => admin.get('chaos:end')).catch(() => null);
     const missing = new Set(await missingKeys(keys, stage.address(name)).catch(() => keys));
-    nodes.push({ name, port: stage.doorPort(name), info, hasLast: last === mark, missing });
+    nodes.push({ name, port: stage.publicPort(name), info, hasLast: last === mark, missing });
   }
-  const living = processesOf(stage.folder);
-  const botRuns = readBotRuns(stage.records).filter(({ pid }) => living.includes(pid));
-  return { nodes, bots, botRuns, acked, now: monotonicMs(), stopped };
+  return { nodes, bots, botRuns: stage.livingBots(), acked, now: monotonicMs(), stopped };
 }
 
 /** Writes something to the primary that no replica can have had before, and waits for them to have it. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type PlannedFault, plannedFaults } from './fault-plan.ts';
+import { localOnly, plannedLabFaults } from './lab-plan.ts';
 
 function some(seed: number): PlannedFault[] {
   const plan = plannedFaults(seed);
@@ -23,4 +24,13 @@ test('ten minutes hold well over a hundred faults, of every kind', () => {
     assert.ok(within.length >= 130, `${within.length} faults`);
     assert.equal(new Set(faults.map(({ fault }) => fault.kind)).size, 30);
   }
+});
+
+test("a lab run plays the seed's plan after its opening, with a power loss for each fault that needs local nodes", () => {
+  const drawn = some(7);
+  const plan = plannedLabFaults(7);
+  const onLab = Array.from({ length: 5 + drawn.length }, () => plan.next().value).slice(5);
+  for (const [index, planned] of drawn.entries())
+    if (localOnly.includes(planned.fault.kind)) assert.equal(onLab[index]?.fault.kind, 'power loss');
+    else assert.deepEqual(onLab[index], planned);
 });

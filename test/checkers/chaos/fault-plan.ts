@@ -21,6 +21,8 @@ export type Fault =
       readonly with: Comeback;
     }
   | { readonly kind: 'redis stopped'; readonly victim: Victim; readonly downMs: number }
+  /** Only on the lab. */
+  | { readonly kind: 'power loss'; readonly victim: Victim; readonly downMs: number }
   | { readonly kind: 'redis hangs'; readonly victim: Victim; readonly forMs: number }
   | { readonly kind: 'cut from the controller'; readonly victim: Victim; readonly forMs: number }
   | { readonly kind: 'cut from the other nodes'; readonly victim: Victim; readonly forMs: number }

@@ -1,12 +1,10 @@
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { livingProcess } from '../../../controller/hosts/local/process-stat.ts';
-import { stopUnit } from '../../../controller/hosts/local/unit-control.ts';
-import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
-import { readRecord } from '../../../controller/hosts/local/unit-record.ts';
-import { bots, type ChaosStage, controllerName, redisUnit } from './chaos-stage.ts';
+import { bots, type ChaosStage, controllerName, redisUnit, stageAs } from './chaos-stage.ts';
 import type { Comeback } from './fault-plan.ts';
+import { LabStage } from './lab-stage.ts';
+import { LocalStage } from './local-stage.ts';
 
 /** How a server comes back that was killed. */
 interface Return {
@@ -18,7 +16,7 @@ interface Return {
 
 /** SIGKILLs the server of the node, and brings it back after a while with what is left of its data. */
 export async function killRedis(stage: ChaosStage, node: string, terms: Return): Promise<void> {
-  const pid = pidOf(stage, node, redisUnit);
+  const pid = stage.pidOf(node, redisUnit);
   signal(pid, 'SIGKILL');
   await bringBack(stage, node, terms);
   demandStruck(pid);
@@ -29,7 +27,7 @@ async function bringBack(
   node: string,
   { downMs, comeback, spoilt }: Return,
 ): Promise<void> {
-  while (pidOf(stage, node, redisUnit) !== undefined) await delay(1);
+  while (stage.pidOf(node, redisUnit) !== undefined) await delay(1);
   if (comeback !== 'all its data') {
     await spoil(stage, node, comeback);
     spoilt();
@@ -39,18 +37,31 @@ async function bringBack(
   if (comeback === 'an old snapshot' && !stage.isVolatile(node)) await keepAppending(stage, node);
 }
 
+/** The host boots again after a while, and systemd starts its Redis. */
+export async function losePower(
+  stage: ChaosStage,
+  node: string,
+  { downMs, spoilt }: Omit<Return, 'comeback'>,
+): Promise<void> {
+  const lab = stageAs(stage, LabStage);
+  await lab.powerOff(node);
+  if (stage.isVolatile(node)) spoilt();
+  await delay(downMs);
+  await lab.powerOn(node);
+}
+
 /** Cleanly, as a package upgrade does. */
 export async function stopRedis(stage: ChaosStage, node: string, downMs: number): Promise<void> {
-  const pid = pidOf(stage, node, redisUnit);
+  const pid = stage.pidOf(node, redisUnit);
   // What hangs does not stop, and is killed at last.
-  await stopUnit(stage.units(node), redisUnit);
+  await stage.stopRedis(node);
   await delay(downMs);
   await stage.startRedis(node);
   demandStruck(pid);
 }
 
 export async function hangRedis(stage: ChaosStage, node: string, forMs: number): Promise<void> {
-  const pid = pidOf(stage, node, redisUnit);
+  const pid = stage.pidOf(node, redisUnit);
   demandStruck(pid);
   signal(pid, 'SIGSTOP');
   await delay(forMs);
@@ -96,9 +107,9 @@ export async function disturb(
 ): Promise<void> {
   const bad = terms.delayMs === undefined ? { cut: true } : { delayMs: terms.delayMs };
   const good = terms.delayMs === undefined ? { cut: false } : { delayMs: 0 };
-  for (const [door, source] of ways(stage, node, terms.ways)) stage.weather(door, source, bad);
+  for (const [door, source] of ways(stage, node, terms.ways)) await stage.weather(door, source, bad);
   await delay(terms.forMs);
-  for (const [door, source] of ways(stage, node, terms.ways)) stage.weather(door, source, good);
+  for (const [door, source] of ways(stage, node, terms.ways)) await stage.weather(door, source, good);
 }
 
 function ways(
@@ -121,13 +132,13 @@ export async function dieAlone(
   node: string,
   terms: Return & { readonly aloneMs: number },
 ): Promise<void> {
-  for (const [door, source] of ways(stage, node, 'nodes')) stage.weather(door, source, { cut: true });
+  for (const [door, source] of ways(stage, node, 'nodes')) await stage.weather(door, source, { cut: true });
   await delay(terms.aloneMs);
-  const pid = pidOf(stage, node, redisUnit);
+  const pid = stage.pidOf(node, redisUnit);
   signal(pid, 'SIGKILL');
   for (const [door, source] of ways(stage, node, 'nodes')) {
-    stage.drop(door, source);
-    stage.weather(door, source, { cut: false });
+    stageAs(stage, LocalStage).drop(door, source);
+    await stage.weather(door, source, { cut: false });
   }
   await bringBack(stage, node, terms);
   demandStruck(pid);
@@ -136,7 +147,7 @@ export async function dieAlone(
 /** SIGKILLs the bot wherever it runs. */
 export function killBot(stage: ChaosStage, bot: number): void {
   const unit = `${bots[bot] ?? bots[0]}.service`;
-  const pids = stage.nodes.flatMap((node) => pidOf(stage, node, unit) ?? []);
+  const pids = stage.nodes.flatMap((node) => stage.pidOf(node, unit) ?? []);
   for (const pid of pids) signal(pid, 'SIGKILL');
   demandStruck(pids[0]);
 }
@@ -146,7 +157,8 @@ export async function deafen(
   forMs: number,
   meanwhile: () => Promise<void>,
 ): Promise<void> {
-  await Promise.all(stage.nodes.map((node) => writeFile(stage.deafFile(node), '')));
+  // A host that is off cannot be written to, and has no bots.
+  await Promise.allSettled(stage.nodes.map((node) => writeFile(stage.deafFile(node), '')));
   await meanwhile();
   await delay(forMs);
   await Promise.all(stage.nodes.map((node) => rm(stage.deafFile(node), { force: true })));
@@ -163,12 +175,6 @@ export async function fillDisk(stage: ChaosStage, node: string, forMs: number): 
 
 export async function promoteByHand(stage: ChaosStage, node: string): Promise<void> {
   await stage.admin(node, (admin) => admin.call('REPLICAOF', 'NO', 'ONE'));
-}
-
-/** The main process of a unit, while it lives. */
-function pidOf(stage: ChaosStage, node: string, unit: string): number | undefined {
-  const main = readRecord(new UnitFolder(stage.units(node)).place(unit).record)?.main;
-  return main === undefined || livingProcess(main) === undefined ? undefined : main.pid;
 }
 
 /** A fault that found nobody to strike was none. */

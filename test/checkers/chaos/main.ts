@@ -1,13 +1,19 @@
 import { inspect } from 'node:util';
 import { decimalNumber, optionsOf, runChecker, wholeNumber } from '../../support/world/checker-arguments.ts';
+import { localOnly } from './lab-plan.ts';
 import { lackingOf } from './lacking.ts';
-import { runChaos } from './run-chaos.ts';
+import { nodeScriptProblems } from './node-script.ts';
+import { type ChaosResult, runChaos } from './run-chaos.ts';
 import { summaryOf } from './summary.ts';
 
-const usage = `npm run chaos -- [--minutes M] [--seed N] [--json] [--keep]
+const usage = `npm run chaos -- [--minutes M] [--seed N] [--lab] [--json] [--keep]
 Real Redis servers, bots, writers and the real controller under faults for M minutes (10); the same seed gives the
 same faults and pauses. Exit codes: 0 all held, 1 the run itself failed, 2 something happened that must not,
-3 no rest at the end, 64 these arguments make no sense, 130 interrupted.`;
+3 no rest at the end, 64 these arguments make no sense, 130 interrupted.
+--lab (root; M is 2 by default, at least 1) runs the nodes on lab hosts with the node script installed, and fails unless
+their journals show it at work (nodeScript in the JSON). The run opens with a partition that outlasts the lease, a
+switchover, a killed Redis, a killed controller and a power loss. A power loss also replaces these faults of the seed:
+${localOnly.join('; ')}.`;
 
 const tell = (line: string): void => void process.stderr.write(`${line}\n`);
 
@@ -25,6 +31,7 @@ async function main(): Promise<number> {
   const values = optionsOf({
     minutes: { type: 'string' },
     seed: { type: 'string' },
+    lab: { type: 'boolean' },
     json: { type: 'boolean' },
     keep: { type: 'boolean' },
     help: { type: 'boolean' },
@@ -35,21 +42,31 @@ async function main(): Promise<number> {
   }
   const drawn = String(Date.now() % 1_000_000);
   const seed = wholeNumber('--seed', values.seed ?? drawn, { least: 0, most: 999_999_999 });
-  const minutes = decimalNumber('--minutes', values.minutes ?? '10', { least: 0.2, most: 10_000 });
+  const lab = values.lab === true;
+  const minutes = decimalNumber('--minutes', values.minutes ?? (lab ? '2' : '10'), {
+    least: lab ? 1 : 0.2,
+    most: 10_000,
+  });
+  const problemsOf = (result: ChaosResult): string[] => [
+    ...lackingOf(result, minutes),
+    ...nodeScriptProblems(result.nodeScript),
+  ];
   const interrupted = interruption();
-  const again = `npm run chaos -- --seed ${seed} --minutes ${minutes}`;
+  const again = `npm run chaos -- --seed ${seed} --minutes ${minutes}${lab ? ' --lab' : ''}`;
   tell(again);
   try {
     const result = await runChaos(
-      { seed, minutes, tell, interrupted },
-      (one) => values.keep === true || lackingOf(one, minutes).length > 0,
+      { seed, minutes, lab, tell, interrupted },
+      (one) => values.keep === true || problemsOf(one).length > 0,
     );
-    const lacking = lackingOf(result, minutes);
+    const lacking = problemsOf(result);
     const ok = lacking.length === 0;
     const summary = summaryOf(result, { seed, minutes, lacking });
     for (const line of summary.lines) tell(line);
+    const { nodeScript } = result;
+    if (nodeScript !== undefined) tell(`node script: ${inspect(nodeScript, { breakLength: 200 })}`);
     if (!ok) tell(`Everything that was recorded is in ${result.folder}. To see it again: ${again}`);
-    console.log(JSON.stringify(values.json ? summary.json : { ok }));
+    console.log(JSON.stringify(values.json ? Object.assign({}, summary.json, { nodeScript }) : { ok }));
     if (ok) return 0;
     return result.convergence.converged && result.astray.length === 0 ? 2 : 3;
   } catch (error) {

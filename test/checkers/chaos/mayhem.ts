@@ -14,6 +14,7 @@ import {
   hangRedis,
   killBot,
   killRedis,
+  losePower,
   promoteByHand,
   stopRedis,
 } from './fault-work.ts';
@@ -129,7 +130,7 @@ export class Mayhem {
   async #untilCalm(): Promise<boolean> {
     const { controller, status, stage } = this.#options;
     await Promise.all(this.#busy.values());
-    if (!controller.runs || stage.wanted.paused) return false;
+    if (controller.process === undefined || stage.wanted.paused) return false;
     return status.until(allWell(stage.nodes.length), AbortSignal.timeout(calmMs)).then(
       () => true,
       () => false,
@@ -161,6 +162,8 @@ export class Mayhem {
         return killRedis(stage, node, { downMs: fault.downMs, comeback: fault.with, spoilt });
       case 'primary dies alone':
         return dieAlone(stage, node, { ...fault, comeback: fault.with, spoilt });
+      case 'power loss':
+        return losePower(stage, node, { downMs: fault.downMs, spoilt });
       case 'redis stopped':
         return stopRedis(stage, node, fault.downMs);
       case 'redis hangs':
@@ -208,9 +211,9 @@ export class Mayhem {
         await delay(fault.downMs);
         return controller.start();
       case 'controller frozen':
-        controller.freeze();
+        controller.process?.freeze();
         await delay(fault.forMs);
-        return controller.thaw();
+        return controller.process?.thaw();
     }
   }
 
@@ -234,6 +237,7 @@ const killing: ReadonlySet<Fault['kind']> = new Set([
   'redis killed',
   'primary dies alone',
   'redis loads slowly',
+  'power loss',
 ]);
 
 function wordsOf(fault: Fault, node: string | undefined): string {

@@ -28,12 +28,16 @@ daemonize no
 set-proc-title no
 requirepass ${password}
 masterauth ${password}
-save ${isVolatile ? '3600 1' : '""'}
+${persistenceConf(isVolatile)}`;
+}
+
+export function persistenceConf(isVolatile: boolean): string {
+  return `save ${isVolatile ? '3600 1' : '""'}
 appendonly ${isVolatile ? 'no' : 'yes'}
 enable-debug-command local
 # A server that loads slowly says so all the same.
 loading-process-events-interval-bytes 1024
-# Processes are killed here, not machines: what was acknowledged is in the kernel's hands by then.
+# No fault clears the page cache, not even a power loss in the lab.
 appendfsync no
 `;
 }

@@ -3,10 +3,11 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { recordFileOf } from '../../../controller/stores/file/find-state.ts';
 import { until } from '../../support/redis/until.ts';
-import type { ChaosController } from './chaos-controller.ts';
-import { type ChaosStage, controllerName } from './chaos-stage.ts';
+import { ChaosController } from './chaos-controller.ts';
+import { type ChaosStage, controllerName, stageAs } from './chaos-stage.ts';
 import { killRedis, stopRedis } from './fault-work.ts';
 import { attachReplica } from './guest-replica.ts';
+import { LocalStage } from './local-stage.ts';
 import type { OrdinaryFault } from './ordinary-faults.ts';
 
 export interface FaultTools {
@@ -49,11 +50,11 @@ type ControllerFault = Extract<OrdinaryFault, { kind: `${'two' | 'controller'}${
 async function disturbControllers({ stage, controller, move }: FaultTools, fault: ControllerFault) {
   switch (fault.kind) {
     case 'two controllers': {
-      const second = controller.twin(stage.folder);
-      if (fault.frozen) controller.freeze();
+      const second = new ChaosController(stage, { isTwin: true });
+      if (fault.frozen) controller.process?.freeze();
       second.start();
       await delay(fault.forMs);
-      controller.thaw();
+      controller.process?.thaw();
       await delay(togetherMs);
       const deaths = [...second.deaths];
       await second.kill();
@@ -67,14 +68,15 @@ async function disturbControllers({ stage, controller, move }: FaultTools, fault
       await delay(fault.downMs);
       return controller.start();
     case 'controller killed, its orders late': {
+      const local = stageAs(stage, LocalStage);
       await move(fault.to);
       await delay(fault.afterMs);
-      for (const node of stage.nodes) stage.hold(node, controllerName);
+      for (const node of stage.nodes) local.hold(node, controllerName);
       await controller.kill();
       await delay(fault.downMs);
       controller.start();
       await delay(fault.heldMs);
-      for (const node of stage.nodes) stage.release(node, controllerName);
+      for (const node of stage.nodes) local.release(node, controllerName);
     }
   }
 }
@@ -168,7 +170,7 @@ async function keepConfig(stage: ChaosStage, node: string, forMs: number): Promi
 
 async function cutReplica(stage: ChaosStage, replica: string, forMs: number): Promise<void> {
   const primaries = stage.nodes.filter((node) => node !== replica);
-  for (const primary of primaries) stage.weather(primary, replica, { cut: true });
+  for (const primary of primaries) await stage.weather(primary, replica, { cut: true });
   await delay(forMs);
-  for (const primary of primaries) stage.weather(primary, replica, { cut: false });
+  for (const primary of primaries) await stage.weather(primary, replica, { cut: false });
 }

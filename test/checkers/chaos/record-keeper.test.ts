@@ -12,3 +12,11 @@ test('a new primary that restarts with less leaves a second record under its epo
   keeper.note({ history: [restart, failover] });
   assert.deepEqual([...keeper.transitions.values()], [failover, restart]);
 });
+
+test("a watchdog's stop of the programs is in the status history, but is no change of primary", () => {
+  const keeper = new RecordKeeper({} as ChaosStage);
+  const failover = change({ epoch: 2, start: 10_000 });
+  const stop = { ...change({ epoch: 2, start: 11_000, kind: 'Adoption' }), cause: 'StoppedByWatch' };
+  keeper.note({ history: [failover, stop] });
+  assert.deepEqual([...keeper.transitions.values()], [failover]);
+});

@@ -1,4 +1,4 @@
-import { link, mkdir } from 'node:fs/promises';
+import { copyFile, mkdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
 import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
@@ -34,6 +34,9 @@ const probedMs = 60_000;
 const probedBytes = 2_000_000;
 const batchSize = 1_000;
 
+/** Two hosts may have a snapshot at the same path. */
+const idOf = ({ node, path }: Pick<KeptCopy, 'node' | 'path'>): string => `${node} ${path}`;
+
 /** Follows what the controller says that it did, before it is forgotten. */
 export class RecordKeeper {
   /** By epoch and start: a new primary that restarts with less leaves a second record under its epoch. */
@@ -58,9 +61,10 @@ export class RecordKeeper {
     );
     for (const node of inSync) if (!this.#inSync.has(node)) this.rejoined.push({ node, at: monotonicMs() });
     this.#inSync = inSync;
-    for (const record of [...(status.history ?? [])].reverse())
+    // The history also lists a watchdog's stop of the programs, as an Adoption that changes no primary.
+    for (const record of (status.history ?? []).filter(({ cause }) => cause !== 'StoppedByWatch').reverse())
       this.transitions.set(`${record.epoch} ${record.startTime}`, record);
-    const copies = (status.preserved ?? []).filter(({ path }) => !this.copies.has(path));
+    const copies = (status.preserved ?? []).filter((copy) => !this.copies.has(idOf(copy)));
     const last = status.lastTransition;
     if (copies.length === 0 && (last === undefined || last.epoch <= this.#probedEpoch)) return;
     if (last !== undefined) this.#probedEpoch = Math.max(this.#probedEpoch, last.epoch);
@@ -77,13 +81,13 @@ export class RecordKeeper {
   }
 
   async #keep(copy: { node: string; path: string; epoch: number }): Promise<void> {
-    if (this.copies.has(copy.path)) return;
+    if (this.copies.has(idOf(copy))) return;
     const folder = join(this.#stage.folder, 'copies');
     await mkdir(folder, { recursive: true });
     const file = join(folder, `${copy.node}-${basename(copy.path)}`);
     const { node, path, epoch } = copy;
-    await link(path, file).then(
-      () => this.copies.set(path, { node, path, epoch, file }),
+    await copyFile(this.#stage.fileOf(node, path), file).then(
+      () => this.copies.set(idOf(copy), { node, path, epoch, file }),
       () => undefined,
     );
   }

@@ -1,17 +1,23 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeStatus, StatusWatch } from '../../../controller/demo/status-watch.ts';
 import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
 import { allWell } from './all-well.ts';
 import { ChaosController } from './chaos-controller.ts';
-import { ChaosStage } from './chaos-stage.ts';
+import type { ChaosStage } from './chaos-stage.ts';
 import { checkHistory, type Verdict } from './check-history.ts';
 import { historyOf, keepHistory } from './collected-history.ts';
 import { astrayAtTheEnd } from './end-state.ts';
 import { viewTheEnd } from './end-view.ts';
 import { groupTerms, plannedFaults } from './fault-plan.ts';
 import { keepSnapshot } from './fault-work.ts';
+import { plannedLabFaults } from './lab-plan.ts';
+import { LabStage } from './lab-stage.ts';
+import { LocalStage } from './local-stage.ts';
 import { type DoneFault, Mayhem } from './mayhem.ts';
+import type { NodeScriptCounts } from './node-script.ts';
 import { Operator } from './operator.ts';
 import { type Convergence, untilQuiet } from './quiet.ts';
 import { RecordKeeper } from './record-keeper.ts';
@@ -21,6 +27,8 @@ import { Writers } from './writers.ts';
 export interface ChaosOptions {
   readonly seed: number;
   readonly minutes: number;
+  /** The nodes run on lab hosts instead of local ones. */
+  readonly lab: boolean;
   readonly tell: (line: string) => void;
   readonly interrupted: AbortSignal;
 }
@@ -39,6 +47,8 @@ export interface ChaosResult {
   /** What is not as it must be at the end, as the servers and the bots themselves show it. */
   readonly astray: readonly string[];
   readonly verdict: Verdict;
+  /** Only on the lab. */
+  readonly nodeScript?: NodeScriptCounts;
 }
 
 /** All that runs, and what follows it. */
@@ -61,20 +71,22 @@ export async function runChaos(
 ): Promise<ChaosResult> {
   const began = monotonicMs();
   const wallOffsetMs = Date.now() - began;
-  const stage = await ChaosStage.raise(groupTerms(options.seed));
+  const folder = await mkdtemp(join(tmpdir(), 'understudy-chaos-'));
+  const stage = new (options.lab ? LabStage : LocalStage)(folder, groupTerms(options.seed));
   options.tell(`${stage.nodes.length} nodes in ${stage.folder}`);
   const clock = (): string => `${((monotonicMs() - began) / 1_000).toFixed(1).padStart(6)} s`;
   const status = new StatusWatch(stage.statusFile);
   const play: Play = {
     stage,
     status,
-    controller: new ChaosController(stage.groupFile, join(stage.folder, 'controller.log')),
+    controller: new ChaosController(stage),
     keeper: new RecordKeeper(stage),
     operator: new Operator(stage),
     tell: (words) => options.tell(`${clock()}  ${words}`),
   };
   let keep = true;
   try {
+    await stage.raise();
     const { mayhem, writers } = await rage(play, options);
     const convergence = await untilQuiet(stage, status);
     // Not earlier: an old status may also look finished, and then the controller moves the primary once more.
@@ -94,6 +106,7 @@ export async function runChaos(
       lastStatus,
       astray: astrayAtTheEnd(end),
       verdict: checkHistory(history),
+      ...(stage instanceof LabStage && { nodeScript: await stage.countNodeScript() }),
     };
     keep = done(result);
     if (keep) await keepHistory(stage, history);
@@ -103,14 +116,15 @@ export async function runChaos(
     play.operator.close();
     // The controller is stopped first, or it would start the others again.
     await play.controller.kill();
-    await stage.strike(keep);
+    await stage.strike();
+    if (!keep) await rm(folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
 /** Over when no fault is under way any more; the writers still write. */
 async function rage(
   play: Play,
-  { seed, minutes, interrupted }: ChaosOptions,
+  { seed, minutes, lab, interrupted }: ChaosOptions,
 ): Promise<{ mayhem: Mayhem; writers: Writers }> {
   const { stage, controller, status, tell } = play;
   follow(play);
@@ -122,7 +136,8 @@ async function rage(
   const snapshots = keepSnapshots(stage, over.signal);
   try {
     const until = monotonicMs() + minutes * 60_000;
-    await Promise.race([mayhem.rage(plannedFaults(seed), until), ended(interrupted)]);
+    const plan = lab ? plannedLabFaults(seed) : plannedFaults(seed);
+    await Promise.race([mayhem.rage(plan, until), ended(interrupted)]);
   } finally {
     over.abort();
     await mayhem.end();

@@ -8,11 +8,10 @@ import type { WriterOrder } from './writers.ts';
 const stop = new AbortController();
 
 /** Writes one key after the other and notes down each that was acknowledged, when and by whom. */
-async function write(writer: number, { file, nodes, password, restMs }: WriterOrder): Promise<void> {
+async function write(writer: number, { file, nodes, restMs }: WriterOrder): Promise<void> {
   const log = new WriteLog(file);
   const client = new EndpointClient({
     endpoints: nodes,
-    password,
     backoffMs: [2, 5, 10, 20, 50],
     connectTimeoutMs: 500,
     commandTimeoutMs: 1_000,
@@ -20,9 +19,9 @@ async function write(writer: number, { file, nodes, password, restMs }: WriterOr
   for (let seq = 0; !stop.signal.aborted; ) {
     const sent = monotonicMs();
     const outcome = await client.set(keyOf({ writer, seq }), String(seq));
-    const { port } = client.endpoint;
+    const { endpoint } = client;
     if (outcome.kind === 'acked') {
-      const node = nodes.find((one) => one.port === port)?.name ?? '';
+      const node = nodes.find((one) => one === endpoint)?.name ?? '';
       log.add({ writer, seq, sent, answered: monotonicMs(), node });
     }
     // One that may yet be done is never written again: its key would tell nothing.

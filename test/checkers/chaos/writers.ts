@@ -1,16 +1,14 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
-import type { Endpoint } from '../../../controller/demo/traffic/endpoint-client.ts';
-import type { ChaosStage } from './chaos-stage.ts';
+import type { ChaosStage, ServerAddress } from './chaos-stage.ts';
 
 /** To the writer process. The password travels here, never on a command line. */
 export interface WriterOrder {
   readonly writers: number;
   readonly restMs: number;
   readonly file: string;
-  readonly nodes: readonly (Endpoint & { readonly name: string })[];
-  readonly password: string;
+  readonly nodes: readonly (ServerAddress & { readonly name: string })[];
 }
 
 const writers = 4;
@@ -28,12 +26,8 @@ export class Writers {
   static start(stage: ChaosStage): Writers {
     const child = fork(join(import.meta.dirname, 'writer-process.ts'));
     reapOnExit(child);
-    const nodes = stage.nodes.map((name) => {
-      const { host, port } = stage.address(name);
-      return { name, host, port };
-    });
-    const { ackFile: file, password } = stage;
-    child.send({ writers, restMs, file, nodes, password } satisfies WriterOrder);
+    const nodes = stage.nodes.map((name) => ({ name, ...stage.address(name) }));
+    child.send({ writers, restMs, file: stage.ackFile, nodes } satisfies WriterOrder);
     return new Writers(child);
   }
 

@@ -113,6 +113,11 @@ export class LabNetwork {
     for (const node of redisHosts) await this.#settleIfPlugged(node);
   }
 
+  async block(from: LabNode, to: LabNode, isOn: boolean): Promise<void> {
+    const namespace = this.#paths.namespace(from.name);
+    if (existsSync(namespace)) await misaddress(namespace, 'eth0', to, isOn);
+  }
+
   /** Drops this share of the packets that arrive at the controller and at each Redis host, until the result is called. */
   async losePackets(share: number): Promise<() => Promise<void>> {
     const rule = `INPUT ! -i lo -m statistic --mode random --probability ${share} -j DROP`.split(' ');
@@ -138,21 +143,7 @@ export class LabNetwork {
     if (how === 'drop') await this.#inController(...wire, 'nomaster', 'up');
     else await this.#inController(...wire, 'master', 'br0', how === 'link' ? 'down' : 'up');
     if (how !== 'drop' && redisHosts.includes(node)) await this.#isolate(node);
-    // A silent drop without a packet filter: the controller addresses the host's frames to nobody.
-    const neighbour = ['ip', 'neighbour'];
-    if (how === 'controller')
-      await this.#inController(
-        ...neighbour,
-        'replace',
-        node.address,
-        'lladdr',
-        nobody,
-        'nud',
-        'permanent',
-        'dev',
-        'br0',
-      );
-    else await this.#tryInController(...neighbour, 'delete', node.address, 'dev', 'br0');
+    await misaddress(this.controllerNamespace, 'br0', node, how === 'controller');
   }
 
   async #isolate(node: LabNode): Promise<void> {
@@ -183,6 +174,14 @@ export class LabNetwork {
   async #tryInController(...argv: string[]): Promise<boolean> {
     return (await attempt(this.enter(argv))).code === 0;
   }
+}
+
+/** A silent drop without a packet filter: the namespace addresses the host's frames to nobody. */
+async function misaddress(namespace: string, device: string, to: LabNode, isOn: boolean): Promise<void> {
+  const neighbour = ['nsenter', `--net=${namespace}`, 'ip', 'neighbour'];
+  const entry = [to.address, 'dev', device];
+  if (isOn) await run([...neighbour, 'replace', ...entry, 'lladdr', nobody, 'nud', 'permanent']);
+  else await attempt([...neighbour, 'delete', ...entry]);
 }
 
 const port = (node: LabNode): string => `v${node.number}`;

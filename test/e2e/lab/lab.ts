@@ -188,6 +188,11 @@ export class Lab {
     await this.#network.split(false);
   }
 
+  /** Drops what one host sends to another, until that is undone or the sender boots. Does nothing while it is off. */
+  async block(from: string, to: string, isOn: boolean): Promise<void> {
+    await this.#network.block(findNode(from), findNode(to), isOn);
+  }
+
   /** Drops this share of all packets, until the result is called. Needs iptables. */
   losePackets(share: number): Promise<() => Promise<void>> {
     return this.#network.losePackets(share);
