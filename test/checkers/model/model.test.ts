@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { simAddressUnit } from '../../support/world/held-address.ts';
 import { checkWorld } from './check-world.ts';
@@ -48,15 +46,6 @@ test('after a primary has died in a planned move, the next host waits until the 
     told.filter((line) => line.startsWith('!!')),
     [],
   );
-});
-
-test('every mutant changes a text that is in the sources exactly once', () => {
-  assert.ok(mutants.length >= 15);
-  for (const { name, edits } of mutants)
-    for (const { file, find } of edits) {
-      const source = readFileSync(join(import.meta.dirname, '../../..', file), 'utf8');
-      assert.equal(source.split(find).length, 2, `${name}: ${file}: ${find}`);
-    }
 });
 
 /** The quickest of each kind; `npm run model` hunts them all. */

@@ -6,57 +6,43 @@ interface NodeBreak extends Undone {
   readonly foundAs: string;
 }
 
-const succession = '/controller/leadership/succession.ts';
-
 /** Breaks of production code that the scenarios with controllers on the nodes must find. */
 export const nodeBreaks: readonly NodeBreak[] = [
   {
     name: "programs start before an isolated primary's lease has expired",
     scenario: 'the primary is cut off from everything, and the standby takes over (leader on the standby)',
-    file: '/reconcilers/fencing/lease.ts',
-    from: 'return Math.max(0, Math.max(at, goesOnUntil(node, heardAt)) + endingMs(watchdog) - now);',
-    to: 'return 0;',
+    mutation: { 'units-end': '0' },
     foundAs: 'S1',
   },
   {
     name: "the lease stays on the standby's side of a partition",
     scenario:
       'the nodes are partitioned from each other, and the primary keeps running (leader on the standby)',
-    file: succession,
-    from: 'holdMs: 1_000,',
-    to: 'holdMs: 60_000,',
+    mutation: { 'follow-primary': '60_000' },
     foundAs: 'moved',
   },
   {
     name: "a leader leaves the standby's machine too",
     scenario: 'the database is down, and nothing stops or moves (leader on the standby)',
-    file: succession,
-    from: 'standing.own.node === primaryOf(standing) &&',
-    to: '',
+    mutation: { 'leave-primary-only': 'true' },
     foundAs: 'flapping',
   },
   {
     name: 'the election takes as long as in Kubernetes',
     scenario: "the standby's machine loses power, and no program stops (leader on the standby)",
-    file: succession,
-    from: 'leaseMs: 5_500,',
-    to: 'leaseMs: 15_000,',
+    mutation: { 'election-lease': '15_000' },
     foundAs: 'stall',
   },
   {
     name: 'a lease lasts for a minute',
     scenario: 'the database is restored, and nothing stops or moves (leader on the standby)',
-    file: succession,
-    from: 'leaseMs: 5_500,',
-    to: 'leaseMs: 60_000,',
+    mutation: { 'election-lease': '60_000' },
     foundAs: 'leaderless',
   },
   {
     name: "a node's watchdog ignores its replica",
     scenario: 'the database is down, and nothing stops or moves (leader on the primary)',
-    file: '/reconcilers/fencing/watchdog-times.ts',
-    from: 'return outlivedIt ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;',
-    to: 'return Number.NEGATIVE_INFINITY;',
+    mutation: { 'replica-patience': '-Infinity' },
     foundAs: 'downtime',
   },
 ];

@@ -12,7 +12,7 @@ export interface SeedRange {
   /** Absent: as many as there are processors. */
   readonly workers?: number;
   readonly except?: readonly string[];
-  readonly sabotage?: Pick<Break, 'file' | 'from' | 'to'>;
+  readonly sabotage?: Pick<Break, 'mutation'>;
   readonly placement?: Placement | undefined;
   readonly scenario?: string;
 }

@@ -1,5 +1,5 @@
-import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
+import { loadMutated } from '../mutation/load-mutated.ts';
 import type { Break } from './breaks.ts';
 import type { Placement } from './setting.ts';
 
@@ -9,13 +9,13 @@ export interface WorkerTerms {
   readonly except: readonly string[];
   readonly placement?: Placement | undefined;
   /** Production code as it must not be. */
-  readonly sabotage?: Pick<Break, 'file' | 'from' | 'to'> | undefined;
+  readonly sabotage?: Pick<Break, 'mutation'> | undefined;
   /** The name of a scenario whose faults replace those of the seed. */
   readonly scenario?: string | undefined;
 }
 
 const { hours, except, placement, sabotage, scenario: told } = workerData as WorkerTerms;
-if (sabotage !== undefined) breakSource(sabotage);
+if (sabotage !== undefined) loadMutated(sabotage.mutation);
 // Only now: whatever it imports is broken before it is loaded.
 const { Simulation } = await import('./simulation.ts');
 const { scenarios } = await import('./scenarios.ts');
@@ -33,16 +33,3 @@ parentPort?.on('message', (seed: number) => {
       },
     );
 });
-
-/** From here on that file is loaded with the text replaced. Throws when the text is not there exactly once. */
-function breakSource({ file, from, to }: Pick<Break, 'file' | 'from' | 'to'>): void {
-  registerHooks({
-    load(url, context, nextLoad) {
-      const loaded = nextLoad(url, context);
-      if (!url.endsWith(file)) return loaded;
-      const source = String(loaded.source);
-      if (source.split(from).length !== 2) throw new Error(`${file} does not hold this once: ${from}`);
-      return { ...loaded, source: source.replace(from, () => to) };
-    },
-  });
-}

@@ -12,13 +12,11 @@ export interface Hunt {
   readonly failure?: string;
 }
 
-const loader = join(import.meta.dirname, 'load-mutant.ts');
 const prey = join(import.meta.dirname, 'prey.ts');
 
 /** Lets the checker look at a planner with this fault built in, in a process of its own. */
 export async function huntMutant({ name, breaks }: Mutant): Promise<Hunt> {
-  const child = spawn(process.execPath, ['--import', loader, prey], {
-    env: { ...process.env, UNDERSTUDY_MUTANT: name },
+  const child = spawn(process.execPath, [prey, name], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [told, code] = await Promise.all([

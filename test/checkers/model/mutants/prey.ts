@@ -1,10 +1,12 @@
-import { checkWorld } from '../check-world.ts';
+import { loadMutated } from '../../mutation/load-mutated.ts';
 import { mutantWorld } from '../worlds.ts';
 import { mutants } from './mutants.ts';
 
-/** The process that load-mutant.ts is loaded into: prints the first violations that the checker finds. */
-const mutant = mutants.find(({ name }) => name === process.env.UNDERSTUDY_MUTANT);
-if (mutant === undefined) throw new Error(`there is no mutant ${process.env.UNDERSTUDY_MUTANT}`);
+/** Checks the mutant that the argument names, and prints the first violations. */
+const mutant = mutants.find(({ name }) => name === process.argv[2]);
+if (mutant === undefined) throw new Error(`there is no mutant ${process.argv[2]}`);
+loadMutated(mutant.mutation);
+const { checkWorld } = await import('../check-world.ts');
 const { violations } = await checkWorld({
   scope: { ...mutantWorld, ...mutant.world },
   mostStates: 150_000,
