@@ -18,10 +18,11 @@ import { rootsOf } from './roots.ts';
 import type { SmallWorld } from './worlds.ts';
 import { reducedWorlds, worlds } from './worlds.ts';
 
-const usage = `npm run model -- [--json] [--reduced] [--no-mutants] [--world 0|1] [--part WORDS] [--sample N] [--mutant WORDS] [--replay PATH]
+const usage = `npm run model -- [--json] [--reduced] [--no-mutants] [--world 0|1] [--part WORDS] [--list] [--sample N] [--mutant WORDS] [--replay PATH]
 Goes through every state of two small worlds with the production pass, and hunts mutants of it.
   --world N       one of them
   --part WORDS    the parts with these words in their names, and no mutants
+  --list          prints the number of the world and the name of each part, and checks nothing
   --sample N      follows one in N of the states that a fault or an edit leads to: a quick look over everything
   --mutant WORDS  no world, and the mutants with these words in their names
   --replay PATH   plays a path that a violation printed, or that is in a file
@@ -30,7 +31,8 @@ Exit codes: 0 no violation, 1 a violation, 64 wrong arguments.`;
 interface Asked {
   readonly json: boolean;
   readonly reduced: boolean;
-  readonly worlds: readonly SmallWorld[];
+  readonly list: boolean;
+  readonly worlds: readonly (SmallWorld & { readonly at: number })[];
   /** Absent: all, and the worlds as well. */
   readonly mutant?: string;
   readonly noMutants: boolean;
@@ -44,6 +46,7 @@ function asked(): Asked | undefined {
   const values = optionsOf({
     json: { type: 'boolean' },
     reduced: { type: 'boolean' },
+    list: { type: 'boolean' },
     'no-mutants': { type: 'boolean' },
     mutant: { type: 'string' },
     world: { type: 'string' },
@@ -61,12 +64,13 @@ function asked(): Asked | undefined {
   const named = all.flatMap((one, at) => {
     const parts = one.parts.filter(({ name }) => name.includes(part));
     const isAsked = world === undefined || at === Number(oneOf('--world', world, known));
-    return isAsked && parts.length > 0 ? [{ ...one, parts }] : [];
+    return isAsked && parts.length > 0 ? [{ ...one, parts, at }] : [];
   });
   if (named.length === 0) throw new UsageError(`--part: no name of a part has "${part}" in it`);
   return {
     json,
     reduced,
+    list: values.list === true,
     worlds: named,
     ...(mutant === undefined ? {} : { mutant }),
     noMutants: values['no-mutants'] === true || part !== '',
@@ -224,6 +228,12 @@ async function run(): Promise<number> {
   const what = asked();
   if (what === undefined) {
     console.log(usage);
+    return 0;
+  }
+  if (what.list) {
+    const parts = what.worlds.flatMap(({ at, parts }) => parts.map(({ name }) => ({ world: at, name })));
+    for (const { world, name } of parts) tell(`${world} ${name}`);
+    if (what.json) console.log(JSON.stringify({ parts }));
     return 0;
   }
   if (what.replay === undefined) return (await check(what)) ? 0 : 1;
