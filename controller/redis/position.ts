@@ -1,13 +1,10 @@
 import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
-import { contentsOfInfo, parseInfo, positionOfInfo } from './probe/info.ts';
+import { contentsOfInfo, parseInfo, positionOfInfo, positionSections } from './probe/info.ts';
 import { RedisReason, refused } from './refusals.ts';
 import { type Answer, type Command, textOf } from './transport/connection.ts';
 
 /** Sent in one round trip; Redis 6.2 accepts one section per INFO. The offset comes first, so the counts are no older. */
-export const positionQuestions: readonly Command[] = [
-  ['info', 'replication'],
-  ['info', 'keyspace'],
-];
+export const positionQuestions: readonly Command[] = positionSections.map((section) => ['info', section]);
 
 export function positionIn(answers: readonly Answer[]): Reply<ReplicationPosition> {
   const info = parseInfo(answers.map(textOf).join(''));

@@ -3,12 +3,12 @@ import { viewOfErrorReply } from '../transport/classify-fault.ts';
 import type { Answer, Command } from '../transport/connection.ts';
 import { textOf } from '../transport/connection.ts';
 import type { BesideInfo, InfoField, InfoFields } from './info.ts';
-import { parseInfo, viewOfInfo } from './info.ts';
+import { parseInfo, positionSections, viewOfInfo } from './info.ts';
 
-/** The sections of INFO that such a look asks for. The others hardly change while a server runs, or matter little for seconds. */
-const moving = ['replication', 'persistence', 'keyspace'];
-
-/** The fields of the other sections. The counters in `stats` are compared between nodes, so an old value is worse than none. */
+/**
+ * The fields outside `positionSections`, which hardly change while a server runs, or matter little for seconds.
+ * The counters in `stats` are compared between nodes, so an old value is worse than none.
+ */
 const recalled: readonly InfoField[] = [
   'redis_version',
   'valkey_version',
@@ -38,7 +38,7 @@ interface Known {
  * A look at a server that was asked everything a moment ago: the settings and the like are recalled.
  */
 export class BriefLook {
-  static readonly question: Command = ['info', ...moving];
+  static readonly question: Command = ['info', ...positionSections];
 
   #known: Known | undefined;
 

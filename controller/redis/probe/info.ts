@@ -225,6 +225,9 @@ interface Position {
   readonly offset: number;
 }
 
+/** The sections of INFO that `positionOfInfo` reads. With fewer, a probe and an action would disagree about the offset. */
+export const positionSections: readonly string[] = ['replication', 'persistence', 'keyspace'];
+
 /** A replica's own offset is what it has applied (`slave_repl_offset`). */
 export function positionOfInfo(info: InfoFields): Position | undefined {
   const wireRole = info.get('role');
