@@ -5,6 +5,7 @@ import { nodeMemory, withNodeMemory } from './facts/memory.ts';
 import { runAsked, runBegun } from './facts/programs/unit-run.ts';
 import type { Preserving } from './facts/replication/preserving.ts';
 import { failed, holdMs } from './facts/replication/preserving.ts';
+import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
 import { acceptConfig, opensToWrites, refuseConfig } from './plan/settings/redis-config.ts';
 import { isLasting } from './transition/failed-attempt.ts';
@@ -27,7 +28,7 @@ export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, de
     outcome.kind === 'done'
       ? noteDone(memory, action, outcome, endedAt)
       : noteFailed(noteNewerEpoch(memory, action, outcome), action, outcome, endedAt);
-  const noted = noteWrite(judged, action, outcome, endedAt);
+  const noted = noteRepetition(noteWrite(judged, action, outcome, endedAt), action, outcome, deed);
   return noteProgress(opensToWrites(action) ? maybeOpened(noted, action.node) : noted, action, outcome, deed);
 }
 

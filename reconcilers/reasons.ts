@@ -123,6 +123,7 @@ export const Reason = {
   PasswordWhitespace: 'PasswordWhitespace',
   NoPersistence: 'NoPersistence',
   ManualChangeUndone: 'ManualChangeUndone',
+  ActionIneffective: 'ActionIneffective',
   SplitBrain: 'SplitBrain',
   UnitHeld: 'UnitHeld',
   UnitNotWarm: 'UnitNotWarm',

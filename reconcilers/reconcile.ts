@@ -13,6 +13,7 @@ import { afterDeliveries } from './notices/deliveries.ts';
 import { withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
+import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
 import { withNewPassword } from './plan/settings/new-password.ts';
 import type { PrimaryVerdict } from './primary/decide-primary.ts';
 import { decidePrimary } from './primary/decide-primary.ts';
@@ -63,7 +64,8 @@ export function reconcile(situation: Situation): Decision {
   const verdict = restore === undefined ? decidePrimary(facts) : restoreVerdict(facts, restore);
   const group = recordVerdict(facts, verdict, nodeStatuses(facts, verdict.current));
   const plan = restore === undefined ? planFor(group, verdict) : restorePlan(group, restore);
-  const planned = { group, verdict, plan, outcome: plan.opened ?? statusAfter(group, verdict, plan) };
+  const outcome = plan.opened ?? statusAfter(group, verdict, plan);
+  const planned = { group: withRepetitions(group, plan, outcome), verdict, plan, outcome };
   return decision(situation, planned, report(situation, planned));
 }
 
@@ -83,12 +85,17 @@ function gatherFacts(situation: Situation): GroupFacts {
 const advanceRecordedWork = (facts: GroupFacts): GroupFacts =>
   recordedWork.reduce((group, step) => withStatus(group, step(group)), facts);
 
+function withRepetitions(group: GroupFacts, plan: Plan, outcome: Status): GroupFacts {
+  const memory = repetitionsAfter(group, plan, epochOf(outcome));
+  return memory === group.memory ? group : { ...group, memory };
+}
+
 function report(situation: Situation, { group, verdict, plan, outcome }: Planned): Status {
   const after = withStatus(group, outcome);
   return withNotices(situation, reportStatus(after, { verdict, plan, asked: situation.overrides }));
 }
 
-/** Adds the status write, if one is due, and the time of the next probe. */
+/** Leaves out the actions in backoff, and adds the status write, if one is due, and the time of the next probe. */
 function decision(
   situation: Situation,
   { group, verdict, plan, outcome }: Planned,
@@ -96,12 +103,13 @@ function decision(
 ): Decision {
   const isNews = isWorthWriting(situation.status, status);
   const isPutOff = isNews && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
-  const lookAgainInMs = nextLook(group, verdict, plan, isPutOff);
+  const due = withoutBackedOff(group, plan);
+  const lookAgainInMs = nextLook(group, verdict, due, isPutOff);
   // safeguard: record-first
   return {
     verdict,
     plan,
-    actions: isNews && !isPutOff ? [recording(situation.status, status), ...plan.actions] : plan.actions,
+    actions: isNews && !isPutOff ? [recording(situation.status, status), ...due.actions] : due.actions,
     epoch: epochOf(outcome),
     status,
     memory: followed(group, verdict),

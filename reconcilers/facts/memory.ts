@@ -228,12 +228,30 @@ export interface NodeMemory extends WitnessMemory {
     | undefined;
 }
 
+/** An action that succeeded a short while ago, and how often in a row. */
+export interface Repetition {
+  /** Equal for actions that do the same. */
+  readonly id: string;
+  readonly kind: string;
+  readonly node: string;
+  /** The step, if it is one of several towards a preserved snapshot. */
+  readonly step?: string;
+  readonly epoch: number;
+  /** The Redis process on its node. */
+  readonly runId?: string | undefined;
+  readonly count: number;
+  /** When (ms) it last succeeded, and when a plan last needed it. */
+  readonly doneAt: number;
+  readonly neededAt: number;
+}
+
 /** The planner's memory between two passes of one controller process. Losing it is always safe. */
 export interface Memory {
   readonly nodes: Readonly<Record<string, NodeMemory>>;
   readonly progress?: Progress;
   /** What is known of the programs' signs of life, by unit. */
   readonly heartbeats?: Readonly<Record<string, HeartbeatMemory>>;
+  readonly repetitions?: readonly Repetition[];
   /** Nodes that an action proved to be switched off. */
   readonly poweredOff: readonly string[];
 }

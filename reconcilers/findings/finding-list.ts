@@ -5,6 +5,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isCrashLooping } from '../facts/programs/crash-loop.ts';
 import type { Plan } from '../plan/plan.ts';
 import { unitsFinding } from '../plan/programs/unit-placement.ts';
+import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { wayBack } from '../primary/remedy.ts';
 import type { ConditionType } from '../reasons.ts';
@@ -35,6 +36,7 @@ const sources: readonly ((pass: Pass) => readonly Found[])[] = [
   ({ group }) => operatorRequests(group),
   ({ group }) => preservedSnapshots(group),
   ({ group, plan }) => undoneChanges(group, plan.actions),
+  ({ group }) => ineffectiveActions(group),
   ({ group, plan }) => [group.problem, plan.blocked].filter((finding) => finding !== undefined),
   ({ group }) => group.contributed ?? [],
 ];

@@ -14,6 +14,7 @@ const titles: Readonly<Record<string, string>> = {
   [Reason.CertificateExpiring]: 'A TLS certificate needs renewal',
   [Reason.NoPersistence]: 'Redis has no persistence',
   [Reason.ManualChangeUndone]: 'A manual change was undone',
+  [Reason.ActionIneffective]: 'An action of the controller has no effect',
   [Reason.DataPreserved]: 'Diverged data was preserved',
   [Reason.SettingsDiffer]: 'The nodes are configured differently',
   [Reason.ResyncGuardUnavailable]: 'The resync guard is off',

@@ -28,7 +28,10 @@ function restsOn(later: Action, failed: Action): boolean {
 }
 
 /** The rest of a plan after these actions of it failed. */
-export function withoutDependents(rest: readonly Action[], failed: readonly Action[]): Action[] {
+export function withoutDependents<Kind extends Action>(
+  rest: readonly Kind[],
+  failed: readonly Action[],
+): Kind[] {
   const dropped = [...failed];
   return rest.filter((action) => {
     const broken = dropped.some((earlier) => restsOn(action, earlier));

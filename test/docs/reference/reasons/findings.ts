@@ -24,6 +24,12 @@ export const findings: Section = {
       meaning: 'A Redis has neither snapshots nor an AOF.',
       remedy: 'Set `save` or `appendonly`. For a cache, add the reason to `spec.acknowledge`.',
     },
+    ActionIneffective: {
+      meaning:
+        'An action succeeded 10 times in a row and is still needed. The controller now repeats it with a backoff of up to 30 s. An action that protects data or stops a second copy of a program is repeated every second.',
+      remedy:
+        'Look for a script or another tool that undoes it on that node. If there is none, report a bug with the output of `understudy doctor`.',
+    },
     ManualChangeUndone: {
       meaning:
         'In the last 10 minutes the controller reverted a manual stop, start, promotion or `CONFIG SET`.',

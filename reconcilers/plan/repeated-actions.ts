@@ -1,0 +1,110 @@
+import type { Effect, Outcome } from '../action.ts';
+import { backoffMs } from '../backoff.ts';
+import { say } from '../facts/advice.ts';
+import type { GroupFacts } from '../facts/group-facts.ts';
+import type { Memory, Repetition } from '../facts/memory.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { withoutDependents } from './action-order.ts';
+import type { Plan } from './plan.ts';
+
+/** An action that succeeds this often in a row, and is still needed, has no effect. */
+const mostRepetitions = 10;
+/** An action that is not needed for this long (ms) has had its effect. */
+const lastingMs = 5_000;
+const firstBackoffMs = 1_000;
+const longestBackoffMs = 30_000;
+
+/** These can stop a second copy of a program, a second primary or a harmful resync, so their backoff does not grow. */
+const urgent: readonly Effect['kind'][] = [
+  'stopUnits',
+  'shutOut',
+  'fence',
+  'repoint',
+  'applyConfig',
+  'admitReplicas',
+];
+
+/** Offsets and replication IDs may move while the action stays the same. */
+const moving: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
+
+const identityOf = (action: Effect): string =>
+  JSON.stringify(action, (key, value: unknown) => (moving.includes(key) ? undefined : value));
+
+function described(action: Effect): Pick<Repetition, 'kind' | 'node' | 'step'> {
+  const { kind } = action;
+  if (kind === 'handOver') return { kind, node: action.to };
+  return { kind, node: action.node, ...(kind === 'preserve' ? { step: action.step } : {}) };
+}
+
+/** Counts an action that succeeded. A failure explains why the steps before it are repeated, and has the loop's backoff. */
+export function noteRepetition(
+  memory: Memory,
+  action: Effect,
+  outcome: Outcome,
+  { endedAt, epoch }: { readonly endedAt: number; readonly epoch: number },
+): Memory {
+  if (outcome.kind !== 'done') return withRepetitions(memory, []);
+  const id = identityOf(action);
+  const { repetitions = [] } = memory;
+  const before = repetitions.find((one) => one.id === id && one.epoch === epoch);
+  const others = repetitions.filter((one) => one.id !== id);
+  const count = (before?.count ?? 0) + 1;
+  const counted = { ...before, ...described(action), id, epoch, count, doneAt: endedAt, neededAt: endedAt };
+  return withRepetitions(memory, [...others, counted]);
+}
+
+function withRepetitions(
+  { repetitions: _previous, ...memory }: Memory,
+  repetitions: readonly Repetition[],
+): Memory {
+  return repetitions.length === 0 ? memory : { ...memory, repetitions };
+}
+
+/** Forgets the actions that have had their effect. A restart of Redis or a new epoch also starts the count again. */
+export function repetitionsAfter({ memory, nodes, now }: GroupFacts, plan: Plan, epoch: number): Memory {
+  if (memory.repetitions === undefined) return memory;
+  const planned = plan.actions.map(identityOf);
+  const current = memory.repetitions.flatMap((one): Repetition[] => {
+    const runId = nodes.find(({ name }) => name === one.node)?.data?.runId ?? one.runId;
+    if (one.epoch !== epoch || runId !== (one.runId ?? runId)) return [];
+    const isNeeded = planned.includes(one.id) || isStillSaving(one, plan);
+    const neededAt = isNeeded ? now : one.neededAt;
+    return now - neededAt < lastingMs ? [{ ...one, runId, neededAt }] : [];
+  });
+  return withRepetitions(memory, current);
+}
+
+/** Whether a snapshot helped shows only when it has been written and copied, which can take minutes. */
+const isStillSaving = ({ node, step }: Repetition, { notFollowing }: Plan): boolean =>
+  step === 'save' && notFollowing?.[node]?.reason === Reason.PreservingData;
+
+const ineffective = ({ repetitions = [] }: Memory): Repetition[] =>
+  repetitions.filter(({ count }) => count >= mostRepetitions);
+
+function retryAt({ kind, count, doneAt }: Repetition): number {
+  const longestMs = urgent.some((one) => one === kind) ? firstBackoffMs : longestBackoffMs;
+  return doneAt + backoffMs(count - mostRepetitions + 1, firstBackoffMs, longestMs);
+}
+
+/** The plan without the actions that are in backoff. What depends on them waits too, as if they had failed. */
+export function withoutBackedOff({ memory, now }: GroupFacts, plan: Plan): Plan {
+  const waiting = ineffective(memory).filter((one) => retryAt(one) > now);
+  if (waiting.length === 0) return plan;
+  const isWaiting = (action: Effect): boolean => waiting.some(({ id }) => id === identityOf(action));
+  const actions: Effect[] = [];
+  for (let [next, ...rest] = plan.actions; next !== undefined; [next, ...rest] = rest)
+    if (isWaiting(next)) rest = withoutDependents(rest, [next]);
+    else actions.push(next);
+  const retryInMs = Math.min(plan.retryInMs ?? longestBackoffMs, ...waiting.map((one) => retryAt(one) - now));
+  return { ...plan, actions, retryInMs };
+}
+
+export const ineffectiveActions = (group: GroupFacts): Finding[] =>
+  ineffective(group.memory)
+    .filter(({ doneAt, neededAt, count }) => neededAt > doneAt || count > mostRepetitions)
+    .map(({ kind, node }) => ({
+      reason: Reason.ActionIneffective,
+      subject: `${node}/${kind}`,
+      ...say`The action ${kind} keeps succeeding on ${node} and is still needed: it has no effect, or something undoes it. The controller now retries it with backoff. To look for the cause, run: ${understudy(group, 'doctor')}`,
+    }));
