@@ -1,6 +1,6 @@
 /**
  * A checkout that was installed by hand and is taken over by `understudy setup`, with those blocks of the guides that
- * test/e2e/shipped does not run. Needs root.
+ * `npm run test:shipped` does not run. Needs root.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

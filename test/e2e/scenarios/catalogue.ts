@@ -1,120 +1,122 @@
-import { addressKept, addressOrphaned, addressTaken } from './cases/address.ts';
-import { databaseDown, secondCopy } from './cases/bots-database.ts';
-import { brokenCommands } from './cases/broken-commands.ts';
-import { cablePulled } from './cases/cable-pulled.ts';
-import { cutOffFromBoth, cutOffFromPrimary, cutOffFromReplica } from './cases/controller-cut-off.ts';
-import { killedInFailover, killedInSwitchover } from './cases/controller-killed.ts';
-import { deadHostReturns } from './cases/dead-host-returns.ts';
-import { diskFull } from './cases/disk-full.ts';
+import * as address from './cases/address.ts';
+import * as controller from './cases/controller.ts';
+import * as data from './cases/data.ts';
 import { doctor } from './cases/doctor.ts';
-import { drill } from './cases/drill.ts';
-import { drills } from './cases/drills.ts';
-import { failback } from './cases/failback.ts';
-import { hostFrozen } from './cases/host-frozen.ts';
-import { hostsSplit } from './cases/hosts-split.ts';
-import { hungProgram } from './cases/hung-program.ts';
-import { interruptedUninstall, interruptedUpgrade } from './cases/interrupted-install.ts';
-import { lostWrites, restored } from './cases/lost-data.ts';
-import { measuredDrill } from './cases/measured-drill.ts';
-import { missingPackage } from './cases/missing-package.ts';
-import { ordinaryDays } from './cases/ordinary-days.ts';
-import { plannedSwitchover } from './cases/planned-switchover.ts';
-import { powerLossFenced, powerLossLease, powerLossUnfenced } from './cases/power-loss.ts';
-import { rebootUntold, redisUpgraded, shutdownUnwatched } from './cases/reboot-untold.ts';
-import { rebootWithFence } from './cases/reboot-with-fence.ts';
-import { redisHung } from './cases/redis-hung.ts';
-import { redisKilled } from './cases/redis-killed.ts';
-import { redisRestarted } from './cases/redis-restarted.ts';
-import { redisStopped } from './cases/redis-stopped.ts';
-import { rollingReboot } from './cases/rolling-reboot.ts';
-import { roughConditions } from './cases/rough-conditions.ts';
-import { sshdDead } from './cases/sshd-dead.ts';
-import { staleRestart } from './cases/stale-restart.ts';
-import { switchoverToCrashLoop, switchoverToLateCrash, unitCrashLoops } from './cases/unit-crash-loops.ts';
-import { unitStopsSlowly } from './cases/unit-stops-slowly.ts';
-import { ignoredGate, warmControllerKilled, warmPowerLoss, warmPrograms } from './cases/warm-programs.ts';
-import { wrongClock } from './cases/wrong-clock.ts';
-import { wrongMasterauth } from './cases/wrong-masterauth.ts';
-import type { Scenario } from './scenario.ts';
+import * as drills from './cases/drills.ts';
+import * as heartbeats from './cases/heartbeats.ts';
+import * as hosts from './cases/hosts.ts';
+import * as installer from './cases/interrupted-install.ts';
+import * as lifeCycle from './cases/life-cycle.ts';
+import * as network from './cases/network.ts';
+import * as ordinary from './cases/ordinary-days.ts';
+import * as programs from './cases/programs.ts';
+import * as reboots from './cases/reboots.ts';
+import * as redis from './cases/redis.ts';
+import * as store from './cases/two-machines.ts';
+import * as warm from './cases/warm-programs.ts';
+import type { Scenario, ShippedWay, Way } from './scenario.ts';
 
-/** Every scenario. They are begun in this order: first those that take long, so that none is waited for alone. */
-export const catalogue: readonly Scenario[] = [
-  roughConditions,
-  ...brokenCommands,
-  interruptedUninstall,
-  interruptedUpgrade,
-  ordinaryDays,
-  hungProgram,
-  missingPackage,
-  databaseDown,
-  secondCopy,
-  rebootUntold,
-  rollingReboot,
-  drills,
-  restored,
-  lostWrites,
-  doctor,
-  redisUpgraded,
-  shutdownUnwatched,
-  unitStopsSlowly,
-  killedInFailover,
-  killedInSwitchover,
-  redisKilled,
-  plannedSwitchover,
-  redisStopped,
-  failback,
-  drill,
-  measuredDrill,
-  staleRestart,
-  powerLossFenced,
-  powerLossLease,
-  powerLossUnfenced,
-  deadHostReturns,
-  rebootWithFence,
-  ...cablePulled,
-  hostsSplit,
-  cutOffFromPrimary,
-  cutOffFromReplica,
-  cutOffFromBoth,
-  redisHung,
-  redisRestarted,
-  hostFrozen,
-  sshdDead,
-  unitCrashLoops,
-  switchoverToCrashLoop,
-  switchoverToLateCrash,
-  wrongMasterauth,
-  diskFull,
-  wrongClock,
-  warmPrograms,
-  warmPowerLoss,
-  warmControllerKilled,
-  ignoredGate,
-  addressKept,
-  addressOrphaned,
-  addressTaken,
+/**
+ * `gate WAY` and `short WAY` put a case into --gate and --short on that installation, and `always` into every series.
+ * On the checkout, a `long` case needs --all, and --brief skips a `variant`.
+ */
+export type Mark = `gate ${Way}` | `short ${ShippedWay}` | 'always' | 'long' | 'variant';
+type Row = readonly [Scenario<Way>, ...Mark[]];
+
+const gate = 'gate checkout';
+/** These do not depend on the store, so the short run leaves them out on two machines. */
+const short = ['short deb', 'short helm'] as const;
+
+/** Two cases on two machines: with the leading controller on the standby, and on the primary. */
+const eitherLeader = (failure: store.Failure, marks: { standby?: Mark; primary?: Mark } = {}): Row[] =>
+  (['standby', 'primary'] as const).map((side) => [
+    store.withLeaderOn(side, failure),
+    ...(marks[side] === undefined ? [] : [marks[side]]),
+  ]);
+
+/** Every case, in the order of play. The slow ones of the checkout come first, so that no lab is left running alone. */
+export const catalogue: readonly Row[] = [
+  [controller.roughConditions, 'long'],
+  [network.brokenCommands('fail', 'exit 1'), 'long', gate],
+  [network.brokenCommands('hang', 'trap "" TERM; exec /opt/sleep 60'), 'long'],
+  [installer.interruptedUninstall, 'long'],
+  [installer.interruptedUpgrade, 'long'],
+  [ordinary.ordinaryDays],
+  [programs.missingPackage, 'long'],
+  [heartbeats.databaseDown, 'long'],
+  [heartbeats.secondCopy, 'long', gate],
+  [doctor, 'variant'],
+
+  // A shipped installation plays these as one series.
+  [lifeCycle.installation, 'always'],
+  [lifeCycle.everyFeature, 'always'],
+  [data.scheduledBackup, ...short],
+  [redis.switchover, ...short],
+  [redis.crash, ...short],
+  [hosts.powerLoss, ...short, gate],
+  ...eitherLeader(store.primaryLosesPower),
+  ...eitherLeader(store.primaryKilled),
+  ...eitherLeader(store.standbyLosesPower, { standby: 'short two-machines' }),
+  ...eitherLeader(store.partition, { standby: 'short two-machines' }),
+  ...eitherLeader(store.primaryIsolated, { primary: 'gate two-machines' }),
+  ...eitherLeader(store.standbyIsolated),
+  ...store.outages.flatMap((outage) => eitherLeader(outage)),
+  ...eitherLeader(store.databaseRestarted),
+  ...eitherLeader(store.databaseRestored, { standby: 'gate two-machines' }),
+  ...eitherLeader(store.databaseAndLeaderDown, { primary: 'gate two-machines' }),
+  ...eitherLeader(store.leaderFrozen, { standby: 'gate two-machines' }),
+  [reboots.reboot],
+  [drills.scheduledDrill],
+  [heartbeats.hungProgram, 'long'],
+  [heartbeats.hangAcrossRestart],
+  [heartbeats.hangEndedBySystemd],
+  [programs.brokenStandby],
+  [programs.deployment],
+  [lifeCycle.passwordChange, ...short, 'short two-machines'],
+  [data.restore, ...short, 'variant'],
+  [lifeCycle.rebuiltController, ...short],
+  [store.moveToFileAndBack],
+  [lifeCycle.removal, ...short],
+  [lifeCycle.upgrade, 'gate deb', 'gate helm'],
+
+  [reboots.rollingReboot],
+  [drills.drills, 'variant'],
+  [data.lostWrites, gate],
+  [reboots.redisUpgraded, 'variant'],
+  [reboots.shutdownUnwatched, 'variant'],
+  [programs.unitStopsSlowly, gate],
+  [controller.killedInFailover, 'variant', gate],
+  [controller.killedInSwitchover, gate],
+  [redis.redisStopped, 'variant'],
+  [redis.failback],
+  [redis.staleRestart, gate],
+  [hosts.powerLossLease],
+  [hosts.powerLossUnfenced, 'variant', gate],
+  [hosts.deadHostReturns, 'variant', gate],
+  [reboots.rebootWithFence, 'variant'],
+  [network.primaryUnplugged('drop')],
+  [network.primaryUnplugged('link'), 'variant'],
+  [network.replicaUnplugged('drop'), 'variant'],
+  [network.replicaUnplugged('link'), 'variant'],
+  [network.hostsSplit],
+  [controller.cutOffFromPrimary, 'variant', gate],
+  [controller.cutOffFromReplica, 'variant'],
+  [controller.cutOffFromBoth, gate],
+  [redis.redisHung, gate],
+  [redis.redisRestarted, 'variant'],
+  [hosts.hostFrozen, gate],
+  [hosts.sshdDead, 'variant'],
+  [programs.unitCrashLoops],
+  [programs.switchoverToCrashLoop],
+  [programs.switchoverToLateCrash, 'variant'],
+  [redis.wrongMasterauth],
+  [hosts.diskFull],
+  [hosts.wrongClock, gate],
+  [warm.warmPrograms, gate],
+  [warm.warmPowerLoss, gate],
+  [warm.warmControllerKilled, 'variant'],
+  [warm.ignoredGate, gate],
+  [address.addressKept],
+  [address.addressOrphaned, 'variant', gate],
+  [address.addressTaken, 'variant'],
 ];
-
-/** Much like another one of the list, or of test:hosts: --brief leaves them out. */
-export const variants: ReadonlySet<Scenario> = new Set([
-  ...cablePulled.slice(1),
-  addressOrphaned,
-  addressTaken,
-  cutOffFromPrimary,
-  cutOffFromReplica,
-  deadHostReturns,
-  doctor,
-  drill,
-  drills,
-  killedInFailover,
-  powerLossUnfenced,
-  rebootWithFence,
-  redisStopped,
-  redisUpgraded,
-  restored,
-  redisRestarted,
-  shutdownUnwatched,
-  sshdDead,
-  switchoverToLateCrash,
-  warmControllerKilled,
-]);

@@ -5,6 +5,8 @@ import { findNode, hypervisorNode } from '../lab/lab-nodes.ts';
 export const nodeNames = ['ct100', 'ct101'] as const;
 export type NodeName = (typeof nodeNames)[number];
 
+export const otherThan = (node: string): NodeName => (node === 'ct100' ? 'ct101' : 'ct100');
+
 export const groupName = 'quantshift';
 export const units = ['quantshift-equity.service', 'quantshift-crypto.service'] as const;
 export const redisUnit = 'redis-server.service';
@@ -35,31 +37,28 @@ const failover = {
   cooldownSeconds: 0,
 };
 
+/** An entry of `spec.nodes`. */
+export function nodeSpec(name: NodeName, options: GroupOptions): object {
+  const { address: host, vmid } = findNode(name);
+  const fence = {
+    ssh: { host: hypervisorNode.address, user: 'root' },
+    ...(options.isSwitchedOnAgain === true ? { powerOn: ['pct', 'start', String(vmid)] } : {}),
+    command: ['pct', 'stop', String(vmid)],
+    confirm: { command: ['pct', 'status', String(vmid)], stdout: 'status: stopped' },
+  };
+  const node = { name, redis: { host, port: 6379 }, ssh: { host, user: options.user ?? 'root' } };
+  return options.isFencedOutOfBand === true ? { ...node, fence } : node;
+}
+
 /** The group of the runbook's installation, as the design has it, in the lab. */
 export function groupDocument(lab: Lab, options: GroupOptions = {}): object {
-  const node = (name: NodeName) => {
-    const { address, vmid } = findNode(name);
-    const ssh = { host: hypervisorNode.address, user: 'root' };
-    const fence = {
-      ssh,
-      ...(options.isSwitchedOnAgain === true ? { powerOn: ['pct', 'start', String(vmid)] } : {}),
-      command: ['pct', 'stop', String(vmid)],
-      confirm: { command: ['pct', 'status', String(vmid)], stdout: 'status: stopped' },
-    };
-    return {
-      name,
-      redis: { host: address, port: 6379 },
-      ssh: { host: address, user: options.user ?? 'root' },
-      ...(options.isFencedOutOfBand === true ? { fence } : {}),
-    };
-  };
   return {
     apiVersion: 'understudy.dev/v1alpha1',
     kind: 'FailoverGroup',
     metadata: { name: groupName },
     spec: {
       primary: 'ct100',
-      nodes: nodeNames.map(node),
+      nodes: nodeNames.map((name) => nodeSpec(name, options)),
       redis: {
         auth: { passwordFrom: { file: lab.passwordFile } },
         unit: redisUnit,

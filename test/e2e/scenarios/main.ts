@@ -1,108 +1,76 @@
-import { rmSync } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
+/** `npm run test:lab` plays the catalogue on the checkout. `npm run test:shipped` passes `shipped` first. */
+import { mkdtempSync, readdirSync, rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
-import { Command } from 'commander';
-import { Lab } from '../lab/lab.ts';
-import { LabPaths } from '../lab/lab-paths.ts';
-import { catalogue, variants } from './catalogue.ts';
-import { type Played, play } from './play.ts';
-import { lineOf, table } from './report.ts';
-import type { Scenario } from './scenario.ts';
+import { join } from 'node:path';
+import { Command, Option } from 'commander';
+import type { Played } from './play.ts';
+import { table } from './report.ts';
+import { cleanUp, playAll } from './runner.ts';
+import { type ShippedWay, shippedWays, type Way } from './scenario.ts';
+import { isKnown, type Selection, select } from './selection.ts';
+import { fullTimings, shortTimings } from './shipped/timings.ts';
 
-interface Flags {
-  readonly json?: boolean;
-  readonly list?: boolean;
-  readonly only?: readonly string[];
-  readonly all?: boolean;
-  readonly brief?: boolean;
-  readonly keep?: boolean;
-  readonly jobs: string;
+interface Flags extends Selection {
+  readonly target?: readonly ShippedWay[];
+  readonly jobs?: string;
+  readonly list?: true;
+  readonly keep?: true;
+  readonly json?: true;
 }
 
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
-
-const program = new Command('test:lab')
-  .description('Plays what can go wrong on two real hosts, and checks what bots and writers saw of it.')
-  .option('--json', 'one JSON document as the last line of stdout')
-  .option('--list', 'only tell which scenarios there are')
-  .option('--only <name...>', 'only these')
-  .option('--all', 'also those that wait for minutes')
-  .option('--brief', 'without those that are much like another one')
-  .option('--keep', 'keep the logs of a scenario even when it passed')
-  .option('--jobs <number>', 'labs side by side', '2')
+const isShipped = process.argv[2] === 'shipped';
+const program = new Command(isShipped ? 'test:shipped' : 'test:lab')
+  .description('Plays faults and operations on lab hosts, and checks what the bots recorded. Needs root.')
+  .option('--list', 'list the cases and play none')
+  .option('--only <name...>', 'only these cases, after the installation')
+  .option('--gate', "the release gate's selection, with shorter waits")
+  .option('--json', 'print one JSON document as the last line of stdout')
   .showHelpAfterError();
+if (isShipped)
+  program
+    .addOption(new Option('--target <name...>', 'only these targets').choices(shippedWays))
+    .option('--short', 'shorter waits, and without --only fewer cases; needs no Git history')
+    .option('--keep', 'leave the lab UNDERSTUDY_LAB up; the next run continues with its installation');
+else
+  program
+    .option('--all', 'also the cases that wait for minutes')
+    .option('--brief', 'without the cases that are much like another one')
+    .option('--keep', 'keep the logs of a case even when it passed')
+    .option('--jobs <number>', 'labs side by side', '2');
+const flags = program.parse(process.argv.slice(isShipped ? 3 : 2), { from: 'user' }).opts<Flags>();
 
-function chosen({ only, all, brief }: Flags): readonly Scenario[] {
-  if (only === undefined)
-    return catalogue.filter(
-      (scenario) => (all === true || scenario.isLong !== true) && !(brief === true && variants.has(scenario)),
-    );
-  return only.map((name) => {
-    const found = catalogue.find((scenario) => scenario.name === name);
-    if (found === undefined)
-      return program.error(`there is no scenario '${name}'; --list tells which there are`);
-    return found;
-  });
-}
+const ways: readonly Way[] = isShipped ? shippedWays : ['checkout'];
+const chosenWays = ways.filter((way) => flags.target?.some((name) => name === way) ?? true);
+for (const name of flags.only ?? [])
+  if (!isKnown(name, ways)) program.error(`there is no case '${name}'; --list shows which there are`);
 
-/** The labs' folders: UNDERSTUDY_LAB and a number, or `scenarios` and a number beside the other labs. */
-function labFolder(number: number): string {
-  const name = `${process.env.UNDERSTUDY_LAB ?? 'scenarios'}-${number}`;
-  return isAbsolute(name) ? name : join(LabPaths.shared, name);
-}
-
-/** Plays them on so many labs side by side: most of a scenario is waiting. */
-async function playAll(scenarios: readonly Scenario[], jobs: number, folder: string): Promise<Played[]> {
-  const left = [...scenarios];
-  const played: Played[] = [];
-  const labs = Array.from(
-    { length: Math.min(jobs, left.length) },
-    (_, index) => new Lab({ folder: labFolder(index + 1), say }),
+function list(): void {
+  const cases = chosenWays.flatMap((way) =>
+    select(way, { ...flags, all: true }).map(({ name, about }) => ({ way, name, about })),
   );
-  const end = async () => {
-    await Promise.all(labs.map((lab) => lab.clean()));
-  };
-  for (const signal of ['SIGINT', 'SIGTERM'] as const)
-    process.once(signal, () => void end().finally(() => process.exit(1)));
-  try {
-    // One after the other: the first builds what all share.
-    for (const lab of labs) {
-      await lab.clean();
-      await lab.up({ hypervisor: true });
-    }
-    await Promise.all(
-      labs.map(async (lab) => {
-        for (let next = left.shift(); next !== undefined; next = left.shift()) {
-          const result = await play(lab, next, {
-            folder: join(folder, next.name),
-            keep: flags.keep === true,
-          });
-          played.push(result);
-          say(lineOf(result));
-          if (result.ok && flags.keep !== true) rmSync(join(folder, next.name), { recursive: true });
-        }
-      }),
-    );
-  } finally {
-    await end();
-  }
-  return scenarios.flatMap(({ name }) => played.filter((one) => one.name === name));
+  if (flags.json) console.log(JSON.stringify({ cases }));
+  else
+    for (const { way, name, about } of cases) console.log(`${isShipped ? `${way}: ` : ''}${name}: ${about}`);
 }
 
-program.parse();
-const flags = program.opts<Flags>();
-if (flags.list) {
-  for (const { name, about } of catalogue) process.stdout.write(`${name}: ${about}\n`);
-} else {
-  const scenarios = chosen(flags);
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-scenarios-'));
-  const results = await playAll(scenarios, Number(flags.jobs), folder);
-  const ok = results.length === scenarios.length && results.every((result) => result.ok);
-  if (ok && flags.keep !== true) rmSync(folder, { recursive: true });
-  else say(`what tells of them: ${folder}`);
-  process.stdout.write(
-    flags.json ? `${JSON.stringify({ ok, scenarios: results })}\n` : `${table(results)}\n`,
-  );
+async function run(): Promise<void> {
+  for (const signal of ['SIGINT', 'SIGTERM'])
+    process.on(signal, () => void cleanUp().then(() => process.exit(isShipped ? 130 : 1)));
+  const folder = mkdtempSync(join(tmpdir(), 'understudy-scenarios-'));
+  const timings = flags.short || flags.gate ? shortTimings : fullTimings;
+  const options = { folder, timings, keep: flags.keep === true, jobs: Number(flags.jobs ?? 1) };
+  if (!(options.jobs >= 1)) program.error('--jobs must be at least 1');
+  const targets: { name: Way; events: Played[] }[] = [];
+  for (const name of chosenWays)
+    targets.push({ name, events: await playAll(name, select(name, flags), options) });
+  if (readdirSync(folder).length === 0) rmdirSync(folder);
+  else console.error(`Logs are in ${folder}`);
+  const ok = targets.every(({ events }) => events.every((event) => event.ok));
+  if (flags.json)
+    console.log(JSON.stringify(isShipped ? { ok, targets } : { ok, scenarios: targets[0]?.events }));
+  else for (const { name, events } of targets) console.log(table(name, events));
   process.exitCode = ok ? 0 : 1;
 }
+
+if (flags.list) list();
+else await run();

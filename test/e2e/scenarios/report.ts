@@ -1,33 +1,48 @@
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import Table from 'cli-table3';
+import { describeStatus } from '../../../controller/demo/status-watch.ts';
+import { nodeNames } from './group-document.ts';
+import type { Installation } from './installation.ts';
 import type { Played } from './play.ts';
 
-/** How a scenario went, in one line, and what was wrong with it below. */
-export function lineOf({ name, ok, seconds, problems }: Played): string {
-  const head = `${ok ? 'ok    ' : 'FAILED'} ${name} (${seconds} s)`;
-  return [head, ...problems.map((problem) => `         ${problem.replaceAll('\n', '\n         ')}`)].join(
-    '\n',
-  );
+export function lineOf(way: string, { name, ok, seconds, downMs, problems }: Played): string {
+  const head = `${ok ? 'ok    ' : 'FAILED'} ${way}: ${name} (${seconds} s, down ${downMs} ms)`;
+  return [head, ...problems].join('\n').replaceAll('\n', '\n         ');
 }
 
-/** The results as a person reads them. */
-export function table(results: readonly Played[]): string {
-  const head = [
-    'scenario',
-    'ok',
-    'overlap ms',
-    'lost writes',
-    'counted bytes',
-    'units gap ms',
-    'write gap ms',
-  ];
-  const rows = new Table({ head, style: { head: [], border: [] } });
+const figures = ['overlapMs', 'lostWrites', 'countedLostBytes', 'unitsGapMs', 'writeGapMs'] as const;
+
+export function table(way: string, results: readonly Played[]): string {
+  const rows = new Table({ head: [way, 'ok', ...figures], style: { head: [], border: [] } });
   for (const one of results)
-    rows.push([
-      one.name,
-      one.ok ? 'yes' : 'NO',
-      ...[one.overlapMs, one.lostWrites, one.countedLostBytes, one.unitsGapMs, one.writeGapMs].map((value) =>
-        value.toLocaleString('en'),
-      ),
-    ]);
+    rows.push([one.name, one.ok ? 'yes' : 'NO', ...figures.map((name) => one[name].toLocaleString('en'))]);
   return rows.toString();
+}
+
+const diagnostics = [
+  'journalctl --no-pager -b',
+  'systemctl list-units --failed',
+  'tail -n 100 /var/log/redis/redis-server.log',
+];
+
+/** Saves the status and all logs. After a failure it also prints the essentials, since CI keeps no files. */
+export async function keepEvidence(stage: Installation, folder: string, result: Played): Promise<void> {
+  const { lab } = stage;
+  const status = await stage.until('there is a status', () => true).then(describeStatus, String);
+  const log = await stage.log().catch(String);
+  if (!result.ok) console.error([status, ...result.notifications, ...log.split('\n').slice(-80)].join('\n'));
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'verdict.json'), JSON.stringify(result, null, 2));
+  writeFileSync(join(folder, 'status.txt'), `${status}\n`);
+  writeFileSync(join(folder, 'controller.log'), log);
+  for (const node of nodeNames.filter((name) => lab.isOn(name))) {
+    await lab.thaw(node);
+    const file = join(folder, `${node}.txt`);
+    for (const command of diagnostics) {
+      const { stdout, stderr } = await lab.console(node, ['sh', '-c', `timeout 10 ${command}`]);
+      appendFileSync(file, `$ ${command}\n${stdout}${stderr}\n`);
+    }
+    appendFileSync(file, await lab.redis(node, 'INFO').catch(String));
+  }
 }

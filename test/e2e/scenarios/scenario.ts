@@ -1,23 +1,44 @@
 import type { Reason } from '../../../reconcilers/reasons.ts';
-import type { GroupOptions } from './group-document.ts';
+import type { GroupOptions, NodeName } from './group-document.ts';
+import type { Site } from './shipped/site.ts';
 import type { Stage } from './stage.ts';
 import type { Ending } from './verdict.ts';
 
-/** Something that goes wrong, or is asked for, on two real hosts, and how it must end. */
-export interface Scenario {
-  /** Unique; what --only takes. */
+export const shippedWays = ['deb', 'helm', 'two-machines'] as const;
+export const everyWay = ['checkout', ...shippedWays] as const;
+export type ShippedWay = (typeof shippedWays)[number];
+/** A way to install the controller. */
+export type Way = (typeof everyWay)[number];
+
+/** What a case gets besides the installation. On the checkout, ct100 is always the primary at first. */
+export interface Start {
+  readonly primary: NodeName;
+  readonly standby: NodeName;
+  /** Applies the whole verdict to a state in mid-case. */
+  readonly check: (ending: Ending) => Promise<void>;
+}
+
+/** A fault or an operation on real hosts. `W` limits `run` to what all of those installations offer. */
+export interface Scenario<W extends Way = 'checkout'> {
   readonly name: string;
-  /** One sentence. */
+  /** Its name in the results of test:shipped, if that differs. */
+  readonly shippedName?: string;
+  /** More names that --only accepts. */
+  readonly aliases?: readonly string[];
   readonly about: string;
-  /** It waits for minutes by its nature: played when it is named, and with --all. */
-  readonly isLong?: boolean;
+  /** The installations that can play it. Default: the checkout. */
+  readonly on?: readonly W[];
+  /** In a series, that case must come before this one. */
+  readonly follows?: Scenario<Way>;
+  /** Throws if a check fails. Without an ending, the group must be Ready with either node as primary. */
+  run(stage: W extends 'checkout' ? Stage : Site, start: Start): Promise<Ending> | Promise<void>;
+
+  // The rest sets up the checkout. A shipped installation has every feature on.
   readonly group?: GroupOptions;
-  /** Redis's unit is left as Debian has it: it restarts itself. Otherwise it stays down, as FailoverReady asks. */
+  /** Keeps Debian's `Restart=always` for Redis. Otherwise it stays down, as FailoverReady asks. */
   readonly redisRestartsItself?: boolean;
-  /** What FailoverReady says before anything happens; that a failover would succeed, if not told. */
+  /** The reason of FailoverReady at the start. Default: WouldSucceed. */
   readonly failoverReady?: Reason;
-  /** Done to the hosts before the controller is started. */
-  readonly before?: (stage: Stage) => Promise<void>;
-  /** Plays it, and resolves when it has settled to how it must have ended. Throws when something is not as it should be. */
-  readonly run: (stage: Stage) => Promise<Ending>;
+  /** Runs before the controller starts. */
+  readonly before?: (stage: Stage) => Promise<unknown>;
 }

@@ -3,17 +3,30 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseDocument, stringify } from 'yaml';
 import { describeStatus, StatusWatch } from '../../../controller/demo/status-watch.ts';
+import { keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
 import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
 import type { Condition, Status } from '../../../crd/status.ts';
 import type { ConditionType } from '../../../reconcilers/reasons.ts';
-import { until } from '../../support/redis/until.ts';
-import { monotonicMs } from '../lab/bot-log.ts';
-import { attempt } from '../lab/command.ts';
+import type { LineFilter, LogLine } from '../../support/controller/controller-log.ts';
+import {
+  ControllerProcess,
+  runCommand,
+  shippedCommand,
+} from '../../support/controller/controller-process.ts';
+import { type BotRecord, readBotRecords } from '../lab/bot-log.ts';
 import type { Lab } from '../lab/lab.ts';
 import { writeAddressUnit } from './address-unit.ts';
-import type { AddressRecord } from './address-verdict.ts';
-import { actionText, ControllerRun, type LogLine, launcher } from './controller-run.ts';
-import { address, type GroupOptions, groupDocument, nodeNames, redisUnit } from './group-document.ts';
+import {
+  address,
+  type GroupOptions,
+  groupDocument,
+  groupName,
+  nodeNames,
+  redisUnit,
+  units,
+} from './group-document.ts';
+import { conditionOf, Installation, leadsWith } from './installation.ts';
+import type { Ending, Observed } from './verdict.ts';
 import { WhoAnswers } from './who-answers.ts';
 
 const programs = join(import.meta.dirname, '../../../.cache/bin');
@@ -23,29 +36,35 @@ const moves = ['promote', 'handOver', 'repoint', 'fence', 'startUnits', 'stopUni
 /** Whether an action, as `actionText` has it, is one of those. */
 export const isMove = (action: string): boolean => moves.some((move) => action.startsWith(move));
 
-const writers = 3;
-const restMs = 2;
+/** `promote ct101`, with the outcome unless it is `done`. */
+function actionText({ action = '', node, outcome, reason }: LogLine): string {
+  const subject = node === undefined ? action : `${action} ${node}`;
+  return outcome === 'done' ? subject : `${subject} (${outcome}: ${reason})`;
+}
+
+/** A little more than two probes. */
+export const twoProbesMs = 2_200;
 
 /** What an understudy command said: its exit code, and the document of --json. */
 export interface CommandAnswer {
-  readonly code: number;
+  readonly code: number | null;
   readonly document: Readonly<Record<string, unknown>>;
 }
 
-/** Where one scenario plays: two hosts, a controller on a third machine, writers that follow the primary. */
-export class Stage {
-  readonly lab: Lab;
+/** The checkout's controller as a child process, with its log, and external writers that follow the primary. */
+export class Stage extends Installation {
+  readonly units: readonly string[] = units;
   /** Holds all that is looked at when a scenario has failed. */
   readonly folder: string;
   readonly #log: LogLine[] = [];
   readonly #listeners = new Set<(line: LogLine) => void>();
   readonly #watch: StatusWatch;
-  #controller: ControllerRun | undefined;
+  #controller: ControllerProcess | undefined;
   #traffic: Traffic | undefined;
   #whoAnswers: readonly WhoAnswers[] = [];
 
   constructor(lab: Lab, folder: string, options: GroupOptions = {}) {
-    this.lab = lab;
+    super(lab);
     this.folder = folder;
     mkdirSync(folder, { recursive: true });
     writeFileSync(this.groupFile, stringify(groupDocument(lab, options)));
@@ -65,10 +84,6 @@ export class Stage {
     return this.#watch.latest;
   }
 
-  get epoch(): number {
-    return this.status.epoch ?? 0;
-  }
-
   /** Everything the controllers have done so far, but for records of status. */
   get actions(): string[] {
     return this.#acted()
@@ -80,11 +95,6 @@ export class Stage {
     return this.#traffic;
   }
 
-  /** Who has answered for each of the clients' addresses so far. */
-  get addresses(): AddressRecord[] {
-    return this.#whoAnswers.map(({ record }) => record);
-  }
-
   /** Lets both hosts hold the clients' address, and records from now on who answers for it. */
   async prepareAddress(): Promise<void> {
     await Promise.all(nodeNames.map((node) => writeAddressUnit(this.lab, node)));
@@ -94,15 +104,24 @@ export class Stage {
 
   /** With these further words. */
   startController(...words: readonly string[]): void {
-    const argv = [launcher, 'run', '--file', this.groupFile, ...words];
-    this.#controller = new ControllerRun(
-      this.lab.enter(argv),
-      join(this.folder, 'controller.log'),
-      (line) => {
+    this.#controller = new ControllerProcess(['run', '--file', this.groupFile, ...words], {
+      ...this.#launch,
+      // As systemd provides it: a folder that outlives a restart.
+      env: { RUNTIME_DIRECTORY: this.folder },
+      spawn: { detached: true },
+      logFile: join(this.folder, 'controller.log'),
+      onLine: (line) => {
         this.#log.push(line);
         for (const listener of [...this.#listeners]) listener(line);
       },
-    );
+    });
+  }
+
+  /** Starts it, and waits until it has logged that. */
+  async startControllerAndWait(): Promise<void> {
+    const started = this.logged('the start', ({ msg }) => msg === 'started');
+    this.startController();
+    await started;
   }
 
   /** Its node process: what is entered and launched becomes it. */
@@ -116,19 +135,19 @@ export class Stage {
   }
 
   async stopController(): Promise<void> {
-    await this.#controller?.stop();
+    await this.#controller?.stop(5_000);
   }
 
   /** SIGKILLs the controller the moment that it logs such a line, or so much later, and resolves then. */
-  async killControllerAt(what: string, isIt: (line: LogLine) => boolean, laterMs = 0): Promise<void> {
+  async killControllerAt(what: string, isIt: LineFilter, laterMs = 0): Promise<void> {
     const controller = this.#controller;
     const kill = () => void controller?.kill();
     await this.logged(what, isIt, () => (laterMs === 0 ? kill() : setTimeout(kill, laterMs)));
-    await controller?.ended();
+    await controller?.ended;
   }
 
   /** Resolves with the next line of the log that passes; `atOnce` is called before anything else happens. */
-  logged(what: string, isIt: (line: LogLine) => boolean, atOnce?: () => void): Promise<LogLine> {
+  logged(what: string, isIt: LineFilter, atOnce?: () => void): Promise<LogLine> {
     return new Promise((resolve, reject) => {
       const impatience = setTimeout(() => {
         this.#listeners.delete(look);
@@ -151,14 +170,14 @@ export class Stage {
       endpoints: nodeNames.map((node) => ({ host: this.lab.address(node), port: 6379 })),
       password: readFileSync(this.lab.passwordFile, 'utf8'),
       behind: this.lab.enter([]),
-      writers,
-      restMs,
+      writers: 3,
+      restMs: 2,
       client: { connectTimeoutMs: 500, commandTimeoutMs: 1_000 },
     });
   }
 
   condition(type: ConditionType, status: Status = this.status): Condition | undefined {
-    return status.conditions?.find((condition) => condition.type === type);
+    return conditionOf(status, type);
   }
 
   /** Resolves with the first status that passes, the present one included. */
@@ -171,28 +190,8 @@ export class Stage {
     }
   }
 
-  /** Resolves when this node leads and all is as it should be. */
   settled(primary: string, timeoutMs = patienceMs): Promise<Status> {
-    return this.until(
-      `${primary} leads and the group is Ready`,
-      (status) =>
-        status.currentPrimary === primary &&
-        status.transition === undefined &&
-        this.condition('Ready', status)?.status === 'True',
-      timeoutMs,
-    );
-  }
-
-  /** Resolves when this node leads and the bots run there, though not all may be well: its replica may be down. */
-  tookOver(primary: string, timeoutMs = patienceMs): Promise<Status> {
-    return this.until(
-      `${primary} leads with the bots beside it`,
-      (status) =>
-        status.currentPrimary === primary &&
-        status.transition === undefined &&
-        this.condition('UnitsPlaced', status)?.status === 'True',
-      timeoutMs,
-    );
+    return this.until(`${primary} is primary and the group is Ready`, leadsWith(primary, 'Ready'), timeoutMs);
   }
 
   /** Resolves when writers outside were acknowledged so many more writes. */
@@ -207,12 +206,6 @@ export class Stage {
     if (moved.length > 0) throw new Error(`moved what had to stay: ${moved.join(', ')}`);
   }
 
-  /** Resolves when a condition is this, for this reason. */
-  said(type: ConditionType, reason: string, timeoutMs = patienceMs): Promise<Status> {
-    const isSo = (status: Status) => this.condition(type, status)?.reason === reason;
-    return this.until(`${type} says ${reason}`, isSo, timeoutMs);
-  }
-
   /** What the controllers did in the next while: where nothing may happen, there is nothing else to await. */
   async doneWithin(ms: number): Promise<string[]> {
     const before = this.#acted().length;
@@ -222,22 +215,19 @@ export class Stage {
 
   /** Runs an understudy command where the controller is, as its operator does. */
   async understudy(...words: string[]): Promise<CommandAnswer> {
-    const argv = [launcher, '--file', this.groupFile, ...words, '--json'];
-    // Backups are loaded by the server program that deploy/bootstrap.sh has brought.
-    const env = { ...process.env, PATH: [process.env.PATH, programs].join(delimiter) };
-    const { code, stdout, stderr } = await attempt(this.lab.enter(argv), { env });
+    const { code, out, err } = await runCommand(['--file', this.groupFile, ...words, '--json'], this.#launch);
     try {
-      return { code, document: JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '') };
+      return { code, document: JSON.parse(out.trimEnd().split('\n').at(-1) ?? '') };
     } catch {
-      return { code, document: { message: stderr.trim() } };
+      return { code, document: { message: err.trim() } };
     }
   }
 
-  /** As `understudy`; an exit code other than 0 is an error. */
-  async command(...words: string[]): Promise<void> {
+  async command<T>(...words: string[]): Promise<T> {
     const { code, document } = await this.understudy(...words);
     if (code !== 0)
       throw new Error(`understudy ${words.join(' ')}: exit ${code}: ${JSON.stringify(document)}`);
+    return document as T;
   }
 
   /** Edits the group's file as an editor does: a new file, renamed over the old. */
@@ -256,16 +246,6 @@ export class Stage {
     return stdout.trim();
   }
 
-  /** Resolves when a host's Redis says this of itself in INFO. */
-  async redisSays(node: string, text: string): Promise<void> {
-    await until(`Redis of ${node} says ${text}`, async () =>
-      this.lab.redis(node, 'INFO').then(
-        (info) => info.includes(text),
-        () => false,
-      ),
-    );
-  }
-
   /** Redis's unit as FailoverReady wants it: it stays down when it has crashed. */
   async keepRedisDown(): Promise<void> {
     await Promise.all(nodeNames.map((node) => this.dropIn(node, redisUnit, '[Service]\nRestart=no\n')));
@@ -273,11 +253,8 @@ export class Stage {
 
   /** `understudy node install`, for each node: the controller's login can then run nothing but the node's script. */
   async install(): Promise<void> {
-    for (const node of nodeNames) {
-      const words = ['node', 'install', '--node', node, '--identity', this.lab.privateKeyFile];
-      const { code, stderr } = await attempt(this.lab.enter([launcher, '--file', this.groupFile, ...words]));
-      if (code !== 0) throw new Error(`node install for ${node}: exit ${code}: ${stderr}`);
-    }
+    for (const node of nodeNames)
+      await this.command('node', 'install', '--node', node, '--identity', this.lab.privateKeyFile);
   }
 
   async dropIn(node: string, unit: string, text: string): Promise<void> {
@@ -288,19 +265,57 @@ export class Stage {
     );
   }
 
-  /** SIGKILLs the process of a unit. Resolves to when (`monotonicMs()`). */
-  async crash(node: string, unit: string): Promise<number> {
-    const sinceMs = monotonicMs();
-    await this.on(node, `systemctl kill --signal=KILL --kill-whom=main ${unit}`);
-    return sinceMs;
+  records(): BotRecord[] {
+    return readBotRecords(this.lab, nodeNames);
+  }
+
+  async log(): Promise<string> {
+    return readFileSync(join(this.folder, 'controller.log'), 'utf8');
+  }
+
+  async observe(_: Ending, isLast: boolean): Promise<Observed> {
+    const laterActions = await this.#untilIdle();
+    if (isLast) await this.#traffic?.stop();
+    const outside = await this.#traffic?.report();
+    const endedWatches: string[] = [];
+    for (const node of nodeNames.filter((name) => this.lab.isOn(name)))
+      if (Number(await this.on(node, `systemctl show -P NRestarts understudy-lease-${groupName}`)) > 0)
+        endedWatches.push(node);
+    return {
+      ...{ status: this.status, actions: this.actions, laterActions, endedWatches },
+      ackedOutside: [...keysOf(outside?.acked ?? [])],
+      writeGapMs: outside?.gap.gapMs ?? 0,
+      addresses: this.#whoAnswers.map(({ record }) => record),
+    };
   }
 
   /** Ends everything that this process started. */
   async close(): Promise<void> {
-    await this.#controller?.stop();
+    await this.stopController();
     await this.#traffic?.close();
     for (const one of this.#whoAnswers) one.end();
     this.#watch.close();
+  }
+
+  protected unitsRunningOn(node: string): readonly string[] {
+    return node === this.status.currentPrimary ? units : [];
+  }
+
+  /** Settings follow the roles a few probes later. Returns the moves meanwhile, or all actions if they never end. */
+  async #untilIdle(): Promise<string[]> {
+    const done: string[] = [];
+    for (let round = 0; round < 4; round += 1) {
+      const now = await this.doneWithin(twoProbesMs);
+      if (now.length === 0) return done.filter(isMove);
+      done.push(...now);
+    }
+    return done;
+  }
+
+  get #launch() {
+    // Backups are loaded by the server that deploy/bootstrap.sh has installed.
+    const env = { PATH: [process.env.PATH, programs].join(delimiter) };
+    return { command: [shippedCommand], wrap: (argv: readonly string[]) => this.lab.enter(argv), env };
   }
 
   #acted(): LogLine[] {

@@ -36,10 +36,10 @@ const facts = (over: Partial<Facts> = {}): Facts => ({
   checkedWrites: 100,
   writeGapMs: 7.04,
   actions: ['handOver ct101'],
-  laterActions: [],
   copies: [],
-  endedWatches: [],
-  addresses: [],
+  epochBefore: 1,
+  keyGrowth: 100,
+  showsSecret: false,
   ...over,
 });
 
@@ -92,6 +92,22 @@ test('a lost write is a fault where none may be lost, and where it was not count
     [true, 1, 12, []],
   );
   assert.equal(judge(facts({ lostKeys, status: counted })).ok, false);
+});
+
+test('the loss of an earlier case does not count, and only a restore may lose writes uncounted', () => {
+  const status = { ...facts().status, history: [{ ...change, ...times, lostBytes: 12 }] };
+  const after = (mayLose: true | 'uncounted') =>
+    judge(facts({ status, epochBefore: 2, lostKeys: ['w:0:1'], ending: { primary: 'ct101', mayLose } })).ok;
+  assert.deepEqual([after(true), after('uncounted')], [false, true]);
+});
+
+test('vanished keys, a rejected password and a secret in the log are reported', () => {
+  const refused = { bot: 'equity', node: 'ct100', events: parseBotEvents('1 refused WRONGPASS\n') };
+  assert.deepEqual(judge(facts({ records: [...moved, refused], keyGrowth: 0, showsSecret: true })).problems, [
+    'keys from before the case are gone',
+    'a bot could not log in',
+    'the log or a notification shows a secret',
+  ]);
 });
 
 test('the end must be as the scenario says', () => {

@@ -1,5 +1,5 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
-import { type BotRecord, overlapsOf, runsOf } from '../lab/bot-log.ts';
+import { type BotRecord, overlapMs, overlapsOf, runsOf } from '../lab/bot-log.ts';
 import { type AddressRecord, addressOverlapMs, addressProblems } from './address-verdict.ts';
 import { longestPauseMs } from './longest-pause.ts';
 
@@ -13,8 +13,10 @@ export interface Ending {
   readonly brokenBot?: string;
   /** Why Ready is not True; it must be True if not told. */
   readonly notReady?: string;
-  /** Acknowledged writes may be gone, as long as they are counted: the primary died. */
-  readonly mayLose?: boolean;
+  /** The controller was removed, so there is no status. */
+  readonly isUnmanaged?: true;
+  /** Acknowledged writes may be gone. They must be counted, except after a restore or a manual takeover. */
+  readonly mayLose?: boolean | 'uncounted';
   /** Keys that a restore removed on request, and that its backup was shown to hold. */
   readonly backedUp?: ReadonlySet<string>;
   /** Diverged data was set aside, and can be loaded. */
@@ -23,30 +25,40 @@ export interface Ending {
   readonly stoodStillMs?: Readonly<Record<string, number>>;
 }
 
-/** What was seen of a scenario from outside once it was over. */
-export interface Facts {
+/** What an installation reports of itself. Only the checkout has the optional parts. */
+export interface Observed {
+  readonly status: Status;
+  /** The keys of the acknowledged writes of external writers, and their longest downtime. */
+  readonly ackedOutside?: readonly string[];
+  readonly writeGapMs?: number;
+  /** All that the controllers did. */
+  readonly actions?: readonly string[];
+  /** What was moved, or repeated without end, after the case was over. */
+  readonly laterActions?: readonly string[];
+  /** Hosts on which the watchdog exited by itself. */
+  readonly endedWatches?: readonly string[];
+  /** Who answered for each virtual IP. */
+  readonly addresses?: readonly AddressRecord[];
+}
+
+/** What was seen of a case from outside. */
+export interface Facts extends Observed {
   readonly ending: Ending;
   readonly records: readonly BotRecord[];
   /** When the bots' records were read (`monotonicMs()`). */
   readonly atMs: number;
-  readonly status: Status;
+  /** Changes of primary up to this epoch belong to earlier cases. */
+  readonly epochBefore: number | undefined;
   /** What each Redis that answers says of itself. */
   readonly roles: Readonly<Record<string, 'primary' | 'replica'>>;
-  /** Acknowledged writes, of bots and of outside writers, that the primary does not hold. */
+  /** Acknowledged writes, of bots and of external writers, that the primary does not hold. */
   readonly lostKeys: readonly string[];
   readonly checkedWrites: number;
-  /** The longest time in which no writer outside was acknowledged. */
-  readonly writeGapMs: number;
-  /** All that the controllers did. */
-  readonly actions: readonly string[];
-  /** What was moved, or done without end, after the scenario said that it was over: there must be nothing. */
-  readonly laterActions: readonly string[];
-  /** The copies that were set aside: whether Redis can load them, and how many keys they hold. */
+  /** How many more keys the primary has than were replicated before the case. */
+  readonly keyGrowth: number;
+  /** The preserved snapshots, with their number of keys if Redis can load them. */
   readonly copies: readonly { readonly path: string; readonly keys: number | undefined }[];
-  /** Hosts on which the dead-man watch ended by itself. */
-  readonly endedWatches: readonly string[];
-  /** Who answered for each of the clients' addresses. */
-  readonly addresses: readonly AddressRecord[];
+  readonly showsSecret: boolean;
 }
 
 export interface Verdict {
@@ -67,49 +79,73 @@ const silentMs = 500;
 
 /** Compares what was seen with the rules that always hold, and with the end that the scenario expects. */
 export function judge(facts: Facts): Verdict {
-  const overlaps = overlapsOf(facts.records);
-  const countedLostBytes = countedBytes(facts.status);
+  const { ending, status, records, addresses = [], endedWatches = [], laterActions = [] } = facts;
+  const changes = changesOf(status, facts.epochBefore);
+  const isRefused = records.some(({ events }) =>
+    events.some(({ detail }) => /WRONGPASS|NOAUTH/.test(detail)),
+  );
   const problems = [
-    ...overlaps.map(
-      ({ bot, nodes, fromMs, toMs }) =>
-        `${bot} ran on ${nodes.join(' and ')} at once for ${ms(toMs - fromMs)}`,
-    ),
-    ...lossProblems(facts, countedLostBytes),
+    ...overlapProblems(records),
+    ...lossProblems(facts, countedBytes(changes)),
     ...endProblems(facts),
     ...botProblems(facts),
     ...copyProblems(facts),
-    ...facts.addresses.flatMap((record) =>
-      addressProblems(record, facts.ending.primary, changesOf(facts.status)),
-    ),
-    ...facts.endedWatches.map((node) => `the watch on ${node} ended by itself`),
+    ...addresses.flatMap((record) => addressProblems(record, ending.primary, changes)),
+    ...endedWatches.map((node) => `the watch on ${node} ended by itself`),
     ...(facts.checkedWrites === 0 ? ['no write was ever acknowledged: nothing was tried'] : []),
-    ...(facts.laterActions.length > 0
-      ? [`went on when all had settled: ${facts.laterActions.join(', ')}`]
-      : []),
+    ...(facts.keyGrowth > 0 ? [] : ['keys from before the case are gone']),
+    ...(isRefused ? ['a bot could not log in'] : []),
+    ...(facts.showsSecret ? ['the log or a notification shows a secret'] : []),
+    ...(laterActions.length > 0 ? [`went on when all had settled: ${laterActions.join(', ')}`] : []),
   ];
   return {
-    ok: problems.length === 0,
-    overlapMs: round(overlaps.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0)),
+    ...verdictOf(problems, records, facts, changes),
     lostWrites: facts.lostKeys.length,
-    countedLostBytes,
-    unitsGapMs: round(longestPauseMs(facts.records, 'tick')),
-    writeGapMs: round(facts.writeGapMs),
-    addressOverlapMs: Math.max(0, ...facts.addresses.map(addressOverlapMs)),
-    actions: facts.actions,
-    problems,
-    ...(facts.ending.stoodStillMs === undefined ? {} : { stoodStillMs: facts.ending.stoodStillMs }),
+    ...(ending.stoodStillMs === undefined ? {} : { stoodStillMs: ending.stoodStillMs }),
   };
 }
 
-/** Every change of primary on record. */
-const changesOf = ({ history = [], lastTransition }: Status): readonly TransitionRecord[] =>
-  history.length > 0 || lastTransition === undefined ? history : [lastTransition];
+/** The verdict on a case that threw. Only overlaps can still be checked. */
+export function aborted(problem: string, records: readonly BotRecord[], observed: Observed): Verdict {
+  return verdictOf([problem, ...overlapProblems(records)], records, observed, changesOf(observed.status));
+}
 
-const countedBytes = (status: Status): number =>
-  changesOf(status).reduce((sum, { lostBytes = 0 }) => sum + lostBytes, 0);
+function verdictOf(
+  problems: readonly string[],
+  records: readonly BotRecord[],
+  { writeGapMs = 0, addresses = [], actions = [] }: Observed,
+  changes: readonly TransitionRecord[],
+): Verdict {
+  return {
+    ok: problems.length === 0,
+    overlapMs: round(overlapMs(records)),
+    lostWrites: 0,
+    countedLostBytes: countedBytes(changes),
+    unitsGapMs: round(longestPauseMs(records, 'tick')),
+    writeGapMs: round(writeGapMs),
+    addressOverlapMs: Math.max(0, ...addresses.map(addressOverlapMs)),
+    actions,
+    problems,
+  };
+}
+
+/** Every change of primary on record after that epoch. */
+export function changesOf({ history = [], lastTransition }: Status, after = 0): readonly TransitionRecord[] {
+  const all = history.length > 0 || lastTransition === undefined ? history : [lastTransition];
+  return all.filter(({ epoch }) => epoch > after);
+}
+
+const countedBytes = (changes: readonly TransitionRecord[]): number =>
+  changes.reduce((sum, { lostBytes = 0 }) => sum + lostBytes, 0);
+
+const overlapProblems = (records: readonly BotRecord[]): string[] =>
+  overlapsOf(records).map(
+    ({ bot, nodes, fromMs, toMs }) =>
+      `${bot} ran on ${nodes.join(' and ')} at once for ${round(toMs - fromMs)} ms`,
+  );
 
 function lossProblems({ ending, lostKeys }: Facts, countedLostBytes: number): string[] {
-  if (lostKeys.length === 0) return [];
+  if (lostKeys.length === 0 || ending.mayLose === 'uncounted') return [];
   const sample = lostKeys.slice(0, 3).join(', ');
   const lost = `${lostKeys.length} acknowledged writes were lost (${sample} …)`;
   if (ending.mayLose !== true) return [lost];
@@ -120,7 +156,7 @@ function endProblems({ ending, status, roles }: Facts): string[] {
   const problems: string[] = [];
   const say = (isWrong: boolean, text: string) => void (isWrong && problems.push(text));
   say(
-    status.currentPrimary !== ending.primary,
+    !ending.isUnmanaged && status.currentPrimary !== ending.primary,
     `${status.currentPrimary} leads instead of ${ending.primary}`,
   );
   const primaries = Object.keys(roles).filter((node) => roles[node] === 'primary');
@@ -128,6 +164,7 @@ function endProblems({ ending, status, roles }: Facts): string[] {
     primaries.join() !== ending.primary,
     `of the Redis servers, ${primaries.join(' and ') || 'none'} is a primary instead of ${ending.primary}`,
   );
+  if (ending.isUnmanaged) return problems;
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
   const said = `Ready=${ready?.status} ${ready?.reason}: ${ready?.message}`;
   if (ending.notReady === undefined) {
@@ -159,4 +196,3 @@ function copyProblems({ ending, copies }: Facts): string[] {
 }
 
 const round = (value: number): number => Math.round(value * 10) / 10;
-const ms = (value: number): string => `${round(value)} ms`;

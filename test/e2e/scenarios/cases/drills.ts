@@ -1,28 +1,10 @@
 import assert from 'node:assert/strict';
-import type { DrillKind } from '../../../../crd/spec/drill-spec.ts';
 import { drillKinds } from '../../../../crd/spec/drill-spec.ts';
-import type { Scenario } from '../scenario.ts';
-import type { Stage } from '../stage.ts';
+import { type Scenario, type ShippedWay, shippedWays } from '../scenario.ts';
+import { dailyIn } from '../shipped/features.ts';
 
-/** What `understudy drill` said of one. */
-export interface Drilled {
-  readonly kind: DrillKind;
-  readonly seconds: number;
-  readonly clientGapSeconds: number;
-  readonly writes: number;
-  readonly lostWrites: number;
-}
-
-export async function drill(stage: Stage, kind: DrillKind): Promise<Drilled> {
-  await stage.said('FailoverReady', 'WouldSucceed');
-  const { code, document } = await stage.understudy('drill', kind, '--yes');
-  assert.equal(code, 0, JSON.stringify(document));
-  const told = document.drill as Drilled & { steps: readonly { seconds: number }[] };
-  assert.ok(told.writes > 50, JSON.stringify(document));
-  await stage.settled('ct100');
-  const { clientGapSeconds, writes, lostWrites, steps } = told;
-  const seconds = Math.round(steps.reduce((sum, step) => sum + step.seconds, 0) * 10) / 10;
-  return { kind, seconds, clientGapSeconds, writes, lostWrites };
+interface Drilled {
+  readonly drill: { readonly clientGapSeconds: number; readonly writes: number; readonly lostWrites: number };
 }
 
 export const drills: Scenario = {
@@ -38,10 +20,30 @@ export const drills: Scenario = {
   run: async (stage) => {
     const stoodStillMs: Record<string, number> = {};
     for (const kind of drillKinds) {
-      const { lostWrites, clientGapSeconds } = await drill(stage, kind);
-      if (kind === 'switchover') assert.equal(lostWrites, 0);
-      stoodStillMs[kind] = Math.round(clientGapSeconds * 1000);
+      await stage.said('FailoverReady', 'WouldSucceed');
+      const { drill } = await stage.command<Drilled>('drill', kind, '--yes');
+      assert.ok(drill.writes > 50, JSON.stringify(drill));
+      await stage.settled('ct100');
+      if (kind === 'switchover') assert.equal(drill.lostWrites, 0);
+      stoodStillMs[kind] = Math.round(drill.clientGapSeconds * 1000);
     }
     return { primary: 'ct100', mayLose: true, stoodStillMs };
+  },
+};
+
+export const scheduledDrill: Scenario<ShippedWay> = {
+  name: 'scheduled drill',
+  about: 'A drill runs by its schedule and passes.',
+  on: shippedWays,
+  async run(site, { primary }) {
+    const since = Date.now();
+    await site.target.editSpec({ drill: { schedule: dailyIn(10) } });
+    const { drills } = await site.until(
+      'the drill is over',
+      (status) => Date.parse(status.drills?.last?.startTime ?? '') > since,
+      240_000,
+    );
+    assert.equal(drills?.last?.outcome, 'Passed', JSON.stringify(drills));
+    await site.settled(primary);
   },
 };

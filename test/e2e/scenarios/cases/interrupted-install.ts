@@ -1,19 +1,17 @@
 import { until } from '../../../support/redis/until.ts';
 import { groupName, nodeNames, units } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
-import type { Stage } from '../stage.ts';
+import { type Stage, twoProbesMs } from '../stage.ts';
 import { installInSteps } from '../stepped-installer.ts';
 import { waitsOn } from './warm-programs.ts';
 
-/** Two probes of the controller. */
-const actMs = 2_200;
 /** Repeated warm-ups back off for up to a minute. */
 const warmUpMs = 90_000;
 const script = '/usr/local/lib/understudy/understudy-node';
 
 async function switchOverAndBack(stage: Stage): Promise<void> {
   for (const node of ['ct101', 'ct100']) {
-    await stage.doneWithin(actMs);
+    await stage.doneWithin(twoProbesMs);
     await stage.command('switchover', node);
     await stage.settled(node);
   }
@@ -23,7 +21,6 @@ export const interruptedUpgrade: Scenario = {
   name: 'interrupted-upgrade',
   about:
     'node install brings a new script and gates, and is killed after each step; the controller switches over in every state.',
-  isLong: true,
   group: { user: 'understudy' },
   before: async (stage) => {
     await stage.install();
@@ -50,7 +47,6 @@ export const interruptedUninstall: Scenario = {
   name: 'interrupted-uninstall',
   about:
     'A warm standby is uninstalled, installed and made cold, killed after each step, while the controller wants its programs warm.',
-  isLong: true,
   group: { user: 'understudy', unit: { standby: 'Warm' } },
   before: (stage) => stage.install(),
   run: async (stage) => {
@@ -67,7 +63,7 @@ export const interruptedUninstall: Scenario = {
         `the primary lost its watchdog beside a running controller: ${JSON.stringify(document)}`,
       );
     const afterStep = async (): Promise<void> => {
-      await stage.doneWithin(actMs);
+      await stage.doneWithin(twoProbesMs);
       // As a deployment would.
       await stage.on('ct101', `systemctl daemon-reload; systemctl try-restart ${units.join(' ')} || :`);
     };

@@ -2,11 +2,49 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { until } from '../../../support/redis/until.ts';
-import { nodeNames, redisUnit, units } from '../group-document.ts';
-import { type OrdinaryStep, takeStep } from '../ordinary-step.ts';
+import { monotonicMs } from '../../lab/bot-log.ts';
+import { type NodeName, nodeNames, redisUnit, units } from '../group-document.ts';
+import { longestPauseMs } from '../longest-pause.ts';
 import type { Scenario } from '../scenario.ts';
-import type { Stage } from '../stage.ts';
-import { freeSmallDisk, saves, smallDisk } from './disk-full.ts';
+import { isMove, type Stage, twoProbesMs } from '../stage.ts';
+import { fillStandbyDisk, smallDisk } from './hosts.ts';
+
+/** Something that people do on an ordinary day. */
+interface OrdinaryStep {
+  readonly what: string;
+  /** It restarts the programs, or moves them, by its nature. */
+  readonly movesPrograms?: boolean;
+  readonly act: (stage: Stage) => Promise<unknown>;
+}
+
+/** A sign of life is due every 5 ms: the last one before the step is among these. */
+const overlapMs = 1_000;
+
+/** Takes the step, and waits until all is well by itself. How long (ms) a program stood still meanwhile. */
+async function takeStep(stage: Stage, step: OrdinaryStep, primary: NodeName): Promise<number> {
+  const sinceMs = monotonicMs();
+  const before = stage.actions.length;
+  await step.act(stage);
+  // Status may still be the one from before: the controller has two looks to take notice.
+  await stage.doneWithin(twoProbesMs);
+  await stage.settled(primary);
+  await stage.until(
+    'the standby could take over again',
+    (status) => stage.condition('FailoverReady', status)?.status === 'True',
+  );
+  await stage.written();
+  const records = stage.records().map((record) => ({
+    ...record,
+    events: record.events.filter(({ atMs }) => atMs >= sinceMs - overlapMs),
+  }));
+  const starts = records.flatMap(({ events }) =>
+    events.filter(({ kind, atMs }) => kind === 'start' && atMs >= sinceMs),
+  );
+  const moved = stage.actions.slice(before).filter(isMove);
+  if (step.movesPrograms !== true && starts.length > 0)
+    throw new Error(`${step.what}: ${starts.length} programs were started anew (${moved.join(', ')})`);
+  return Math.round(longestPauseMs(records, 'tick'));
+}
 
 const kraken = 'quantshift-kraken.service';
 const restarts = 20;
@@ -66,21 +104,18 @@ async function changePassword(stage: Stage): Promise<void> {
 async function restartController(stage: Stage): Promise<void> {
   for (let count = 0; count < restarts; count += 1) {
     await stage.stopController();
-    const started = stage.logged('a controller that has started', ({ msg }) => msg === 'started');
-    stage.startController();
-    await started;
+    await stage.startControllerAndWait();
   }
 }
 
 async function fillDisk(stage: Stage): Promise<void> {
   await stage.on('ct101', smallDisk);
-  await stage.redisSays('ct101', 'master_link_status:up');
-  await stage.on('ct101', 'cat /dev/zero >/var/lib/redis/full 2>/dev/null || true');
-  await saves(stage, false);
-  await stage.said('FailoverReady', Reason.CandidateDiskFailing);
-  await stage.on('ct101', 'rm /var/lib/redis/full');
-  await saves(stage, true);
-  await stage.on('ct101', freeSmallDisk);
+  await stage.replicates('ct101');
+  await fillStandbyDisk(stage);
+  await stage.on(
+    'ct101',
+    `systemctl stop ${redisUnit} && umount /var/lib/redis && systemctl start ${redisUnit}`,
+  );
 }
 
 const steps: readonly OrdinaryStep[] = [
@@ -88,11 +123,11 @@ const steps: readonly OrdinaryStep[] = [
   { what: 'remove a program', act: removeProgram },
   {
     what: 'restart Redis on the standby',
-    act: (stage) => stage.on('ct101', `systemctl restart ${redisUnit}`).then(() => undefined),
+    act: (stage) => stage.on('ct101', `systemctl restart ${redisUnit}`),
   },
   {
     what: 'upgrade packages on the standby',
-    act: (stage) => stage.on('ct101', `systemctl restart ssh ${redisUnit}`).then(() => undefined),
+    act: (stage) => stage.on('ct101', `systemctl restart ssh ${redisUnit}`),
   },
   { what: 'reboot the standby', act: (stage) => reboot(stage, 'ct101') },
   {

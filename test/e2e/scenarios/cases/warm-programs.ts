@@ -1,8 +1,7 @@
 import { isAddressUnit } from '../../../../crd/spec/address-spec.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
-import type { GroupOptions } from '../group-document.ts';
-import { nodeNames, redisUnit, units } from '../group-document.ts';
+import { type GroupOptions, nodeNames, redisUnit, units } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { catalogue } from './catalogue.ts';
+import type { Way } from './scenario.ts';
+import { type Selection, select } from './selection.ts';
+
+const names = (way: Way, selection: Selection): string[] => select(way, selection).map(({ name }) => name);
+
+test('no two cases share a name', () => {
+  const all = catalogue.flatMap(([{ name, shippedName = [], aliases = [] }]) =>
+    [name, shippedName, aliases].flat(),
+  );
+  assert.equal(new Set(all).size, all.length);
+});
+
+test('a case is marked only for installations that can play it', () => {
+  for (const [{ name, on = ['checkout'] }, ...marks] of catalogue)
+    for (const mark of marks.filter((one) => one.includes(' ')))
+      assert.ok(
+        on.some((way) => mark.endsWith(` ${way}`)),
+        `${name}: ${mark}`,
+      );
+});
+
+test('a case is reported under the name that was asked for', () => {
+  assert.deepEqual(names('checkout', { only: ['R5-drill', 'power loss'] }), ['R5-drill', 'power loss']);
+});
+
+test('a series begins with the installation, and has the removal before the upgrade', () => {
+  const only = ['upgrade from c86ff7c', 'crash'];
+  assert.deepEqual(names('deb', { only }), ['installation', 'every feature', 'crash', 'removal', only[0]]);
+  assert.deepEqual(names('two-machines', { only }), ['installation', 'every feature', 'crash']);
+});

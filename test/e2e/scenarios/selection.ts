@@ -1,0 +1,55 @@
+import { catalogue, type Mark } from './catalogue.ts';
+import type { Scenario, Way } from './scenario.ts';
+
+export interface Selection {
+  readonly only?: readonly string[];
+  readonly all?: true;
+  readonly brief?: true;
+  readonly short?: true;
+  readonly gate?: true;
+}
+
+export interface Selected extends Scenario<Way> {
+  /** It only prepares other cases, so a lab that was kept does not repeat it. */
+  readonly isPlayedOnce?: boolean;
+}
+
+const rowsOn = (way: Way) => catalogue.filter(([{ on = ['checkout'] }]) => on.includes(way));
+
+const namesOf = ({ name, shippedName = name, aliases = [] }: Scenario<Way>) => [
+  name,
+  shippedName,
+  ...aliases,
+];
+
+export const isKnown = (name: string, ways: readonly Way[]): boolean =>
+  ways.flatMap(rowsOn).some(([scenario]) => namesOf(scenario).includes(name));
+
+function isSelected(marks: readonly Mark[], way: Way, { all, brief, short, gate }: Selection): boolean {
+  if (gate) return marks.includes(`gate ${way}`);
+  if (way !== 'checkout') return !short || marks.includes(`short ${way}`);
+  return !(marks.includes('long') && !all) && !(marks.includes('variant') && brief);
+}
+
+/** The cases to play on that installation, in order. A case that was asked for by name is reported under that name. */
+export function select(way: Way, selection: Selection): Selected[] {
+  const { only } = selection;
+  const rows = rowsOn(way);
+  if (way === 'checkout' && only !== undefined)
+    return only.flatMap((name) =>
+      rows.filter(([one]) => namesOf(one).includes(name)).map(([one]) => ({ ...one, name })),
+    );
+  const askedAs = (one: Scenario<Way>) => only?.find((name) => namesOf(one).includes(name));
+  const chosen = rows
+    .filter(([one, ...marks]) => (only ? askedAs(one) !== undefined : isSelected(marks, way, selection)))
+    .map(([one]) => one);
+  if (way === 'checkout') return chosen;
+  const needed = [...chosen, ...chosen.map(({ follows }) => follows)];
+  return rows
+    .filter(([one, ...marks]) => needed.includes(one) || marks.includes('always'))
+    .map(([one, ...marks]) => ({
+      ...one,
+      name: askedAs(one) ?? one.shippedName ?? one.name,
+      isPlayedOnce: marks.includes('always') || chosen.some(({ follows }) => follows === one),
+    }));
+}

@@ -1,0 +1,179 @@
+import assert from 'node:assert/strict';
+import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { parseDocument } from 'yaml';
+import type { Status } from '../../../../crd/status.ts';
+import { lanFailover } from '../../../../reconcilers/adopt/lan-settings.ts';
+import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
+import { repository } from '../../../support/tiers/tiers.ts';
+import type { CommandResult } from '../../lab/command.ts';
+import type { Lab } from '../../lab/lab.ts';
+import { installManually } from '../../lab/manual-installation.ts';
+import { blocksOf, guide, unattended } from '../../lab/page-blocks.ts';
+import { prepareController, shell } from '../../lab/shell.ts';
+import { buildPackage, upload } from './debian-package.ts';
+import { type Features, type SpecFields, type Target, type TargetKind, withFields } from './target.ts';
+
+const controller = 'ct102';
+const groupFile = '/var/lib/understudy-controller/quantshift.yaml';
+const archive = '/root/understudy-controller.tgz';
+
+/** The Debian package on a third host, operated with the commands of the guides. */
+class DebTarget implements Target {
+  readonly backupStore = { directory: '/var/lib/understudy-controller/backups' };
+  readonly #lab: Lab;
+  #package: Promise<string> | undefined;
+
+  constructor(lab: Lab) {
+    this.#lab = lab;
+  }
+
+  addressFor(): string {
+    return this.#lab.address(controller);
+  }
+
+  secretSource(name: string): object {
+    return { file: `/etc/understudy/${name}` };
+  }
+
+  async install(): Promise<void> {
+    await this.#prepareMachine();
+    await this.#installPackage();
+    assert.match(await this.#follow('two-hosts', '2. '), /quantshift is protected/);
+    const exposure = await this.#on('systemd-analyze security --no-pager understudy.service | tail -n 1');
+    assert.ok(Number(/: (\d+\.\d+)/.exec(exposure)?.[1]) < 3, exposure);
+  }
+
+  async enable({ secrets, spec }: Features): Promise<void> {
+    await this.#follow('clients', 'Sentinel protocol');
+    await this.#follow('monitoring', 'Web UI');
+    await this.#on("sed -i 's/^UNDERSTUDY_HTTP=/&0.0.0.0:/' /etc/default/understudy");
+    await this.#storeSecrets(secrets);
+    const written = parseDocument(await this.#on(`cat ${groupFile}`)).toJS().spec.failover;
+    assert.partialDeepStrictEqual(written, lanFailover);
+    await this.editSpec({ ...spec, failover: { ...written, ...(spec.failover as object) } });
+    await this.#follow('two-hosts', 'Change the group');
+  }
+
+  async editSpec(fields: SpecFields): Promise<void> {
+    const edited = withFields(await this.#on(`cat ${groupFile}`), fields);
+    await this.#on(`cat >${groupFile}.new; mv ${groupFile}.new ${groupFile}`, edited);
+  }
+
+  understudy(...args: string[]): Promise<CommandResult> {
+    return this.#lab.ssh(controller, ['understudy', ...args].map(shellWord).join(' '));
+  }
+
+  async status(): Promise<Status> {
+    const file = join(
+      this.#lab.disk(controller),
+      'var/lib/private/understudy-controller/quantshift.status.json',
+    );
+    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as { status: Status }).status : {};
+  }
+
+  redisPassword(): Promise<string> {
+    return this.#on('cat /etc/understudy/redis-password');
+  }
+
+  async restartController(): Promise<void> {
+    await this.#on('systemctl kill -s KILL understudy');
+  }
+
+  async rebuildController(): Promise<void> {
+    const [save, restore] = blocksOf(guide('maintenance'), 'Rebuild the controller');
+    assert.ok(save && restore);
+    await this.#on(save.script);
+    const saved = join(this.#lab.folder, basename(archive));
+    copyFileSync(join(this.#lab.disk(controller), archive), saved);
+    await this.#replaceMachine();
+    await this.#installPackage();
+    await upload(this.#lab, controller, saved);
+    await this.#on(`${restore.script}\nsystemctl is-enabled understudy`);
+  }
+
+  async remove(): Promise<void> {
+    await this.#follow('upgrading', 'Uninstall');
+    assert.equal(await this.#on("find /etc/systemd /usr /run/systemd/units -name '*understudy*'"), '');
+    assert.equal(await this.#on('ls /etc/understudy'), 'database-url\npage-token\nwebhook-url');
+  }
+
+  async installRelease(checkout: string, { secrets, spec }: Features): Promise<void> {
+    await this.#replaceMachine();
+    await this.#on(
+      `umount /opt/understudy; mount --bind /opt/understudy/${relative(repository, checkout)} /opt/understudy`,
+    );
+    const dropIn = [
+      '[Service]',
+      ...Object.keys(secrets).map((name) => `LoadCredential=${name}:/etc/understudy/${name}`),
+      'ExecStart=',
+      'ExecStart=/opt/understudy/deploy/understudy run --file /var/lib/understudy-controller --http 0.0.0.0:8080 --sentinel 26379',
+    ];
+    await installManually(this.#lab, controller, async () => {
+      await this.#storeSecrets(secrets);
+      await this.editSpec(spec);
+      await this.#on(
+        `sed -i 's,/etc/understudy/,/run/credentials/understudy.service/,' ${groupFile}
+        mkdir /etc/systemd/system/understudy.service.d
+        cat >/etc/systemd/system/understudy.service.d/features.conf`,
+        `${dropIn.join('\n')}\n`,
+      );
+    });
+  }
+
+  async upgrade(): Promise<void> {
+    await this.#installPackage();
+    await this.#hideCheckout();
+    await this.#follow('two-hosts', 'Change the group');
+    assert.match(
+      await this.#on('readlink /proc/$(systemctl show -P MainPID understudy)/exe'),
+      /^\/usr\/lib\/understudy\//,
+    );
+  }
+
+  log(): Promise<string> {
+    return this.#on('journalctl -o cat -u understudy -u understudy-secrets');
+  }
+
+  /** Everything runs on the lab's hosts. */
+  async close(): Promise<void> {}
+
+  #on(script: string, input = ''): Promise<string> {
+    return shell(this.#lab, controller, script, input);
+  }
+
+  #follow(page: string, heading: string): Promise<string> {
+    const blocks = blocksOf(guide(page), heading).filter(({ where }) => where.startsWith('the controller'));
+    return this.#on(blocks.map(({ script }) => unattended(script)).join(''));
+  }
+
+  async #storeSecrets(secrets: Features['secrets']): Promise<void> {
+    for (const [name, value] of Object.entries(secrets))
+      await this.#on(`umask 077; cat >/etc/understudy/${name}`, `${value}\n`);
+  }
+
+  async #prepareMachine(): Promise<void> {
+    await prepareController(this.#lab, controller);
+    await this.#hideCheckout();
+  }
+
+  /** The package must work without the repository, which every lab host has mounted. */
+  async #hideCheckout(): Promise<void> {
+    await this.#on('mount -t tmpfs none /opt/understudy');
+  }
+
+  async #replaceMachine(): Promise<void> {
+    await this.#lab.kill(controller);
+    rmSync(join(this.#lab.disk(controller), '..'), { recursive: true });
+    await this.#lab.up({ nodes: 3, hypervisor: true });
+    await this.#prepareMachine();
+  }
+
+  async #installPackage(): Promise<void> {
+    this.#package ??= buildPackage(this.#lab);
+    await upload(this.#lab, controller, await this.#package);
+    await this.#follow('two-hosts', '1. ');
+  }
+}
+
+export const deb: TargetKind = { hosts: 3, open: async (lab) => new DebTarget(lab) };
