@@ -4,10 +4,10 @@ import { endingMs, leaseTimes } from '../../../reconcilers/fencing/watchdog-time
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.ts';
-import { redisUnit } from '../../e2e/scenarios/group-document.ts';
+import { otherThan, redisUnit } from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
-import { onStage, other, runningAfter } from './lab-stage.ts';
+import { onStage, runningAfter } from './lab-stage.ts';
 
 export interface DeathFigures {
   readonly runs: number;
@@ -32,7 +32,7 @@ export async function benchCrashes(lab: Lab, runs: number): Promise<DeathFigures
     for (let run = 0; run < runs; run += 1) {
       await stage.written();
       const killedAt = await stage.crash(primary, redisUnit);
-      primary = other(primary);
+      primary = otherThan(primary);
       times.push(await runningAfter(lab, primary, killedAt));
       await stage.settled(primary);
     }
@@ -69,7 +69,7 @@ export async function benchPowerLosses(
       const cutAt = monotonicMs();
       await lab.kill(primary);
       const dead = primary;
-      primary = other(primary);
+      primary = otherThan(primary);
       times.push(await runningAfter(lab, primary, cutAt));
       const { lastTransition } = await stage.tookOver(primary);
       fences.push(by === 'lease' ? leaseSeconds + endingSeconds : (lastTransition?.fenceSeconds ?? 0));

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
-import { ackedKeys, monotonicMs, overlapMs, readBotRecords, unitsGapMs } from '../../e2e/lab/bot-log.ts';
+import { ackedKeys, type BotRecord, overlapMs, readBotRecords, unitsGapMs } from '../../e2e/lab/bot-log.ts';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { LabPaths } from '../../e2e/lab/lab-paths.ts';
 import { freshHosts } from '../../e2e/scenarios/fresh-hosts.ts';
@@ -10,8 +10,7 @@ import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.
 import { nodeNames } from '../../e2e/scenarios/group-document.ts';
 import { missingKeys } from '../../e2e/scenarios/held-keys.ts';
 import { Stage } from '../../e2e/scenarios/stage.ts';
-
-export const other = (node: NodeName): NodeName => (node === 'ct100' ? 'ct101' : 'ct100');
+import { until } from '../../support/redis/until.ts';
 
 /** What bots and writers saw of a whole play. */
 export interface Seen {
@@ -66,20 +65,8 @@ export async function runningAfter(lab: Lab, to: NodeName, sinceMs: number): Pro
   });
 }
 
-const patienceMs = 60_000;
-
-async function arrived(
-  lab: Lab,
-  measure: (records: ReturnType<typeof readBotRecords>) => number | undefined,
-): Promise<number> {
-  const until = monotonicMs() + patienceMs;
-  while (monotonicMs() < until) {
-    const ms = measure(readBotRecords(lab, nodeNames));
-    if (ms !== undefined) return ms;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  throw new Error(`the bots did not arrive within ${patienceMs / 1000} s`);
-}
+const arrived = (lab: Lab, measure: (records: BotRecord[]) => number | undefined): Promise<number> =>
+  until('the bots arrive', async () => measure(readBotRecords(lab, nodeNames)), { everyMs: 100 });
 
 /** Ends the writers, and compares the acknowledged writes, theirs and the bots', with the primary's data. */
 export async function tally({ lab, traffic }: Stage, primary: NodeName): Promise<Seen> {

@@ -1,10 +1,10 @@
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
-import { type NodeName, nodeNames } from '../../e2e/scenarios/group-document.ts';
+import { type NodeName, nodeNames, otherThan } from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { type Resources, resourcesOf } from './controller-resources.ts';
-import { arrivedGap, inLab, onStage, other, type Seen, tally } from './lab-stage.ts';
+import { arrivedGap, inLab, onStage, type Seen, tally } from './lab-stage.ts';
 
 /** What is held, by the controller and on the hosts. */
 interface Held {
@@ -35,7 +35,7 @@ export async function benchSoak(switchovers: number, progress: (line: string) =>
       let primary: NodeName = 'ct100';
       const gaps: number[] = [];
       const move = async () => {
-        const to = other(primary);
+        const to = otherThan(primary);
         const sinceMs = monotonicMs();
         await stage.command('switchover', to);
         gaps.push(await arrivedGap(lab, primary, to, sinceMs));

@@ -4,11 +4,11 @@ import { attempt } from '../../e2e/lab/command.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import { findNode } from '../../e2e/lab/lab-nodes.ts';
 import type { NodeName } from '../../e2e/scenarios/group-document.ts';
-import { units } from '../../e2e/scenarios/group-document.ts';
+import { otherThan, units } from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
-import { arrivedGap, onStage, other, type Seen, tally } from './lab-stage.ts';
+import { arrivedGap, onStage, type Seen, tally } from './lab-stage.ts';
 
 export interface SwitchoverFigures extends Seen {
   readonly runs: number;
@@ -53,7 +53,7 @@ const byRunbook: Contender = {
     const { code, stderr } = await attempt(command, { env: { ...process.env, SSH_COMMAND: freshSsh(lab) } });
     if (code !== 0) throw new Error(`the runbook's script: exit ${code}: ${stderr}`);
   },
-  settled: (stage, primary) => linked(stage, other(primary)),
+  settled: (stage, primary) => linked(stage, otherThan(primary)),
 };
 
 export const switchContenders = { understudy: byUnderstudy, 'runbook-script': byRunbook };
@@ -78,7 +78,7 @@ export async function benchSwitchovers(
     let primary: NodeName = 'ct100';
     for (let run = 0; run < runs; run += 1) {
       await stage.written();
-      const to = other(primary);
+      const to = otherThan(primary);
       const sinceMs = monotonicMs();
       await move(stage, primary, to);
       unitsGaps.push(await arrivedGap(lab, primary, to, sinceMs));

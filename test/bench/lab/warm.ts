@@ -1,10 +1,10 @@
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
 import type { NodeName } from '../../e2e/scenarios/group-document.ts';
-import { redisUnit } from '../../e2e/scenarios/group-document.ts';
+import { otherThan, redisUnit } from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
-import { arrivedGap, inLab, onStage, other, type Seen, tally } from './lab-stage.ts';
+import { arrivedGap, inLab, onStage, type Seen, tally } from './lab-stage.ts';
 import { benchRollouts, type RolloutFigures } from './rollouts.ts';
 import { ready, startSlowPrograms, type Terms } from './slow-programs.ts';
 
@@ -47,7 +47,7 @@ function contend(lab: Lab, standby: 'Warm' | 'Cold', { runs, loadSeconds }: Term
     let primary: NodeName = 'ct100';
     for (let run = 0; run < 2 * runs; run += 1) {
       await ready(stage, primary, standby);
-      const to = other(primary);
+      const to = otherThan(primary);
       const sinceMs = run % 2 === 0 ? await switchOver(stage, to) : await stage.crash(primary, redisUnit);
       (run % 2 === 0 ? planned : killed).push(await arrivedGap(lab, primary, to, sinceMs));
       await stage.tookOver(to);

@@ -88,7 +88,7 @@ async function inSeries(
   const services = await startServices(lab, botNames);
   cleanUps.push(services.close);
   const target = await targets[way].open(lab, services);
-  cleanUps.push(() => target.close());
+  cleanUps.push(async () => target.close?.());
   const site = new Site(lab, target, services, timings);
   const marker = (name: string): string => join(lab.folder, `done ${name}`);
   if (!existsSync(marker('bots'))) await site.bots.install(timings);

@@ -93,7 +93,6 @@ export const addressOrphaned: Scenario = {
     await stage.on('ct100', `systemctl start ${redisUnit}`);
     stage.startController();
     await stage.settled('ct101');
-    return { primary: 'ct101' };
   },
 };
 

@@ -1,4 +1,5 @@
 /** The controller is cut off, killed or starved. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -11,9 +12,7 @@ import { installPackages } from '../../lab/lab-needs.ts';
 import { otherThan, redisUnit } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import { isMove, type Stage } from '../stage.ts';
-
-/** Longer than the lease, the watch's look and the unit's deadline together: whatever would stop by itself has. */
-const beyondLeaseMs = 12_000;
+import { beyondLeaseMs, outlasts, unplug } from './network.ts';
 
 export const cutOffFromPrimary: Scenario = {
   name: 'controller-cut-primary',
@@ -26,25 +25,17 @@ export const cutOffFromPrimary: Scenario = {
     assert.equal(stage.condition('PrimaryAvailable')?.reason, Reason.PrimaryIsolatedFromController);
     await stage.lab.heal('ct100');
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };
 
 export const cutOffFromReplica: Scenario = {
   name: 'controller-cut-replica',
   about: 'The controller loses the replica: nothing moves, and writes go on.',
-  run: async (stage) => {
-    await stage.lab.cut('ct101', 'controller');
-    await stage.until(
-      'it is told',
-      () => stage.condition('FailoverReady')?.reason === Reason.CandidateUnreachable,
-    );
-    await stage.written();
-    await stage.nothingMoves(3_000);
-    await stage.lab.heal('ct101');
-    await stage.settled('ct100');
-    return { primary: 'ct100' };
-  },
+  run: (stage) =>
+    outlasts(stage, 'ct100', {
+      ...unplug(stage, 'ct101', 'controller'),
+      reported: ['FailoverReady', Reason.CandidateUnreachable],
+    }),
 };
 
 export const cutOffFromBoth: Scenario = {
@@ -57,7 +48,6 @@ export const cutOffFromBoth: Scenario = {
     await stage.nothingMoves(beyondLeaseMs);
     for (const node of ['ct100', 'ct101']) await stage.lab.heal(node);
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };
 

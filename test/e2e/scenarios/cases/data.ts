@@ -1,4 +1,5 @@
 /** Backups, restores and preserved snapshots. */
+
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../support/redis/until.ts';
@@ -9,6 +10,7 @@ import { everyWay, type Scenario, type ShippedWay, shippedWays, type Way } from 
 import { backupSpec } from '../shipped/features.ts';
 import { Stage } from '../stage.ts';
 import type { Ending } from '../verdict.ts';
+import { isolatePrimary } from './network.ts';
 
 const group = { user: 'understudy', failover: { leaseSeconds: 5 } };
 
@@ -18,11 +20,8 @@ export const lostWrites: Scenario = {
     'A node that was cut off took writes that nobody else got. Its data is kept, and the keys are brought back from there.',
   group,
   before: (stage) => stage.install(),
-  run: async (stage) => {
-    await stage.lab.cut('ct100');
-    await stage.tookOver('ct101');
-    await stage.lab.heal('ct100');
-    await stage.settled('ct101');
+  run: async (stage, start) => {
+    await isolatePrimary(stage, start);
     const { kept } = await stage.command<{ kept: readonly { id: string }[] }>('backups');
     const [copy] = kept;
     assert.ok(copy, 'its data was not set aside');

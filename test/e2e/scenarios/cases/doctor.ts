@@ -182,6 +182,5 @@ export const doctor: Scenario = {
     }
     assert.deepEqual([missed, await examined(stage)], [[], []]);
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };

@@ -1,4 +1,5 @@
 /** A whole host fails, or something on it other than Redis. */
+
 import assert from 'node:assert/strict';
 import type { FencingProof, Status } from '../../../../crd/status.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
@@ -7,6 +8,7 @@ import type { Installation } from '../installation.ts';
 import type { Scenario, Start, Way } from '../scenario.ts';
 import { Stage } from '../stage.ts';
 import type { Ending } from '../verdict.ts';
+import { beyondLeaseMs, outlasts } from './network.ts';
 
 const provenBy = ({ fences }: Status, node: string, proof: FencingProof): void =>
   assert.equal(fences?.find((fence) => fence.node === node)?.proof, proof);
@@ -85,9 +87,7 @@ export const deadHostReturns: Scenario = {
     await stage.on('ct100', `systemctl enable ${units[0]}`);
   },
   run: async (stage) => {
-    await stage.lab.kill('ct100');
-    await stage.tookOver('ct101');
-    await stage.written();
+    await stage.moves('ct101', () => stage.lab.kill('ct100'));
     await stage.lab.boot('ct100');
     await stage.settled('ct101');
     const held = await stage.on('ct100', `systemctl show --property=AssertResult --value ${units[0]}`);
@@ -102,31 +102,24 @@ export const hostFrozen: Scenario = {
     "Every process of the primary's host stands still: the hypervisor switches it off before anything moves.",
   group: { isFencedOutOfBand: true },
   run: async (stage) => {
-    await stage.lab.freeze('ct100');
-    await stage.tookOver('ct101');
-    await stage.written();
+    await stage.moves('ct101', () => stage.lab.freeze('ct100'));
     await stage.lab.boot('ct100');
     await stage.settled('ct101');
     return { primary: 'ct101', mayLose: true };
   },
 };
 
-/** Longer than the lease and what the watch does then. */
-const beyondLeaseMs = 12_000;
-
 export const sshdDead: Scenario = {
   name: 'sshd-dead',
   about:
     'sshd on the primary is dead while Redis lives: nothing moves, the bots outlast the lease, and it is told.',
-  run: async (stage) => {
-    await stage.on('ct100', 'systemctl stop ssh.service; kill -KILL $(pidof sshd) || true');
-    await stage.said('FailoverReady', Reason.OldPrimaryHostSilent);
-    await stage.nothingMoves(beyondLeaseMs);
-    await stage.written();
-    await stage.on('ct100', 'systemctl start ssh.service');
-    await stage.settled('ct100');
-    return { primary: 'ct100' };
-  },
+  run: (stage) =>
+    outlasts(stage, 'ct100', {
+      begin: () => stage.on('ct100', 'systemctl stop ssh.service; kill -KILL $(pidof sshd) || true'),
+      end: () => stage.on('ct100', 'systemctl start ssh.service'),
+      reported: ['FailoverReady', Reason.OldPrimaryHostSilent],
+      ms: beyondLeaseMs,
+    }),
 };
 
 async function bootWithWrongClock(stage: Stage): Promise<void> {
@@ -180,6 +173,5 @@ export const diskFull: Scenario = {
     await fillStandbyDisk(stage);
     await stage.said('FailoverReady', Reason.WouldSucceed);
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };

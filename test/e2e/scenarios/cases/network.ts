@@ -1,5 +1,7 @@
 /** Network partitions between the nodes. two-machines.ts plays them too. */
-import { Reason } from '../../../../reconcilers/reasons.ts';
+
+import { type ConditionType, Reason } from '../../../../reconcilers/reasons.ts';
+import type { CutKind } from '../../lab/lab-network.ts';
 import { nodeNames, units } from '../group-document.ts';
 import type { Installation } from '../installation.ts';
 import type { Scenario, Start } from '../scenario.ts';
@@ -7,6 +9,9 @@ import type { Stage } from '../stage.ts';
 import type { Ending } from '../verdict.ts';
 
 const cables = { drop: 'frames vanish silently', link: 'it loses its carrier' };
+/** Longer than the lease, the watchdog's check and a unit's stop together. */
+export const beyondLeaseMs = 12_000;
+
 type Cut = keyof typeof cables;
 
 /** No fence is in reach, so only the primary's own watchdog keeps the programs from running twice. */
@@ -27,29 +32,32 @@ export async function isolatePrimary(
   return { primary: standby, mayLose: true, keepsCopy: true };
 }
 
-interface Loss {
+interface Outage {
   readonly begin: () => Promise<unknown>;
   readonly end: () => Promise<unknown>;
-  /** How long it lasts at least, besides 3 s after it is reported. */
+  /** What the status must say. Default: Ready says NoReplica. */
+  readonly reported?: readonly [ConditionType, Reason];
+  /** How long it lasts once it is reported. */
   readonly ms?: number;
 }
 
-/** The primary loses its standby for a while. It keeps its role and its processes, and writes go on. */
-export async function loseStandby(
-  stage: Installation,
-  primary: string,
-  { begin, end, ms = 0 }: Loss,
-): Promise<Ending> {
+/** The primary keeps its role and its processes through the outage, and writes go on. */
+export async function outlasts(stage: Installation, primary: string, outage: Outage): Promise<void> {
+  const { begin, end, reported = ['Ready', Reason.NoReplica], ms = 3_000 } = outage;
   await stage.undisturbed(primary, async () => {
     await begin();
-    await Promise.all([stage.said('Ready', Reason.NoReplica), stage.nothingMoves(ms)]);
-    await stage.nothingMoves(3_000);
+    await stage.said(...reported);
+    await stage.nothingMoves(ms);
     await stage.written();
     await end();
     await stage.settled(primary);
   });
-  return { primary };
 }
+
+export const unplug = ({ lab }: Installation, node: string, how?: CutKind): Outage => ({
+  begin: () => lab.cut(node, how),
+  end: () => lab.heal(node),
+});
 
 export const primaryUnplugged = (how: Cut): Scenario => ({
   name: `cable-${how}-primary`,
@@ -60,19 +68,15 @@ export const primaryUnplugged = (how: Cut): Scenario => ({
 export const replicaUnplugged = (how: Cut): Scenario => ({
   name: `cable-${how}-replica`,
   about: `The replica's cable is pulled (${cables[how]}): nothing moves, and writes go on.`,
-  run: (stage, { primary, standby }) =>
-    loseStandby(stage, primary, {
-      begin: () => stage.lab.cut(standby, how),
-      end: () => stage.lab.heal(standby),
-    }),
+  run: (stage) => outlasts(stage, 'ct100', unplug(stage, 'ct101', how)),
 });
 
 export const hostsSplit: Scenario = {
   name: 'hosts-split',
   about:
     'The hosts cannot reach each other, and the controller reaches both: nothing moves, and writes go on.',
-  run: (stage, { primary }) =>
-    loseStandby(stage, primary, { begin: () => stage.lab.split(), end: () => stage.lab.unsplit() }),
+  run: (stage) =>
+    outlasts(stage, 'ct100', { begin: () => stage.lab.split(), end: () => stage.lab.unsplit() }),
 };
 
 /** Every external command of the watchdog. The last ones serve lookups and fallbacks, and break together. */

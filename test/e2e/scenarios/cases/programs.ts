@@ -38,7 +38,6 @@ export const switchoverToCrashLoop: Scenario = {
     await stage.until('ct100 leads again', ({ currentPrimary }) => currentPrimary === 'ct100');
     await stage.command('switchover', 'ct100');
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };
 
@@ -62,7 +61,6 @@ export const switchoverToLateCrash: Scenario = {
     await stage.until('nothing was tried again', (status) => status.epoch === epoch);
     await stage.command('switchover', 'ct100');
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };
 
@@ -81,7 +79,6 @@ export const unitStopsSlowly: Scenario = {
     await stage.command('switchover', 'ct101');
     assert.match(await atHandover, /^(inactive|failed)$/);
     await stage.settled('ct101');
-    return { primary: 'ct101' };
   },
 };
 

@@ -72,13 +72,14 @@ const equityRuns = (stage: Stage) =>
 
 export const redisStopped: Scenario = {
   name: 'R3-automated-monitor',
+  aliases: ['R4-failback'],
   about:
-    "The primary's Redis is stopped: one failover, and then nothing more; a bot that crashes is started again.",
+    "The primary's Redis is stopped: one failover and no more, a bot that crashes is started again, and a failback works.",
   // systemd shall not do it: the controller does.
   before: async (stage) => {
     for (const node of nodeNames) await stage.dropIn(node, units[0], '[Service]\nRestart=no\n');
   },
-  run: async (stage) => {
+  run: async (stage, { check }) => {
     await stage.on('ct100', `systemctl stop ${redisUnit}`);
     const { lastTransition } = await stage.tookOver('ct101');
     assert.equal(lastTransition?.cause, Reason.PrimaryStopped);
@@ -89,23 +90,12 @@ export const redisStopped: Scenario = {
     await stage.crash('ct101', units[0]);
     await until('the bot is started again', async () => equityRuns(stage) === 2);
     await stage.tookOver('ct101');
-    return { primary: 'ct101', notReady: Reason.NoReplica };
-  },
-};
-
-export const failback: Scenario = {
-  name: 'R4-failback',
-  about:
-    'After a failover the old primary comes back as a replica, and an operator moves the primary back to it.',
-  run: async (stage) => {
-    await stage.on('ct100', `systemctl stop ${redisUnit}`);
-    await stage.tookOver('ct101');
+    await check({ primary: 'ct101', notReady: Reason.NoReplica });
     await stage.on('ct100', `systemctl start ${redisUnit}`);
     await stage.settled('ct101');
     await stage.written();
     await stage.command('failback');
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };
 
@@ -156,7 +146,6 @@ export const redisRestarted: Scenario = {
     await stage.nothingMoves(5_000);
     await stage.written();
     await stage.settled('ct100');
-    return { primary: 'ct100' };
   },
 };
 
@@ -178,6 +167,5 @@ export const wrongMasterauth: Scenario = {
     await stage.replicates('ct101');
     await stage.command('switchover', 'ct101');
     await stage.settled('ct101');
-    return { primary: 'ct101' };
   },
 };

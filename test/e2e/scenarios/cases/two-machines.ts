@@ -10,7 +10,7 @@ import { leadership, leadFrom, stateTable, untilLeading } from '../shipped/leade
 import type { Site } from '../shipped/site.ts';
 import type { Ending } from '../verdict.ts';
 import { losesPower } from './hosts.ts';
-import { isolatePrimary, loseStandby } from './network.ts';
+import { isolatePrimary, outlasts, unplug } from './network.ts';
 
 export interface Failure extends Pick<Scenario, 'name' | 'about'> {
   run(site: Site, start: Start & { readonly leader: string }): Promise<Ending> | Promise<void>;
@@ -59,7 +59,7 @@ export const standbyLosesPower: Failure = {
   name: 'standby loses power',
   about: 'The programs outlast the lease.',
   run: (site, { primary, standby }) =>
-    loseStandby(site, primary, {
+    outlasts(site, primary, {
       begin: () => site.lab.kill(standby),
       end: () => site.lab.boot(standby),
       ms: leaseOverMs,
@@ -80,7 +80,7 @@ export const partition: Failure = {
       assert.deepEqual(await leadership(site), before, 'leadership flaps');
       await site.lab.unsplit();
     };
-    return loseStandby(site, primary, { begin, end, ms: leaseOverMs });
+    return outlasts(site, primary, { begin, end, ms: leaseOverMs });
   },
 };
 
@@ -93,12 +93,7 @@ export const primaryIsolated: Failure = {
 export const standbyIsolated: Failure = {
   name: 'standby cut from everything',
   about: 'The programs outlast the lease.',
-  run: (site, { primary, standby }) =>
-    loseStandby(site, primary, {
-      begin: () => site.lab.cut(standby),
-      end: () => site.lab.heal(standby),
-      ms: leaseOverMs,
-    }),
+  run: (site, { primary, standby }) => outlasts(site, primary, { ...unplug(site, standby), ms: leaseOverMs }),
 };
 
 /** `begin` returns what ends the outage. */

@@ -66,9 +66,7 @@ export const warmPrograms: Scenario = {
     await stage.on('ct100', `systemctl try-restart '${wrapped}'`);
     const state = await stage.on('ct100', `systemctl is-active '${wrapped}' || true`);
     if (state === 'active') throw new Error(`${wrapped} works on both hosts`);
-    await stage.crash('ct101', redisUnit);
-    await stage.tookOver('ct100');
-    await stage.written();
+    await stage.moves('ct100', () => stage.crash('ct101', redisUnit));
     return { primary: 'ct100', notReady: Reason.NoReplica, mayLose: true };
   },
 };
@@ -80,9 +78,7 @@ export const warmPowerLoss: Scenario = {
   before: slowToLoad,
   run: async (stage) => {
     await stage.until('they wait on ct101', waitsOn('ct101'));
-    await stage.lab.kill('ct100');
-    await stage.tookOver('ct101');
-    await stage.written();
+    await stage.moves('ct101', () => stage.lab.kill('ct100'));
     return { primary: 'ct101', notReady: Reason.NoReplica, mayLose: true };
   },
 };

@@ -135,9 +135,6 @@ class DebTarget implements Target {
     return this.#on('journalctl -o cat -u understudy -u understudy-secrets');
   }
 
-  /** Everything runs on the lab's hosts. */
-  async close(): Promise<void> {}
-
   #on(script: string, input = ''): Promise<string> {
     return shell(this.#lab, controller, script, input);
   }

@@ -57,7 +57,7 @@ export interface Target {
   /** The controller's log. */
   log(): Promise<string>;
   /** Stops what the target has started outside the lab's hosts. */
-  close(): Promise<void>;
+  close?(): Promise<void>;
 }
 
 export interface TargetKind {

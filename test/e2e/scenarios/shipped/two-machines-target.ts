@@ -153,9 +153,6 @@ class TwoMachines implements Target {
     return lines.sort((one, other) => timeOf(one).localeCompare(timeOf(other))).join('\n');
   }
 
-  /** Everything runs on the lab's hosts. */
-  async close(): Promise<void> {}
-
   #next(): string {
     this.#commands += 1;
     return this.#commands % 2 === 0 ? 'ct100' : 'ct101';
