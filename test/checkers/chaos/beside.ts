@@ -1,4 +1,6 @@
 import type { TransitionRecord } from '../../../crd/status.ts';
+import type { ChaosLedger } from '../excuses/ledger.ts';
+import type { ChaosExcuse } from '../excuses/table.ts';
 import { isPlanned } from './attribution.ts';
 import type { Fault } from './fault-plan.ts';
 import type { History, PastFault } from './history.ts';
@@ -88,10 +90,24 @@ interface Beside {
   readonly problems: readonly string[];
 }
 
-export function judgeBeside(history: History, timeline: Timeline, both: readonly Both[]): Beside {
+export function judgeBeside(
+  history: History,
+  timeline: Timeline,
+  both: readonly Both[],
+  ledger: ChaosLedger,
+): Beside {
   const { faults } = history;
   const spells = spellsBeside(history.acked, timeline);
   const longestMs = spells.reduce((longest, { from, to }) => Math.max(longest, to - from), 0);
+  for (const spell of spells) {
+    const cause = causeOf(spell, history);
+    if (cause !== undefined && !lastsTooLong(spell, faults)) excuse(spell, cause, ledger);
+  }
+  // Within a change of primary, both nodes count as the primary, so neither has a spell.
+  for (const span of both) {
+    const isCounted = spells.some(({ from, to }) => from <= span.to && to >= span.from);
+    if (!isCounted && !lastsTooLong(span, faults)) excuse(span, 'former-primary', ledger);
+  }
   const problems = [
     ...both
       .filter((spell) => lastsTooLong(spell, faults))
@@ -106,13 +122,17 @@ export function judgeBeside(history: History, timeline: Timeline, both: readonly
           `${node} took ${writes} writes beside the primary for ${Math.round(to - from)} ms, and no fault kept the controller from ending that`,
       ),
     ...spells
-      .filter((spell) => !isAccountedFor(spell, history))
+      .filter((spell) => causeOf(spell, history) === undefined)
       .map(
         ({ node, writes }) =>
           `${node} took ${writes} writes beside the primary after a planned move had demoted it, and nothing had made it a primary again`,
       ),
   ];
   return { longestMs, problems };
+}
+
+function excuse({ from, to }: { from: number; to: number }, cause: ChaosExcuse, ledger: ChaosLedger): void {
+  ledger.excuse(to - from > unexcusedMs ? 'second-primary-out-of-reach' : cause, String(from));
 }
 
 function lastsTooLong({ from, to }: { from: number; to: number }, faults: readonly PastFault[]): boolean {
@@ -130,20 +150,26 @@ function lastsTooLong({ from, to }: { from: number; to: number }, faults: readon
   return to - from - hiddenMs > unexcusedMs;
 }
 
-/** A failover does not wait for the old primary's consent; a planned move has it demoted before another leads. */
-function isAccountedFor({ node, from }: Spell, { transitions, faults, wallOffsetMs }: History): boolean {
+/**
+ * Why that node was a primary. A failover does not wait for the old primary's consent; a planned move has it demoted before
+ * another leads, so something must have made it a primary again.
+ */
+function causeOf(
+  { node, from }: Spell,
+  { transitions, faults, wallOffsetMs }: History,
+): ChaosExcuse | undefined {
   const began = (record: TransitionRecord): number => Date.parse(record.startTime) - wallOffsetMs;
   const demoted = transitions.findLast((record) => record.from === node && began(record) <= from);
-  if (demoted !== undefined && !isPlanned(demoted.kind)) return true;
+  const since = demoted === undefined ? Number.NEGATIVE_INFINITY : began(demoted);
+  const meanwhile = faults.filter((fault) => fault.from <= from && fault.to >= since);
+  const awakened = meanwhile.findLast((fault) => fault.node === node && awakening.has(fault.kind));
+  if (awakened !== undefined)
+    return awakened.kind === 'promoted by hand' ? 'manual-promotion' : 'restarted-primary';
+  if (demoted !== undefined && !isPlanned(demoted.kind)) return 'former-primary';
   // A change to this node was begun and cancelled, which leaves no record. The next record shows who was primary.
   const next = transitions.find((record) => began(record) > from);
-  if (next?.from === node) return true;
-  const since = demoted === undefined ? Number.NEGATIVE_INFINITY : began(demoted);
+  if (next?.from === node) return 'cancelled-change';
   // Or the old node became primary again, since the new one had lost its role.
   const isTakenUp = next?.kind === 'Adoption' && next.from === undefined && next.to !== node;
-  if (isTakenUp && faults.some((fault) => asking.has(fault.kind) && fault.from <= from && fault.to >= since))
-    return true;
-  return faults.some(
-    (fault) => fault.node === node && awakening.has(fault.kind) && fault.from <= from && fault.to >= since,
-  );
+  return isTakenUp && meanwhile.some(({ kind }) => asking.has(kind)) ? 'cancelled-change' : undefined;
 }

@@ -1,12 +1,13 @@
 import type { BotRun } from '../../../controller/demo/bot-record.ts';
 import { overlapMs } from '../../../controller/demo/bot-runs.ts';
 import type { TransitionRecord } from '../../../crd/status.ts';
+import { type ChaosLedger, type ExcuseCounts, Ledger } from '../excuses/ledger.ts';
 import { blamed, isAmbiguous, isPlanned, placeOf } from './attribution.ts';
 import { judgeBeside } from './beside.ts';
 import { lostToSingleFailure } from './confirmed-writes.ts';
-import { isEvicted } from './evicted.ts';
+import { evictedBy } from './evicted.ts';
 import type { History } from './history.ts';
-import { isDestroyed, isKept } from './kept-data.ts';
+import { destructionOf, isKept } from './kept-data.ts';
 import { type Loss, lossOf, type StrayLoss, sample, strayLoss, words } from './losses.ts';
 import { judgeCounts } from './lost-bytes.ts';
 import { bothTookWrites } from './spells.ts';
@@ -39,21 +40,43 @@ export interface Verdict {
   readonly longestBesideMs: number;
   readonly losses: readonly Loss[];
   readonly strays: readonly StrayLoss[];
+  /** What was let through because of a documented limit. */
+  readonly excuses: ExcuseCounts;
   /** What must not be, each in words. */
   readonly problems: readonly string[];
 }
 
 /** Judges a whole run. */
 export function checkHistory(history: History): Verdict {
+  const ledger: ChaosLedger = new Ledger();
+  const lost = history.acked.filter((write) => history.missing.has(keyOf(write)));
+  const byEviction = Map.groupBy(lost, (write) => evictedBy(write, history));
+  const blameable = byEviction.get(undefined) ?? [];
+  const verdict = judge(history, { lost, blameable }, ledger);
+  for (const [fault, evicted] of byEviction) {
+    if (fault === undefined) continue;
+    const strict = judge(history, { lost, blameable: [...blameable, ...evicted] }, new Ledger());
+    if (strict.problems.join() !== verdict.problems.join())
+      ledger.excuse('eviction-after-failover', String(fault.from));
+  }
+  return { ...verdict, excuses: ledger.counts };
+}
+
+/** `blameable`: the lost writes that need an explanation. */
+function judge(
+  history: History,
+  { lost, blameable }: { lost: readonly WriteRecord[]; blameable: readonly WriteRecord[] },
+  ledger: ChaosLedger,
+): Omit<Verdict, 'excuses'> {
   const timeline = timelineOf(history.transitions, history.wallOffsetMs);
-  const { lostBy, strays, unexplained, ambiguous, lost } = sorted(history, timeline);
+  const { lostBy, strays, unexplained, ambiguous } = sorted(blameable, history, timeline);
   const losses = history.transitions.flatMap((record) => {
     const writes = lostBy.get(record) ?? [];
-    return writes.length === 0 ? [] : [lossOf(record, writes, history)];
+    return writes.length === 0 ? [] : [lossOf(record, writes, history, ledger)];
   });
-  const counts = judgeCounts(history, losses, { lost: lostBy, strays });
+  const counts = judgeCounts(history, losses, { lost: lostBy, strays }, ledger);
   const both = bothTookWrites(history.acked);
-  const beside = judgeBeside(history, timeline, both);
+  const beside = judgeBeside(history, timeline, both, ledger);
   const bothMs = both.map(({ from, to }) => to - from);
   const overlap = overlapOf(history.botRuns);
   const count = (kinds: readonly string[]): number =>
@@ -78,21 +101,19 @@ export function checkHistory(history: History): Verdict {
     longestBothMs: Math.round(bothMs.reduce((longest, ms) => Math.max(longest, ms), 0)),
     longestBesideMs: Math.round(beside.longestMs),
     losses,
-    strays: [...Map.groupBy(strays, ({ node }) => node)].map(([node, own]) => strayLoss(node, own, history)),
+    strays: [...Map.groupBy(strays, ({ node }) => node)].map(([node, own]) =>
+      strayLoss(node, own, history, ledger),
+    ),
     problems: [
       ...losses.flatMap(lossProblems),
       ...counts.problems,
-      ...confirmedProblems({ lostBy, strays }, history),
+      ...confirmedProblems({ lostBy, strays }, history, ledger),
       ...strayProblems(strays, history),
       ...untoldProblems(lost, history),
       ...(unexplained.length === 0
         ? []
         : [`${unexplained.length} writes are lost without a change of primary: ${sample(unexplained)}`]),
-      ...(ambiguous.length <= lost.length * ambiguousShare
-        ? []
-        : [
-            `${ambiguous.length} of ${lost.length} lost writes may have been lost by a planned move or by a failover, and nothing tells which: ${sample(ambiguous)}`,
-          ]),
+      ...ambiguityProblems({ lostBy, ambiguous }, lost.length, ledger),
       ...(overlap > 0 ? [`a bot ran twice for ${overlap.toFixed(1)} ms`] : []),
       ...beside.problems,
     ],
@@ -102,22 +123,34 @@ export function checkHistory(history: History): Verdict {
 /** Of what is lost, so much may be laid to a failover though a planned move may have lost it. */
 const ambiguousShare = 0.05;
 
+function ambiguityProblems(
+  { lostBy, ambiguous }: Pick<Sorted, 'lostBy' | 'ambiguous'>,
+  lost: number,
+  ledger: ChaosLedger,
+): string[] {
+  if (ambiguous.length > lost * ambiguousShare)
+    return [
+      `${ambiguous.length} of ${lost} lost writes may have been lost by a planned move or by a failover, and nothing tells which: ${sample(ambiguous)}`,
+    ];
+  const unclear = new Set(ambiguous);
+  for (const [{ epoch }, writes] of lostBy)
+    if (writes.some((write) => unclear.has(write))) ledger.excuse('unattributed-loss', `epoch ${epoch}`);
+  return [];
+}
+
 interface Sorted {
-  readonly lost: readonly WriteRecord[];
   readonly lostBy: ReadonlyMap<TransitionRecord, readonly WriteRecord[]>;
   readonly strays: readonly WriteRecord[];
   readonly unexplained: readonly WriteRecord[];
   readonly ambiguous: readonly WriteRecord[];
 }
 
-function sorted(history: History, timeline: Timeline): Sorted {
-  const lost = history.acked.filter((write) => history.missing.has(keyOf(write)));
+function sorted(lost: readonly WriteRecord[], history: History, timeline: Timeline): Sorted {
   const lostBy = new Map<TransitionRecord, WriteRecord[]>();
   const strays: WriteRecord[] = [];
   const unexplained: WriteRecord[] = [];
   const ambiguous: WriteRecord[] = [];
   for (const write of lost) {
-    if (isEvicted(write, history)) continue;
     const place = placeOf(write, history, timeline);
     if (place === 'stray') strays.push(write);
     else if (place === 'unexplained') unexplained.push(write);
@@ -129,7 +162,7 @@ function sorted(history: History, timeline: Timeline): Sorted {
       if (isAmbiguous(place.by)) ambiguous.push(write);
     }
   }
-  return { lost, lostBy, strays, unexplained, ambiguous };
+  return { lostBy, strays, unexplained, ambiguous };
 }
 
 function lossProblems(loss: Loss): string[] {
@@ -141,10 +174,11 @@ function lossProblems(loss: Loss): string[] {
 function confirmedProblems(
   { lostBy, strays }: Pick<Sorted, 'lostBy' | 'strays'>,
   history: History,
+  ledger: ChaosLedger,
 ): string[] {
   const lost = [
-    ...[...lostBy].flatMap(([record, writes]) => lostToSingleFailure(writes, history, record)),
-    ...lostToSingleFailure(strays, history),
+    ...[...lostBy].flatMap(([record, writes]) => lostToSingleFailure(writes, history, ledger, record)),
+    ...lostToSingleFailure(strays, history, ledger),
   ];
   return lost.length === 0
     ? []
@@ -153,7 +187,7 @@ function confirmedProblems(
 
 function strayProblems(strays: readonly WriteRecord[], history: History): string[] {
   const dropped = strays.filter(
-    (write) => !isKept(write, write.node, history) && !isDestroyed(write, write.node, history),
+    (write) => !isKept(write, write.node, history) && destructionOf(write, write.node, history) === undefined,
   );
   return dropped.length === 0
     ? []

@@ -1,4 +1,5 @@
 import type { TransitionRecord } from '../../../crd/status.ts';
+import type { ChaosLedger } from '../excuses/ledger.ts';
 import type { History, PastFault } from './history.ts';
 import type { WriteRecord } from './write-log.ts';
 
@@ -13,6 +14,7 @@ const requests: readonly PastFault['kind'][] = ['switchover', 'failback'];
 export function lostToSingleFailure(
   lost: readonly WriteRecord[],
   { faults, wallOffsetMs }: History,
+  ledger: ChaosLedger,
   lostBy?: TransitionRecord,
 ): WriteRecord[] {
   return lost.filter(({ confirmed, sent, answered }) => {
@@ -21,6 +23,10 @@ export function lostToSingleFailure(
     const active = faults.filter(
       ({ kind, from, to }) => !requests.includes(kind) && from <= end && to + recoveryMs >= sent,
     );
-    return active.length <= 1;
+    if (active.length <= 1) return true;
+    // With two faults in effect, the guarantee does not apply. One that has just ended is only excused.
+    const ended = active.filter(({ to }) => to < sent);
+    if (active.length - ended.length <= 1) ledger.excuse('failure-during-recovery', String(ended[0]?.to));
+    return false;
   });
 }

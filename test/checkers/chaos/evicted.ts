@@ -1,14 +1,17 @@
 import { isPlanned } from './attribution.ts';
-import type { History } from './history.ts';
+import type { History, PastFault } from './history.ts';
 import type { WriteRecord } from './write-log.ts';
 
 /**
  * A node with too little memory drops keys as soon as it is primary. A failover may have no other choice. A planned move must
- * not go there: keys that it loses that way are a fault.
+ * not go there: keys that it loses that way are a fault. Returns the fault that explains the loss of this write, if any.
  */
-export function isEvicted(write: WriteRecord, { faults, transitions, wallOffsetMs }: History): boolean {
+export function evictedBy(
+  write: WriteRecord,
+  { faults, transitions, wallOffsetMs }: History,
+): PastFault | undefined {
   const start = (at: string): number => Date.parse(at) - wallOffsetMs;
-  return faults.some(
+  return faults.find(
     ({ kind, node, from, to }) =>
       kind === 'too little memory' &&
       write.sent <= to &&

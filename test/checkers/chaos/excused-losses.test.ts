@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { checkHistory } from './check-history.ts';
 import { bytes, failover } from './example-histories.ts';
-import type { PastFault } from './history.ts';
+import type { History, PastFault } from './history.ts';
 
 const problems = (record: Partial<TransitionRecord>, fault: PastFault, volatile: readonly string[] = []) =>
   checkHistory(
@@ -26,4 +26,14 @@ test('what a hung server without an append-only file had alone dies with it; wit
   assert.deepEqual(problems({}, hung, ['a']), []);
   assert.match(problems({}, hung).join(), /in no copy of a/);
   assert.match(problems({}, { ...hung, kind: 'disk full' }, ['a']).join(), /in no copy of a/);
+});
+
+test('an excuse is counted only where the loss would otherwise be a problem', () => {
+  const small: PastFault = { kind: 'too little memory', node: 'b', from: 9_000, to: 15_000 };
+  const hung: PastFault = { kind: 'redis hangs', node: 'a', from: 9_900, to: 12_000 };
+  const excuses = (more: Partial<History>) =>
+    checkHistory(failover({ lostBytes: bytes }, { volatile: ['a'], ...more })).excuses;
+  assert.deepEqual(excuses({ faults: [small], copies: [] }), { 'eviction-after-failover': 1 });
+  assert.deepEqual(excuses({ faults: [hung], copies: [] }), { 'killed-without-aof': 1 });
+  assert.deepEqual(excuses({ faults: [small, hung] }), {});
 });

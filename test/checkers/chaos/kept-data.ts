@@ -1,3 +1,4 @@
+import type { ChaosExcuse } from '../excuses/table.ts';
 import type { Fault } from './fault-plan.ts';
 import type { History } from './history.ts';
 import { keyOf, type WriteRecord } from './write-log.ts';
@@ -12,17 +13,17 @@ export const isKept = (write: WriteRecord, holder: string, { copies }: History):
  */
 const onItsWayMs = 5_000;
 
-/** Whether a fault deleted the data before a copy was due. A copy must exist when the node is in sync again. */
-export function isDestroyed(write: WriteRecord, holder: string, history: History): boolean {
+/** How a fault deleted the data before a copy was due, if one did. A copy must exist when the node is in sync again. */
+export function destructionOf(write: WriteRecord, holder: string, history: History): ChaosExcuse | undefined {
   const due =
     history.rejoined.find(({ node, at }) => node === holder && at > write.answered)?.at ??
     Number.POSITIVE_INFINITY;
   const isDue = (at: number): boolean => write.sent <= at && at <= due;
-  return (
-    history.spoilt.some(
-      ({ node, from, at }) => node === holder && write.answered >= from - onItsWayMs && isDue(at),
-    ) || diesFenced(write, holder, history)
+  const isSpoilt = history.spoilt.some(
+    ({ node, from, at }) => node === holder && write.answered >= from - onItsWayMs && isDue(at),
   );
+  if (isSpoilt) return 'data-gone-before-snapshot';
+  return diesFenced(write, holder, history) ? 'killed-without-aof' : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ceilingOf } from '../excuses/ceilings.ts';
 import { checkHistory, type Verdict } from './check-history.ts';
 import { lackingOf } from './lacking.ts';
 import type { DoneFault } from './mayhem.ts';
@@ -78,4 +79,15 @@ test('what is astray at the end, no rest and a dead controller are told', () => 
   const { json } = summaryOf(result, { seed: 1, minutes: 10, lacking: lackingOf(result, 10) });
   assert.equal((json as { ok: boolean }).ok, false);
   assert.equal((json as { converged: boolean }).converged, false);
+});
+
+test('excuses reach the JSON and the text, and one above its ceiling fails the run', () => {
+  const ceiling = ceilingOf('killed-without-aof', 'chaos', 10);
+  const run = (count: number): ChaosResult =>
+    had({ ...ofTen, excuses: { 'killed-without-aof': count } }, { answers: ['a@3'] });
+  assert.deepEqual(lackingOf(run(ceiling), 10), []);
+  assert.match(lackingOf(run(ceiling + 1), 10).join(), /^killed-without-aof was excused/);
+  const { json, lines } = summaryOf(run(2), { seed: 7, minutes: 10, lacking: [] });
+  assert.deepEqual((json as Verdict).excuses, { 'killed-without-aof': 2, 'operator-needed': 1 });
+  assert.match(lines.join('\n'), /killed-without-aof \(data loss\): 2 of at most \d+, seed 7/);
 });

@@ -1,3 +1,5 @@
+import { aboveCeiling } from '../excuses/ceilings.ts';
+import { excusesOf } from './excuses-of.ts';
 import type { ChaosResult } from './run-chaos.ts';
 
 /** What a run must have had in it, by the minute, to prove anything: a half and less of what runs have. */
@@ -15,6 +17,7 @@ export function lackingOf(result: ChaosResult, minutes: number): readonly string
     found >= needed ? [] : [`only ${found} ${words}: ${needed} are the least in ${minutes} minutes`];
   return [
     ...verdict.problems,
+    ...aboveCeiling(excusesOf(result), 'chaos', minutes),
     ...deaths.map((end) => `the controller ended by itself (${end})`),
     ...(convergence.converged ? [] : [`no rest after ${convergence.seconds} s: ${convergence.why}`]),
     ...astray,

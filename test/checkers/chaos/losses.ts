@@ -1,6 +1,7 @@
 import type { TransitionRecord } from '../../../crd/status.ts';
+import type { ChaosLedger } from '../excuses/ledger.ts';
 import type { History } from './history.ts';
-import { isDestroyed, isKept } from './kept-data.ts';
+import { destructionOf, isKept } from './kept-data.ts';
 import { keyOf, streamBytes, type WriteRecord } from './write-log.ts';
 
 /** What a change of primary has cost. */
@@ -33,7 +34,12 @@ export interface StrayLoss {
   readonly destroyed: number;
 }
 
-export function lossOf(record: TransitionRecord, writes: readonly WriteRecord[], history: History): Loss {
+export function lossOf(
+  record: TransitionRecord,
+  writes: readonly WriteRecord[],
+  history: History,
+  ledger: ChaosLedger,
+): Loss {
   return {
     epoch: record.epoch,
     kind: record.kind,
@@ -44,11 +50,19 @@ export function lossOf(record: TransitionRecord, writes: readonly WriteRecord[],
     bytes: bytesOf(writes),
     countedBytes: record.lostBytes,
     exact: record.lostBytesExact,
-    ...whereabouts(writes, (write) => holdersOf(write, record, history), history),
+    ...whereabouts(writes, (write) => holdersOf(write, record, history), history, {
+      ledger,
+      incident: `epoch ${record.epoch}`,
+    }),
   };
 }
 
-export function strayLoss(node: string, writes: readonly WriteRecord[], history: History): StrayLoss {
+export function strayLoss(
+  node: string,
+  writes: readonly WriteRecord[],
+  history: History,
+  ledger: ChaosLedger,
+): StrayLoss {
   const times = writes.map(({ answered }) => answered);
   return {
     node,
@@ -56,7 +70,7 @@ export function strayLoss(node: string, writes: readonly WriteRecord[], history:
     bytes: bytesOf(writes),
     from: times.reduce((one, other) => Math.min(one, other)),
     to: times.reduce((one, other) => Math.max(one, other)),
-    ...whereabouts(writes, () => [node], history),
+    ...whereabouts(writes, () => [node], history, { ledger, incident: node }),
   };
 }
 
@@ -79,11 +93,16 @@ function whereabouts(
   writes: readonly WriteRecord[],
   holders: (write: WriteRecord) => readonly string[],
   history: History,
+  { ledger, incident }: { ledger: ChaosLedger; incident: string },
 ): { inCopies: number; destroyed: number } {
   const elsewhere = writes.filter((write) => !holders(write).some((node) => isKept(write, node, history)));
-  const destroyed = elsewhere.filter((write) =>
-    holders(write).some((node) => isDestroyed(write, node, history)),
+  const destroyed = elsewhere.flatMap(
+    (write) =>
+      holders(write)
+        .map((node) => destructionOf(write, node, history))
+        .find((id) => id !== undefined) ?? [],
   );
+  for (const id of new Set(destroyed)) ledger.excuse(id, incident);
   return { inCopies: writes.length - elsewhere.length, destroyed: destroyed.length };
 }
 

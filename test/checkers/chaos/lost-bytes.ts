@@ -1,4 +1,5 @@
 import type { TransitionRecord } from '../../../crd/status.ts';
+import type { ChaosLedger } from '../excuses/ledger.ts';
 import { isPlanned } from './attribution.ts';
 import type { History } from './history.ts';
 import type { Loss } from './losses.ts';
@@ -29,6 +30,7 @@ export function judgeCounts(
     lost,
     strays,
   }: { lost: ReadonlyMap<TransitionRecord, readonly WriteRecord[]>; strays: readonly WriteRecord[] },
+  ledger: ChaosLedger,
 ): Counts {
   const tooLow = losses.filter(
     ({ kind, countedBytes, bytes }) =>
@@ -39,16 +41,23 @@ export function judgeCounts(
       `${words(loss)}, but the controller counted ${loss.countedBytes ?? 'nothing'}${loss.exact === true ? ' and called that exact' : ''}`,
   );
   let estimatedAbove = 0;
+  const uncounted = new Set(strays);
   for (const record of history.transitions) {
     const { kind, epoch, lostBytes, lostBytesExact } = record;
     if (lostBytes === undefined) continue;
     const own = [...(lost.get(record) ?? []), ...alone(record, strays, history)];
     const above = lostBytes - bytesOf(own);
+    if (above >= 0) for (const write of own) uncounted.delete(write);
     if (lostBytesExact !== true) estimatedAbove = Math.max(estimatedAbove, above);
     else if (above > (isPlanned(kind) ? 0 : overheadOf(own)))
       problems.push(
         `${kind} of epoch ${epoch} lost exactly ${lostBytes} bytes by the controller, which is far more than was lost (${bytesOf(own)})`,
       );
+    else if (above > 0) ledger.excuse('untracked-writes', `epoch ${epoch}`);
+  }
+  for (const { node, answered } of uncounted) {
+    const rejoin = history.rejoined.find((one) => one.node === node && one.at > answered);
+    ledger.excuse('second-primary-unreported', `${node} ${rejoin?.at}`);
   }
   return { problems, estimatedAbove };
 }

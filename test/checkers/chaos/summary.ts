@@ -1,11 +1,16 @@
+import { excuseLine } from '../excuses/ceilings.ts';
+import { entriesOf } from '../excuses/ledger.ts';
+import { excusesOf } from './excuses-of.ts';
 import type { Loss } from './losses.ts';
 import type { ChaosResult } from './run-chaos.ts';
 
 /** The last line of a run, as data, and what a person reads of it. */
 export function summaryOf(
-  { faults: tried, answers, convergence, lastStatus, astray, verdict, nodes, began }: ChaosResult,
+  result: ChaosResult,
   { seed, minutes, lacking }: { seed: number; minutes: number; lacking: readonly string[] },
 ): { json: unknown; lines: string[] } {
+  const { faults: tried, answers, convergence, lastStatus, astray, verdict, nodes, began } = result;
+  const excuses = excusesOf(result);
   const secondsOf = (ms: number): number => Math.round((ms - began) / 10) / 100;
   const { losses, strays, problems: _told, ...figures } = verdict;
   const faults = tried.filter(({ failure }) => failure === undefined);
@@ -17,6 +22,7 @@ export function summaryOf(
     nodes,
     faults: faults.length,
     ...figures,
+    excuses,
     operatorAsked: answers.length,
     converged: isConverged,
     convergedSeconds: convergence.seconds,
@@ -36,6 +42,9 @@ export function summaryOf(
     ...strays.map(
       ({ node, writes, bytes, from, to, inCopies, destroyed }) =>
         `  ${node} took ${writes} writes of ${bytes} bytes that are lost, at ${secondsOf(from)} to ${secondsOf(to)} s, and was not the primary; ${inCopies} of them are in a copy, ${destroyed} were destroyed`,
+    ),
+    ...entriesOf(excuses).map(
+      ([id, count]) => `excused: ${excuseLine(id, count, 'chaos', minutes)}, seed ${seed}`,
     ),
     ...lacking.map((problem) => `NOT SO: ${problem}`),
     isConverged ? `at rest ${convergence.seconds} s after the last fault` : lastStatus,

@@ -1,15 +1,26 @@
-import type { Excuses } from './excuses.ts';
+import type { SimulatorExcuse } from '../excuses/table.ts';
+import type { OperatorActs } from './operator-acts.ts';
 import type { Sights } from './sights.ts';
 import type { SimStore } from './sim-store.ts';
 import type { Stage } from './stage.ts';
 import type { Tally } from './tally.ts';
+
+/** A rule that is broken as stated. It fails the run unless a documented limit explains it. */
+export interface Breach {
+  readonly rule: string;
+  readonly words: string;
+  readonly excuse: SimulatorExcuse | undefined;
+  /** Breaches with the same excuse and incident count once. The default is the current time. */
+  readonly incident?: string;
+}
 
 /** What all parts of the judge go by. */
 export interface Bench {
   readonly stage: Stage;
   readonly store: SimStore;
   readonly sights: Sights;
-  readonly excuses: Excuses;
+  readonly operator: OperatorActs;
   readonly tally: Tally;
   readonly accuse: (rule: string, words: string) => void;
+  readonly breach: (breach: Breach) => void;
 }

@@ -15,6 +15,7 @@ interface Write {
 /** Nothing is done again and again: the config file of a primary that stays one is not written every few seconds. */
 export class Churn {
   readonly #bench: Bench;
+  #restoredAt = 0;
   readonly #rewrites = new Map<string, Write[]>();
 
   constructor(bench: Bench) {
@@ -23,18 +24,24 @@ export class Churn {
 
   /** A controller whose record is gone does again what only that told. */
   restored(): void {
-    this.#rewrites.clear();
+    this.#restoredAt = this.#bench.stage.now;
   }
 
   rewriting({ name, role, raisedAt, isConfigWritable }: Server): void {
-    const { stage, accuse } = this.#bench;
+    const { stage, breach } = this.#bench;
     const { now } = stage;
     const recent = (this.#rewrites.get(name) ?? []).filter(({ at }) => now - at < spanMs);
     recent.push({ at: now, isInVain: !isConfigWritable });
     this.#rewrites.set(name, recent);
-    const inVain = recent.filter((write) => write.isInVain).length;
-    if (role !== 'primary' || now - raisedAt < spanMs) return;
-    if (recent.length - inVain <= most && inVain <= mostInVain) return;
-    accuse('churn', `the config file of ${name} was written ${recent.length} times within a minute`);
+    if (role !== 'primary' || now - raisedAt < spanMs || recent.length <= most) return;
+    const counted = recent.filter(({ at }) => at >= this.#restoredAt);
+    const inVain = counted.filter((write) => write.isInVain).length;
+    const isRetried = counted.length - inVain <= most && inVain <= mostInVain;
+    breach({
+      rule: 'churn',
+      words: `the config file of ${name} was written ${recent.length} times within a minute`,
+      excuse: isRetried ? 'config-rewrite-retries' : undefined,
+      incident: `${name} ${raisedAt}`,
+    });
   }
 }

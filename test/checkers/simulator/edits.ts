@@ -57,7 +57,7 @@ function fencing(context: FaultContext): void {
   store.edit({ failover: { ...store.spec.failover, fencing: 'BestEffort' } });
   context.mendLater(() => {
     context.note('fencing Required');
-    judge.excuses.unfenced(stage.now + 30_000);
+    judge.operator.unfenced(stage.now + 30_000);
     store.edit({ failover: { ...store.spec.failover, fencing: 'Required' } });
   });
 }

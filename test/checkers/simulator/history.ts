@@ -25,6 +25,9 @@ export function continued({ segment: parent, offset }: Data, id: string, zero = 
   return { segment: { id, parent, parentEnd: offset, zero }, offset };
 }
 
+/** Identifies a data set. */
+export const positionOf = ({ segment, offset }: Data): string => `${segment.id}@${offset}`;
+
 /** The offset that Redis tells. */
 export const toldOffset = ({ segment, offset }: Data): number => offset - segment.zero;
 

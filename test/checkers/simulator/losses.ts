@@ -1,4 +1,5 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import type { Data } from './history.ts';
 import { commonEnd, isPart, missingFrom } from './history.ts';
@@ -63,7 +64,7 @@ export class Losses {
     const known = before.lastTransition;
     const isNew = known?.epoch !== told.epoch;
     if (isNew || known.lostBytes !== told.lostBytes || known.lostBytesExact !== told.lostBytesExact)
-      this.#judge(told, by, isNew);
+      this.#judge(told, this.#lost.get(told.to), { by, isNew, excuse: undefined });
   }
 
   #open(from: string, { primaryReplicationId: recorded = '' }: Status): Opened {
@@ -132,14 +133,17 @@ export class Losses {
   replaced(server: Server): void {
     const told = this.#bench.store.status.lastTransition;
     for (const [to, lost] of this.#lost) {
-      // Data that an operator gave up by hand need not be counted.
-      if (lost.from !== server.name || !lost.isDemoted || lost.inAll !== undefined) continue;
-      // One that began anew twice names neither what it was nor what it took between (docs: Histories).
-      if (this.#livesSince(lost) > 1) continue;
-      lost.inAll = this.#bytesOf(lost, undefined, true);
-      lost.pings = lost.inAll - this.#bytesOf(lost, undefined, true, false);
+      if (lost.from !== server.name || lost.inAll !== undefined) continue;
+      const inAll = this.#bytesOf(lost, undefined, true);
+      const final = { ...lost, inAll, pings: inAll - this.#bytesOf(lost, undefined, true, false) };
+      let excuse: SimulatorExcuse | undefined;
+      if (!lost.isDemoted) excuse = 'uncounted-rejoin';
+      // A server that restarted twice names neither what it was nor what it accepted in between.
+      else if (this.#livesSince(lost) > 1) excuse = 'untraceable-loss';
+      else this.#lost.set(to, final);
       const isTold = told?.to === to && told.from === lost.from && told.kind === 'Failover';
-      if (isTold && told.lostBytes !== undefined) this.#judge(told, 'nobody', false);
+      if (isTold && told.lostBytes !== undefined)
+        this.#judge(told, final, { by: 'nobody', isNew: false, excuse });
     }
   }
 
@@ -147,17 +151,21 @@ export class Losses {
     return this.#bench.stage.log.writtenBy(from).filter(({ segment }) => !lives.has(segment.id)).length;
   }
 
-  #judge(told: TransitionRecord, by: string, isNew: boolean): void {
-    const { sights, tally, accuse } = this.#bench;
+  #judge(
+    told: TransitionRecord,
+    lost: Lost | undefined,
+    { by, isNew, excuse }: { by: string; isNew: boolean; excuse: SimulatorExcuse | undefined },
+  ): void {
+    const { sights, tally, breach } = this.#bench;
     if (isNew) tally.lossesTold += 1;
-    const lost = this.#lost.get(told.to);
     // Promoted by hand, or before that: that is another story.
     if (lost === undefined || lost.from !== told.from || lost.promotedAt < Date.parse(told.startTime)) return;
     // So is a later promotion whose record was lost.
     if (lost.promotedAt > Date.parse(told.completionTime) + 1_000) return;
     // It had copied a life of the old primary that nobody had seen, and that was poorer: nobody can have known.
-    if (this.#wasWiped(lost)) return;
-    if (isNew) tally.lossesJudged += 1;
+    const limit = this.#wasWiped(lost) ? 'untraceable-loss' : excuse;
+    const isCounted = isNew && limit === undefined;
+    if (isCounted) tally.lossesJudged += 1;
     const { lostBytes = 0, lostBytesExact = false, epoch } = told;
     const seen = sights.of(by, lost.from);
     const inAll = lost.inAll ?? this.#bytesOf(lost, undefined);
@@ -170,10 +178,13 @@ export class Losses {
       lost.inAll === undefined ? 'while that was none of its replicas' : 'when that was a replica again';
     const words = `epoch ${epoch} (${told.cause}) tells ${how} as lost ${when}, and it was ${most}`;
     // While it is seen it goes on: told is what was seen, between that and now.
+    const incident = `epoch ${epoch}`;
     if (lostBytesExact ? lostBytes < least || lostBytes > most : lostBytes < this.#tolerated(known))
-      accuse('S3', words);
-    // The speed of writes that nobody saw is a guess. The tally shows how often it was too low.
-    if (isNew && !lostBytesExact) {
+      breach({ rule: 'S3', words, excuse: limit, incident });
+    // The rate of writes that no probe saw is a guess.
+    else if (!lostBytesExact && lostBytes < Math.max(known, this.#bytesOf(lost, undefined, false, false)))
+      breach({ rule: 'S3', words, excuse: 'low-loss-estimate', incident });
+    if (isCounted && !lostBytesExact) {
       tally.estimates += 1;
       if (lostBytes < this.#tolerated(inAll - lost.heardOf)) tally.lowEstimates += 1;
     }

@@ -37,3 +37,11 @@ test('simulate --seeds 2 --json: the figures of two seeds', () => {
   const { ok, seeds } = JSON.parse(run.stdout) as { ok: boolean; seeds: number };
   assert.deepEqual({ ok, seeds }, { ok: true, seeds: 2 });
 });
+
+test('simulate --minutes --from random: fresh seeds until the time is up, with the first one printed', () => {
+  const args = [main, ...'--minutes 0.001 --from random --workers 1 --hours 0.1 --json'.split(' ')];
+  const run = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  const { seeds, firstSeed } = JSON.parse(run.stdout) as { seeds: number; firstSeed: number };
+  assert.ok(seeds >= 1 && firstSeed >= 10_000_000);
+  assert.match(run.stderr, new RegExp(`^first seed: ${firstSeed}$`, 'm'));
+});

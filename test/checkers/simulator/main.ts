@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import {
   decimalNumber,
   optionsOf,
@@ -13,11 +14,13 @@ import { Summary } from './summary.ts';
 
 const exitCodes: Readonly<Record<Verdict, number>> = { ok: 0, crash: 1, violation: 2, notConverged: 3 };
 
-const usage = `npm run simulate -- [--seed N [--verbose]] [--seeds COUNT [--from N]] [--hours H] [--workers W] [--placement apart|nodes] [--except RULE]… [--json]
+const usage = `npm run simulate -- [--seed N [--verbose]] [--seeds COUNT] [--minutes M] [--from N|random] [--hours H] [--workers W] [--placement apart|nodes] [--except RULE]… [--json]
 Runs the production controller on a simulated clock, network and nodes.
+--minutes: starts no further seed after this time. Without --seeds, it runs as many as fit.
+--from random: draws the first seed, and prints it.
 --placement: controllers run on machines of their own, or one on each node. By default, a fifth of the seeds use the nodes.
 --except: goes on when this rule is broken.
-Exit codes: 0 well, 1 a crash of production code, 2 a safety violation, 3 not converged, 64 wrong arguments.`;
+Exit codes: 0 well, 1 a crash of production code, 2 a safety violation or an excuse above its ceiling, 3 not converged, 64 wrong arguments.`;
 
 interface Terms {
   readonly hours: number;
@@ -30,15 +33,18 @@ interface Terms {
 interface Range {
   readonly first: number;
   readonly count: number;
+  readonly minutes: number | undefined;
   readonly workers?: number;
 }
 
+const mostSeeds = 10_000_000;
 const anySeed = { least: 0, most: 999_999_999 };
 
 function read(): { help: boolean; terms: Terms; seed: number; range: Range | undefined } {
   const values = optionsOf({
     seed: { type: 'string' },
     seeds: { type: 'string' },
+    minutes: { type: 'string' },
     from: { type: 'string' },
     hours: { type: 'string' },
     workers: { type: 'string' },
@@ -51,6 +57,7 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
   const {
     seed = '1',
     seeds,
+    minutes,
     from,
     hours = '24',
     workers,
@@ -59,24 +66,31 @@ function read(): { help: boolean; terms: Terms; seed: number; range: Range | und
     verbose = false,
     help = false,
   } = values;
-  if (values.seed !== undefined && seeds !== undefined)
+  const isMany = (seeds ?? minutes) !== undefined;
+  if (values.seed !== undefined && isMany)
     throw new UsageError('--seed is about one seed and --seeds about many: one of them is needed');
-  if (seeds === undefined && (from ?? workers) !== undefined)
-    throw new UsageError('--from and --workers go with --seeds');
-  if (seeds !== undefined && verbose) throw new UsageError('--verbose goes with --seed');
+  if (!isMany && (from ?? workers) !== undefined)
+    throw new UsageError('--from and --workers go with --seeds or --minutes');
+  if (isMany && verbose) throw new UsageError('--verbose goes with --seed');
   const placement = placements.find((one) => one === values.placement);
   if (placement !== values.placement) throw new UsageError(`--placement must be ${placements.join(' or ')}`);
-  const range: Range | undefined =
-    seeds === undefined
-      ? undefined
-      : {
-          // No seed at all would be no verdict at all.
-          count: wholeNumber('--seeds', seeds, { least: 1, most: 10_000_000 }),
-          first: wholeNumber('--from', from ?? '1', anySeed),
-          ...(workers === undefined
-            ? {}
-            : { workers: wholeNumber('--workers', workers, { least: 1, most: 256 }) }),
-        };
+  const range: Range | undefined = !isMany
+    ? undefined
+    : {
+        // No seed at all would be no verdict at all.
+        count: wholeNumber('--seeds', seeds ?? String(mostSeeds), { least: 1, most: mostSeeds }),
+        first:
+          from === 'random'
+            ? randomInt(mostSeeds, anySeed.most - mostSeeds)
+            : wholeNumber('--from', from ?? '1', anySeed),
+        minutes:
+          minutes === undefined
+            ? undefined
+            : decimalNumber('--minutes', minutes, { least: 0.001, most: 100_000 }),
+        ...(workers === undefined
+          ? {}
+          : { workers: wholeNumber('--workers', workers, { least: 1, most: 256 }) }),
+      };
   const terms = {
     hours: decimalNumber('--hours', hours, { least: 0.1, most: 10_000 }),
     json,
@@ -109,28 +123,41 @@ async function oneSeed(seed: number, terms: Terms): Promise<number> {
     ...(verbose ? { tell: line } : {}),
   }).run();
   if (result.verdict !== 'ok') tellFailure(result, terms);
+  const summary = new Summary();
+  summary.add(result);
+  tellExcuses(summary, terms);
   const { recent: _told, ...rest } = result;
   console.log(
     json
-      ? JSON.stringify({ ok: result.verdict === 'ok', ...rest })
+      ? JSON.stringify({ ok: summary.worst === 'ok', ...rest, aboveCeiling: summary.aboveCeiling })
       : `seed ${seed}: ${result.verdict}, trace ${result.hash}, ${result.faults} faults`,
   );
-  return exitCodes[result.verdict];
+  return exitCodes[summary.worst];
+}
+
+function tellExcuses({ excuseLines, aboveCeiling }: Summary, { json }: Terms): void {
+  for (const line of excuseLines) (json ? console.error : console.log)(line);
+  for (const line of aboveCeiling) console.error(line);
 }
 
 async function manySeeds(range: Range, terms: Terms): Promise<number> {
   const { hours, json, except, placement } = terms;
   const summary = new Summary();
   const begun = performance.now();
+  const deadline = begun + (range.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
+  const isOver = (): boolean => performance.now() >= deadline;
+  console.error(`first seed: ${range.first}`);
   await runSeeds({ ...range, hours, except, placement }, (result) => {
     summary.add(result);
     if (result.verdict !== 'ok') tellFailure(result, terms);
     if (!json && summary.seeds % 50 === 0) console.error(`${summary.seeds} seeds`);
-    return undefined;
+    return isOver() ? 'enough' : undefined;
   });
-  if (summary.seeds !== range.count) throw new Error(`${summary.seeds} of ${range.count} seeds were run`);
-  const figures = summary.figures((performance.now() - begun) / 1000);
-  console.log(json ? JSON.stringify(figures) : figures);
+  if (summary.seeds !== range.count && !isOver())
+    throw new Error(`${summary.seeds} of ${range.count} seeds were run`);
+  tellExcuses(summary, terms);
+  const figures = { ...summary.figures((performance.now() - begun) / 1000), firstSeed: range.first };
+  console.log(json ? JSON.stringify({ ...figures, ...summary.excuseFigures }) : figures);
   return exitCodes[summary.worst];
 }
 

@@ -29,6 +29,8 @@ export class Network {
   readonly #options: NetworkOptions;
   /** Message faults happen only while this is set. */
   isStormy = true;
+  /** When (ms) a command was last lost or delayed. */
+  lastFaultAt = 0;
   #held: HeldMessage[] = [];
 
   constructor(time: SimTime, stage: Stage, chance: Chance, options: NetworkOptions) {
@@ -49,6 +51,7 @@ export class Network {
 
   fate(): Fate {
     if (!this.isStormy || !this.#chance.happens(this.#options.faultRate)) return 'delivered';
+    this.lastFaultAt = this.time.now;
     return this.#chance.happens(0.5) ? 'lost' : 'late';
   }
 

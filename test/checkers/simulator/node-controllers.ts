@@ -34,7 +34,7 @@ export class NodeControllers {
     this.#judge = judge;
     this.#chance = chance;
     this.#election = election;
-    this.rules = new LeadershipRules(network.time, (rule, words) => judge.accuse(rule, words));
+    this.rules = new LeadershipRules(network.time, (breach) => judge.breach(breach));
     this.seats = network.stage.options.names.map(
       (node) => new ControllerSeat(`@${node}`, { ...terms, election, node }),
     );
@@ -126,7 +126,7 @@ export class NodeControllers {
     const copy = this.#copies.get(seat) ?? store.backups[0] ?? {};
     note(`${seat.name}: writes ${copy === store.status ? 'the latest' : 'an older'} status back`);
     if (copy === store.status) return;
-    this.#judge.excuses.handsOnAt = network.time.now;
+    this.#judge.operator.did('statusLoss', network.time.now);
     store.restore(copy);
   }
 }

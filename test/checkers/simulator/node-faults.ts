@@ -172,7 +172,7 @@ function promoteByHand(context: FaultContext, name: string, others: readonly Ser
   const server = context.stage.server(name);
   if (server.process !== 'running') return;
   context.note(`an operator promotes ${name}${others.length === 0 ? '' : ' and has the others follow it'}`);
-  context.judge.excuses.handsOnAt = context.stage.now;
+  context.judge.operator.did('roleChange', context.stage.now);
   context.stage.raise(server, 'somebodyElse');
   const awake = others.filter((other) => other !== server && other.process === 'running');
   for (const other of awake) context.stage.follow(other, name);

@@ -38,8 +38,8 @@ export function answerQuestions(stage: Stage, store: SimStore, judge: Judge): st
     return undefined;
   }
   judge.answering(keep.name);
-  judge.excuses.handsOnAt = stage.now;
-  judge.excuses.accepted(keep.name, status.epoch ?? 0);
+  judge.operator.did('answer', stage.now);
+  judge.operator.accepted(keep.name, status.epoch ?? 0);
   store.annotate({ 'understudy.dev/accept-data-of': answer });
   return answer;
 }

@@ -16,6 +16,8 @@ interface Outage {
 export interface Witnesses {
   /** The controllers that look after the group now. */
   readonly leaders: readonly string[];
+  /** Those of them whose process is frozen. */
+  readonly frozen: readonly string[];
   readonly hasHosts: boolean;
 }
 
@@ -38,6 +40,8 @@ export class Outages {
   #settledAt: number;
   /** When an outage was last longer than it may be. */
   readonly #overdueAt = new Map<string, number>();
+  /** The same for an outage that only seemed so. */
+  readonly #seemedOverdueAt = new Map<string, number>();
 
   constructor(stage: Stage, witnesses: () => Witnesses, patienceMs: (ill: Ill) => number) {
     this.#stage = stage;
@@ -63,7 +67,8 @@ export class Outages {
       if (outage !== known) this.#now.set(name, outage);
       const patience = this.#ended.has(name) ? 0 : this.#patienceMs(ill);
       const early = patience > seemsOlderMs ? seemsOlderMs : 0;
-      if (now - outage.since >= patience - early) this.#overdueAt.set(name, now);
+      if (now - outage.since >= patience) this.#overdueAt.set(name, now);
+      if (now - outage.since >= patience - early) this.#seemedOverdueAt.set(name, now);
     }
     this.#settledAt = now;
   }
@@ -81,11 +86,24 @@ export class Outages {
   ended(name: string): void {
     this.#ended.add(name);
     this.#overdueAt.set(name, this.#stage.now);
+    this.#seemedOverdueAt.set(name, this.#stage.now);
   }
 
   /** When (ms) the node was last out of service for longer than the policy puts up with. */
   overdueAt(name: string): number {
     return this.#overdueAt.get(name) ?? 0;
+  }
+
+  seemedOverdueAt(name: string): number {
+    return this.#seemedOverdueAt.get(name) ?? 0;
+  }
+
+  /** It has only just loaded its data, and its port has been out of reach for longer than the policy allows. */
+  isBackUnseen({ name, runsSince }: Server, withinMs: number): boolean {
+    const { now } = this.#stage;
+    const outage = this.#now.get(name);
+    if (outage?.ill !== 'unreachable' || now - runsSince > withinMs) return false;
+    return now - outage.outSince >= this.#patienceMs('unreachable');
   }
 
   inWords(name: string): string {

@@ -1,124 +1,193 @@
+import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import { isPart, missingFrom } from './history.ts';
+import type { Witnesses } from './outages.ts';
 import { isRescue } from './rescue.ts';
 import type { Server } from './server.ts';
-import { isThere, takesWrites } from './server.ts';
+import { isPromotedByHand, isThere, takesWrites } from './server.ts';
 
-/** How long two primaries may take writes at once after a promotion of the controller's (ms): none by design. */
-const toleratedOverlapMs = 50;
-/**
- * If a controller freezes after its last look and sends its order late, only its successor can stop that order. The old primary
- * refuses writes min-replicas-max-lag and a second after it lost its last replica, or it is demoted as soon as a controller sees
- * it. While no controller can reach it, that may take any time.
- */
-const toleratedOfLateOrdersMs = 15_000;
+/** How long (ms) a second primary may accept writes while a working controller reaches both. */
+const demotionMs = 10_000;
 
-/** Redis answers an order within this (ms), or it is given again: the first one to a node that is back may be lost. */
-const lostOrderMs = 550;
+/** A command that is lost or delayed can hold up a controller for this long (ms). */
+const lostCommandMs = 20_000;
 
-/**
- * What was stopped with a machine that nobody reaches goes on for a second by how many replicas it had then
- * (docs/guarantees.md, a stopped machine). Where its host answers there is no such excuse: it is ended first.
- */
-const toleratedOfStoppedMs = 1_050 + lostOrderMs;
+/** An excuse for an overlap that is no longer than this (ms) in all. */
+interface Allowance {
+  readonly excuse: SimulatorExcuse;
+  readonly ms: number;
+}
+
+/** Redis counts its replicas once a second, and the first command to a node that is back may time out. */
+const resumed: Allowance = { excuse: 'resumed-primary', ms: 1_050 + 550 };
+const restored: Allowance = { excuse: 'restored-status-overlap', ms: resumed.ms };
+const stale: Allowance = { excuse: 'stale-command', ms: 15_000 };
+const brief: Allowance = { excuse: 'brief-overlap', ms: 50 };
 
 /** The old primary of a promotion, as it was known by then. */
-interface Ended {
-  readonly older: string;
+interface Replaced {
+  readonly name: string;
   readonly incarnation: number;
   /** When (ms) anybody had last heard it. */
   readonly heardAt: number;
+  /** Why the controller did not have to stop it first. */
+  readonly unfenced: SimulatorExcuse | undefined;
 }
 
-/** Judges that the old primary has ended, or refuses writes, where a new one takes them. */
+/** Two servers accept writes without a break. All in ms. */
+interface Episode {
+  readonly since: number;
+  until: number;
+  /** The part in which a controller could have ended it. */
+  reachableMs: number;
+  /** The part in which the older server should have been fenced. */
+  fencedMs: number;
+}
+
+/** The rule `overlap`: two servers never accept writes at once. */
 export class Overlaps {
   readonly #bench: Bench;
-  /** Which process of which node must have been ended, or kept from taking writes, when a node was promoted. */
-  readonly #ended = new Map<string, Ended>();
-  #toleratedMs = toleratedOverlapMs;
-  #overlap = 0;
-  #endedAt = 0;
+  readonly #witnesses: () => Witnesses;
+  /** By the node that was promoted. */
+  readonly #replaced = new Map<string, Replaced>();
+  #allowance = brief;
+  #wasRestored = false;
+  #episode: Episode | undefined;
 
-  constructor(bench: Bench) {
+  constructor(bench: Bench, witnesses: () => Witnesses) {
     this.#bench = bench;
+    this.#witnesses = witnesses;
   }
 
-  /**
-   * An older record makes the old primary the one that counts, while the new one takes writes. That is closed first, and the
-   * order for it may be lost.
-   */
+  /** An older status names the old primary, while the new one accepts writes until it is closed. */
   restored(): void {
-    this.#toleratedMs = toleratedOfStoppedMs;
+    this.#allowance = restored;
+    this.#wasRestored = true;
   }
 
   promoting(server: Server, by: string, late: boolean): void {
-    const { stage, store, sights, excuses } = this.#bench;
-    this.#toleratedMs = late ? toleratedOfLateOrdersMs : toleratedOverlapMs;
-    this.#ended.delete(server.name);
+    const { stage, store, sights } = this.#bench;
+    this.#allowance = late ? stale : brief;
+    this.#replaced.delete(server.name);
     const from = store.status.transition?.from;
     if (from === undefined || from === server.name) return;
-    if (excuses.isUnfenced(stage.now)) return;
     const old = stage.server(from);
-    // Another process of it, that came back by itself since anybody saw it, is demoted once it is seen.
-    if (old.role !== 'primary' || sights.incarnationOf(from) !== old.incarnation) return;
-    if (!isThere(old)) return;
-    // Somebody has given up the old one's writes, and no watch runs there: nobody reached its host since it booted.
-    const isUnwatched = stage.machine(from).leaseUntil === undefined;
-    if (isUnwatched && excuses.isAccepted(server.name, store.status)) return;
-    // Promoted by hand since anybody saw it: that is found by the next look.
-    if (old.raisedBy === 'somebodyElse' && old.raisedAt > (sights.heardAt.get(from) ?? 0)) return;
-    // A rescue leaves the one that came back with less writing until it is demoted, whatever it takes meanwhile.
-    const held = sights.of(by, server.name) ?? server.data;
-    if ([server.data, held].some((data) => isRescue(old, data, store.status))) return;
+    if (old.role !== 'primary' || !isThere(old)) return;
+    const unfenced = this.#whyUnfenced(old, server, by);
     const goesByThen = old.process === 'hung' || old.countsAgainAt > stage.now;
-    if (goesByThen && !late && sights.isHostSilent(by, from)) this.#toleratedMs = toleratedOfStoppedMs;
+    if (unfenced === undefined && goesByThen && !late && sights.isHostSilent(by, from))
+      this.#allowance = resumed;
     const heardAt = sights.heardAt.get(from) ?? 0;
-    this.#ended.set(server.name, { older: from, incarnation: old.incarnation, heardAt });
+    this.#replaced.set(server.name, { name: from, incarnation: old.incarnation, heardAt, unfenced });
+  }
+
+  #whyUnfenced(old: Server, server: Server, by: string): SimulatorExcuse | undefined {
+    const { stage, store, sights, operator } = this.#bench;
+    if (operator.isUnfenced(stage.now)) return 'best-effort-fencing';
+    if (sights.incarnationOf(old.name) !== old.incarnation) return 'restarted-primary';
+    // No watchdog runs there: no controller has reached its host since it booted.
+    const isUnwatched = stage.machine(old.name).leaseUntil === undefined;
+    if (isUnwatched && operator.isAccepted(server.name, store.status)) return 'accepted-unfenced';
+    if (old.raisedBy === 'somebodyElse' && old.raisedAt > (sights.heardAt.get(old.name) ?? 0))
+      return originOf(old);
+    // In a rescue, the primary that came back with less accepts writes until it is demoted.
+    const held = sights.of(by, server.name) ?? server.data;
+    return [server.data, held].some((data) => isRescue(old, data, store.status)) ? originOf(old) : undefined;
   }
 
   overlapped(older: Server, newer: Server, milliseconds: number): void {
-    const { tally, stage, sights, store, accuse } = this.#bench;
-    const { now } = stage;
-    if (newer.raisedBy !== 'controller' || milliseconds <= 0) return;
-    const ended = this.#ended.get(newer.name);
-    // One that came back later, or that holds less than what was promoted, is demoted once it is seen.
-    const isAnother = ended?.older !== older.name || ended.incarnation !== older.incarnation;
-    // Without a record, nobody knows which of the two was promoted last. Status asks whose data to keep.
-    const isUndecided = store.status.currentPrimary === undefined;
-    if (isAnother || isUndecided || this.#isKeptByLatecomer(older, newer, ended)) {
-      tally.cameBackOverlapMs += milliseconds;
-      return;
-    }
-    this.#overlap = now - this.#endedAt < 1 ? this.#overlap + milliseconds : milliseconds;
-    this.#endedAt = now + milliseconds;
-    tally.overlapMs += milliseconds;
-    tally.longestOverlapMs = Math.max(tally.longestOverlapMs, this.#overlap);
-    const wasLate = this.#toleratedMs === toleratedOfLateOrdersMs;
-    if (wasLate && (sights.heardAt.get(older.name) ?? 0) < newer.raisedAt) return;
-    if (this.#overlap > this.#toleratedMs)
-      accuse(
-        'overlap',
-        `${older.name} and ${newer.name} have both taken writes for ${this.#overlap.toFixed(1)} ms`,
-      );
+    const { tally, stage, breach } = this.#bench;
+    // Before the first promotion or adoption, the servers are not a group yet.
+    if (this.#bench.store.status.currentPrimary === undefined && !this.#wasRestored) return;
+    const until = stage.now + milliseconds;
+    // A server that has just loaded its data accepted nothing before that.
+    const ms = until - Math.max(stage.now, older.runsSince, newer.runsSince);
+    if (ms <= 0) return;
+    if (this.#episode === undefined || stage.now - this.#episode.until >= 1)
+      this.#episode = { since: until - ms, until, reachableMs: 0, fencedMs: 0 };
+    const episode = this.#episode;
+    episode.until = until;
+    if (this.#canBeEnded(older, newer)) episode.reachableMs += ms;
+    const cause = this.#causeOf(older, newer);
+    if (cause === undefined) {
+      episode.fencedMs += ms;
+      tally.overlapMs += ms;
+      tally.longestOverlapMs = Math.max(tally.longestOverlapMs, episode.fencedMs);
+    } else if (newer.raisedBy === 'controller') tally.cameBackOverlapMs += ms;
+    const lasted = `${(until - episode.since).toFixed(1)} ms, ${episode.reachableMs.toFixed(0)} of them within reach`;
+    breach({
+      rule: 'overlap',
+      words: `${older.name} and ${newer.name} have both taken writes for ${lasted}`,
+      excuse: cause === undefined ? this.#despiteFence(older, newer, episode) : this.#inTime(cause, episode),
+      incident: String(episode.since),
+    });
+  }
+
+  /** A second primary is excused for the time that a demotion takes. Beyond that, only while no controller can demote it. */
+  #inTime(cause: SimulatorExcuse, { since, until, reachableMs }: Episode): SimulatorExcuse | undefined {
+    if (cause === 'undecided-split-brain') return cause;
+    if (reachableMs > demotionMs) return undefined;
+    if (until - since <= demotionMs) return cause;
+    return this.#bench.store.spec.paused ? 'automation-off' : 'second-primary-out-of-reach';
+  }
+
+  #despiteFence(older: Server, newer: Server, episode: Episode): SimulatorExcuse | undefined {
+    const { sights, store } = this.#bench;
+    const allowance = this.#allowance;
+    if (episode.fencedMs <= allowance.ms) return allowance.excuse;
+    const isUnheard = (sights.heardAt.get(older.name) ?? 0) < newer.raisedAt;
+    if (allowance === stale && isUnheard) return this.#inTime(stale.excuse, episode);
+    const hasLostCommands = store.network.lastFaultAt >= episode.since;
+    return allowance === resumed && hasLostCommands ? this.#inTime(resumed.excuse, episode) : undefined;
+  }
+
+  #canBeEnded(older: Server, newer: Server): boolean {
+    const { stage, store } = this.#bench;
+    if (store.spec.paused || store.status.currentPrimary === undefined) return false;
+    if (stage.now - store.network.lastFaultAt < lostCommandMs) return false;
+    const { leaders, frozen } = this.#witnesses();
+    return leaders.some(
+      (by) =>
+        !frozen.includes(by) &&
+        !store.isUnavailableTo(by) &&
+        stage.reaches(by, older.name) &&
+        stage.reaches(by, newer.name),
+    );
+  }
+
+  /** Why there is a second primary. Undefined: the controller promoted a node over one that it had to fence. */
+  #causeOf(older: Server, newer: Server): SimulatorExcuse | undefined {
+    if (this.#bench.store.status.currentPrimary === undefined) return 'undecided-split-brain';
+    if (newer.raisedBy !== 'controller') return originOf(newer);
+    const replaced = this.#replaced.get(newer.name);
+    if (replaced?.name !== older.name || replaced.incarnation !== older.incarnation) return originOf(older);
+    return replaced.unfenced ?? this.#latecomerOf(older, newer, replaced);
   }
 
   /**
-   * Whether the old primary accepts writes because of a replica that no controller could know about, or keep away. Either that
-   * replica was down, and follows it again because of its own config file, or it is outside the spec and connected after the
-   * last look. One that holds data of its own may not follow another node until that is copied: it restarted from its
-   * append-only file, which names no history, or an operator chose a node that has less (docs/guarantees.md, Known limits).
+   * The old primary accepts writes because of a replica that no controller could know about, or keep away. Either that replica
+   * was down, and follows it again because of its own config file, or it is outside the spec and connected after the last
+   * probe. One that holds data of its own may not follow another node until that is preserved.
    */
-  #isKeptByLatecomer(older: Server, newer: Server, { heardAt }: Ended): boolean {
+  #latecomerOf(older: Server, newer: Server, { heardAt }: Replaced): SimulatorExcuse | undefined {
     const { stage } = this.#bench;
-    const present = [...older.acknowledgedAt].filter(([name]) => {
+    const isLate = (name: string): boolean => {
       const replica = stage.servers.get(name);
       return replica === undefined
-        ? (older.strangerSince ?? 0) <= heardAt
-        : replica.runsSince <= newer.raisedAt && !holdsItsOwn(replica, newer);
-    });
-    if (present.length === older.acknowledgedAt.size) return false;
-    return !takesWrites({ ...older, acknowledgedAt: new Map(present) }, stage.now);
+        ? (older.strangerSince ?? 0) > heardAt
+        : replica.runsSince > newer.raisedAt || holdsItsOwn(replica, newer);
+    };
+    const late = [...older.acknowledgedAt.keys()].filter(isLate);
+    const present = new Map([...older.acknowledgedAt].filter(([name]) => !late.includes(name)));
+    if (late.length === 0 || takesWrites({ ...older, acknowledgedAt: present }, stage.now)) return undefined;
+    return late.some((name) => stage.servers.has(name)) ? 'late-replica' : 'unknown-replica';
   }
+}
+
+/** How a server became a primary. */
+function originOf(server: Server): SimulatorExcuse {
+  if (server.raisedBy === 'controller') return 'former-primary';
+  return isPromotedByHand(server) ? 'manual-promotion' : 'restarted-primary';
 }
 
 /** It has something that the new primary lacks, or its append-only file does not show that it has not. */

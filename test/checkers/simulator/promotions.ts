@@ -1,4 +1,5 @@
-import type { Bench } from './bench.ts';
+import type { SimulatorExcuse } from '../excuses/table.ts';
+import type { Bench, Breach } from './bench.ts';
 import type { Data } from './history.ts';
 import { commonEnd, isPart, missingFrom } from './history.ts';
 import { isLinked, isRescue } from './rescue.ts';
@@ -49,65 +50,75 @@ export class Promotions {
     tally.promotions += 1;
     const from = store.status.transition?.from ?? store.status.currentPrimary;
     const old = from === undefined || from === server.name ? undefined : stage.server(from);
-    const excuse = this.#excuse(server);
-    if (excuse !== undefined) {
-      tally.unjudged[excuse] += 1;
-      return;
+    const unjudged = this.#unjudged(server);
+    if (unjudged === undefined) tally.judgedPromotions += 1;
+    else tally.unjudged[unjudged] += 1;
+    const blanket = unjudged === undefined ? undefined : excuseOfUnjudged[unjudged];
+    const faults = [
+      ...this.#incomplete(server),
+      ...this.#stale(server, old ?? server, { by, late }),
+      ...(old === undefined ? [] : this.#stillHeard(server, old, late)),
+    ];
+    for (const { rule, words, excuse } of faults) {
+      if (blanket === undefined && excuse === 'slow-link') tally.slowLinks += 1;
+      const incident = `epoch ${store.status.epoch}`;
+      this.#bench.breach({
+        rule,
+        words: `${by} promotes ${server.name}${words}`,
+        excuse: blanket ?? excuse,
+        incident,
+      });
     }
-    tally.judgedPromotions += 1;
-    const { damage } = server.integrity;
-    if (damage !== 'none')
-      this.#bench.accuse('S4', `${by} promotes ${server.name}, whose data is incomplete (${damage})`);
-    this.#judgeStaleness(server, old ?? server, { by, late });
-    if (old !== undefined && !late) this.#judgeSilence(server, old, by);
   }
 
-  #excuse(server: Server): Unjudged | undefined {
-    const { excuses, store } = this.#bench;
-    if (excuses.isAccepted(server.name, store.status)) return 'accepted';
+  #unjudged(server: Server): Unjudged | undefined {
+    const { operator, store } = this.#bench;
+    if (operator.isAccepted(server.name, store.status)) return 'accepted';
     return store.status.primaryReplicationId === undefined ? 'unknownPast' : undefined;
   }
 
+  *#incomplete({ integrity: { damage } }: Server): Iterable<Breach> {
+    if (damage !== 'none')
+      yield { rule: 'S4', words: `, whose data is incomplete (${damage})`, excuse: undefined };
+  }
+
   /** S4: what it lacks of what is known to have been there. */
-  #judgeStaleness(server: Server, old: Server, { by, late }: { by: string; late: boolean }): void {
-    const { sights, store, accuse } = this.#bench;
+  *#stale(server: Server, old: Server, { by, late }: { by: string; late: boolean }): Iterable<Breach> {
+    const { sights, store } = this.#bench;
     if (old !== server && isRescue(old, server.data, store.status)) {
-      // While its controller was frozen, the node to rescue may have copied the poorer data (seed 330969).
-      if (!late) this.#judgeRescue(server, old, by);
+      yield* this.#poorRescue(server, old, { by, late });
       return;
     }
     if (server.link === 'syncing' && server !== old)
-      accuse('S4', `${by} promotes ${server.name}, which is in mid-sync`);
+      yield { rule: 'S4', words: ', which is in mid-sync', excuse: undefined };
     const seen = sights.of(by, old.name);
     for (const past of this.#pasts(old, server)) {
-      const lack = this.#tooMuch(server, past, seen, late);
-      if (lack !== undefined)
-        accuse(
-          'S4',
-          `${by} promotes ${server.name}, which lacks of ${old.name}'s ${past.segment.id} ${lack}`,
-        );
+      const lacking = missingFrom(server.data, past);
+      if (lacking <= store.spec.failover.maxLagBytes) continue;
+      const words = `, which lacks ${lacking} bytes of ${old.name}'s ${past.segment.id}`;
+      yield { rule: 'S4', words, excuse: late ? 'stale-command' : this.#lagExcuse(server, past, seen) };
     }
   }
 
   /** What the returned one lost is nowhere else any more: of what is left of it, the most has to lead. */
-  #judgeRescue(server: Server, old: Server, by: string): void {
-    const { stage, store, sights, accuse } = this.#bench;
+  *#poorRescue(server: Server, old: Server, { by, late }: { by: string; late: boolean }): Iterable<Breach> {
+    const { stage, store, sights } = this.#bench;
     const lost = stage.log.whole(store.status.primaryReplicationId ?? '')?.data;
     if (lost === undefined) return;
+    const surplus = (data: Data): number => commonEnd(lost, data) - commonEnd(lost, server.data);
+    const { maxLagBytes } = store.spec.failover;
     for (const { name, process, data } of stage.servers.values()) {
       // What it copied from the returned one is of that one's history, which may name nothing of what was lost.
-      if (isPart(old.data.segment, data)) continue;
-      // Who is down or out of reach at that moment cannot be promoted, and to wait is to lose the rest.
-      if (process !== 'running' || !stage.reaches(by, name)) continue;
-      const seen = name === server.name || name === old.name ? undefined : sights.of(by, name);
-      // What it copied from the returned one since that look has wiped its own.
-      const held = seen === undefined ? 0 : Math.min(commonEnd(lost, seen), commonEnd(lost, data));
-      const more = held - commonEnd(lost, server.data);
-      if (more > store.spec.failover.maxLagBytes)
-        accuse(
-          'S4',
-          `${by} promotes ${server.name} to rescue what ${old.name} lost: ${name} holds ${more} bytes more`,
-        );
+      if (isPart(old.data.segment, data) || surplus(data) <= maxLagBytes) continue;
+      const seen = sights.of(by, name);
+      const isKnown =
+        process === 'running' && stage.reaches(by, name) && seen !== undefined && surplus(seen) > maxLagBytes;
+      let excuse: SimulatorExcuse | undefined;
+      if (late) excuse = 'stale-command';
+      else if (!isKnown) excuse = 'rescue-skips-replica';
+      else if (data.segment.id.startsWith(`${name}-aof`)) excuse = 'aof-replica-not-compared';
+      const words = ` to rescue what ${old.name} lost: ${name} holds ${surplus(data)} bytes more`;
+      yield { rule: 'S4', words, excuse };
     }
   }
 
@@ -127,44 +138,37 @@ export class Promotions {
     return written?.by !== old.name || isNews ? pasts : [...pasts, written.data];
   }
 
-  /** What it lacks beyond the bounds, in words. */
-  #tooMuch(server: Server, past: Data, seen: Data | undefined, late: boolean): string | undefined {
-    const { data, lagging } = server;
+  /** Why the controller could not know that the server lacks more than maxLagBytes of `past`. */
+  #lagExcuse(server: Server, past: Data, seen: Data | undefined): SimulatorExcuse | undefined {
     const { maxLagBytes, unreachableAfterSeconds, leaseSeconds } = this.#bench.store.spec.failover;
     const { log } = this.#bench.stage;
-    // If a controller is frozen between its check and its order, nothing can prevent changes in between.
-    if (late) return undefined;
-    // What was seen there, and the old one has lost itself since, is nowhere to be had.
-    const known = seen === undefined ? 0 : commonEnd(past, seen) - commonEnd(past, data);
-    if (known > maxLagBytes) return `${known} bytes, which it saw there`;
-    const lacking = missingFrom(data, past);
-    if (lacking <= maxLagBytes) return undefined;
-    // c hung for 98 s and goes on: Redis says then that its link was lost just now. Who saw more is gone, and so is its record.
-    if (log.writtenAt(past) <= this.#restoredAt) return undefined;
-    const from = Math.max(commonEnd(past, data), seen === undefined ? 0 : commonEnd(past, seen));
-    const span = log.spanAfter(past, from);
-    const tolerated = unheardMs + slackMs + (unreachableAfterSeconds + leaseSeconds) * 1000;
-    if (span <= tolerated) return undefined;
+    const held = commonEnd(past, server.data);
+    const known = seen === undefined ? 0 : commonEnd(past, seen);
+    if (known - held > maxLagBytes) return undefined;
+    const unseenMs = log.spanAfter(past, Math.max(held, known));
+    if (unseenMs <= unheardMs + slackMs + (unreachableAfterSeconds + leaseSeconds) * 1000)
+      return 'unobserved-lag';
+    if (log.writtenAt(past) <= this.#restoredAt) return 'promotion-without-status';
     // It hung meanwhile, so Redis says that its link was lost just now, and who promotes it never saw the old primary.
     if (seen === undefined && server.hung.since > 0 && server.runsSince > log.writtenAt(past))
-      return undefined;
-    // Its link carries less than its primary writes, since nobody saw that (docs/guarantees.md, slow links).
-    if (!lagging) return `${lacking} bytes, what it wrote unseen in ${(span / 1000).toFixed(1)} s among them`;
-    this.#bench.tally.slowLinks += 1;
-    return undefined;
+      return 'hung-replica-lag';
+    return server.lagging ? 'slow-link' : undefined;
   }
 
   /** S5 */
-  #judgeSilence(server: Server, old: Server, by: string): void {
-    const { stage, accuse } = this.#bench;
-    const { now } = stage;
-    if (old.process !== 'running' || old.role !== 'primary' || now - old.raisedAt < certainMs) return;
-    if (missingFrom(old.data, server.data) > 0) return;
-    for (const other of stage.servers.values()) {
+  *#stillHeard(server: Server, old: Server, late: boolean): Iterable<Breach> {
+    const { now, servers } = this.#bench.stage;
+    if (old.process !== 'running' || old.role !== 'primary' || missingFrom(old.data, server.data) > 0) return;
+    for (const other of servers.values()) {
       const since = this.#hearsSince.get(other.name);
       if (other.of !== old.name || other.link !== 'up' || since === undefined) continue;
-      if (now - since >= certainMs)
-        accuse('S5', `${by} promotes ${server.name} while ${other.name} hears ${old.name}`);
+      const isJustBack = now - Math.max(since, old.raisedAt) < certainMs;
+      let excuse: SimulatorExcuse | undefined;
+      if (late) excuse = 'stale-command';
+      else if (isJustBack) excuse = 'primary-back-too-late';
+      yield { rule: 'S5', words: ` while ${other.name} hears ${old.name}`, excuse };
     }
   }
 }
+
+const excuseOfUnjudged = { accepted: 'accepted-candidate', unknownPast: 'promotion-without-status' } as const;

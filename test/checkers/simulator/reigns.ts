@@ -1,4 +1,5 @@
 import type { Status } from '../../../crd/status.ts';
+import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import { missingFrom } from './history.ts';
 import type { Witnesses } from './outages.ts';
@@ -58,7 +59,7 @@ export class Reigns {
     this.#asked = spec.primary !== before.lastRequestedPrimary || isFailback ? spec.primary : undefined;
   }
 
-  promoting(server: Server, by: string): void {
+  promoting(server: Server, by: string, late: boolean): void {
     const { stage, store } = this.#bench;
     // A power cut came right after a handover, before that was recorded: the old primary is the one on record.
     if (store.status.currentPrimary === server.name) return;
@@ -67,22 +68,33 @@ export class Reigns {
     if (this.#held === server.name) return;
     const old = stage.server(from);
     if (missingFrom(old.data, server.data) > 0) return;
-    this.#judge(old, `${by} promotes ${server.name}`);
+    this.#judge(old, `${by} promotes ${server.name}`, late);
   }
 
   /** Its Redis is stopped, or its machine switched off. */
-  ending(name: string, by: string): void {
+  ending(name: string, by: string, late: boolean): void {
     const { stage, store } = this.#bench;
-    if (store.status.currentPrimary === name) this.#judge(stage.server(name), `${by} ends ${name}'s Redis`);
-    this.#outages.ended(name);
+    if (store.status.currentPrimary === name)
+      this.#judge(stage.server(name), `${by} ends ${name}'s Redis`, late);
+    if (!late) this.#outages.ended(name);
   }
 
-  #judge(old: Server, what: string): void {
-    const { stage, store, accuse } = this.#bench;
-    const { status } = store;
-    if (old.role !== 'primary' || isPlannedChange(status)) return;
-    if (this.#bench.excuses.isAnyAccepted(status)) return;
-    if (stage.now - this.#outages.overdueAt(old.name) <= decisionMs) return;
-    accuse('healthy', `${what}, and the primary ${old.name} ${this.#outages.inWords(old.name)}`);
+  #judge(old: Server, what: string, late: boolean): void {
+    const { stage, store, breach } = this.#bench;
+    if (old.role !== 'primary' || isPlannedChange(store.status)) return;
+    if (this.#outages.overdueAt(old.name) === stage.now) return;
+    const words = `${what}, and the primary ${old.name} ${this.#outages.inWords(old.name)}`;
+    const incident = `epoch ${store.status.epoch}`;
+    breach({ rule: 'healthy', words, excuse: this.#excuse(old, late), incident });
+  }
+
+  #excuse(old: Server, late: boolean): SimulatorExcuse | undefined {
+    const { stage, store, operator } = this.#bench;
+    if (late) return 'stale-command';
+    if (operator.isAnyAccepted(store.status)) return 'accepted-candidate';
+    const sinceMs = stage.now - this.#outages.seemedOverdueAt(old.name);
+    if (sinceMs === 0) return 'early-timeout';
+    const isJustBack = sinceMs <= decisionMs || this.#outages.isBackUnseen(old, decisionMs);
+    return isJustBack ? 'primary-back-too-late' : undefined;
   }
 }

@@ -1,7 +1,4 @@
-import { canUseRefusal } from '../../../reconcilers/fencing/isolated-writes.ts';
-import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { answersClients } from '../../support/world/held-address.ts';
-import { isMovedBack } from '../../support/world/moved-back.ts';
 import type { SimStore } from './sim-store.ts';
 import type { Stage } from './stage.ts';
 
@@ -9,16 +6,37 @@ export function conditionOf({ status }: SimStore, type: string) {
   return status.conditions?.find((condition) => condition.type === type);
 }
 
+/** Status shows an attempt that is not repeated by a retryTime equal to its time. */
+const isAbandoned = ({ failedAttempt }: SimStore['status']): boolean =>
+  failedAttempt !== undefined && failedAttempt.time === failedAttempt.retryTime;
+
+const wantsFailback = ({ spec, status }: SimStore): boolean =>
+  spec.failback.policy === 'Automatic' && spec.primary !== status.currentPrimary;
+
 /** The controller waits for the time when it may move the primary back by itself. Where that failed it waits for a person. */
-export function movesBack({ spec, status }: SimStore): boolean {
-  const { currentPrimary, failedAttempt } = status;
-  if (failedAttempt?.to === spec.primary && waitsForPerson(failedAttempt)) return false;
-  return spec.failback.policy === 'Automatic' && spec.primary !== currentPrimary;
+export function movesBack(store: SimStore): boolean {
+  const { spec, status } = store;
+  return wantsFailback(store) && !(status.failedAttempt?.to === spec.primary && isAbandoned(status));
+}
+
+/** A switchover was rolled back, and the group stays short of its spec until a person has looked at the cause. */
+export function waitsAfterRollback(store: SimStore): boolean {
+  const isUnready = conditionOf(store, 'FailoverReady')?.reason === 'UnitsNotRunning';
+  return isAbandoned(store.status) && (isUnready || wantsFailback(store));
 }
 
 /** Without a fence and without a lease a group is never ready for every failover, and says so. */
 const mayLast = (reason: string | undefined, status: SimStore['status']): boolean =>
-  reason === 'FencingMissing' || isMovedBack(status);
+  reason === 'FencingMissing' || (reason === 'UnitsNotRunning' && isAbandoned(status));
+
+/** An isolated primary must refuse writes if it can be replaced: it has a watchdog or a fence, or no proof is needed. */
+function isReplaceable(
+  { ssh, fence }: SimStore['spec']['nodes'][number],
+  { failover, units }: SimStore['spec'],
+): boolean {
+  const hasWatchdog = ssh !== undefined && failover.leaseSeconds > 0 && units.length > 0;
+  return hasWatchdog || fence !== undefined || failover.fencing === 'BestEffort';
+}
 
 /** What is not yet as it should be, in words. */
 export function unrest(stage: Stage, store: SimStore): string {
@@ -38,7 +56,7 @@ export function unrest(stage: Stage, store: SimStore): string {
   if (spec.primary !== status.lastRequestedPrimary && spec.primary !== primary)
     wrong.push('a request is not met');
   const led = spec.nodes.find(({ name }) => name === primary);
-  const mayRefuse = led !== undefined && spec.nodes.length > 1 && canUseRefusal({ spec: led }, spec);
+  const mayRefuse = led !== undefined && spec.nodes.length > 1 && isReplaceable(led, spec);
   // It depends on a standby only once that has been steady for a while.
   if (mayRefuse && Number(stage.server(led.name).config['min-replicas-to-write']) === 0)
     wrong.push(`${led.name} would take writes alone`);

@@ -252,6 +252,10 @@ export function hears(server: Server, now: number): boolean {
   return server.process === 'running' || server.process === 'loading' || isBusy(server, now);
 }
 
+/** By an operator's REPLICAOF NO ONE. A replication ID that began at a start carries the server's name instead. */
+export const isPromotedByHand = ({ name, role, raisedBy, data }: Server): boolean =>
+  role === 'primary' && raisedBy === 'somebodyElse' && !data.segment.id.startsWith(`${name}-`);
+
 /** A process of it is there. */
 export const isThere = ({ process }: Server): boolean => process !== 'crashed' && process !== 'stopped';
 

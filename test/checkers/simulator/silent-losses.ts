@@ -1,7 +1,8 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import type { Data } from './history.ts';
-import { commonEnd } from './history.ts';
+import { commonEnd, positionOf } from './history.ts';
 import type { Witnesses } from './outages.ts';
 import { conditionOf } from './rest.ts';
 
@@ -14,6 +15,21 @@ const patienceMs = 60_000;
  */
 const lookMs = 1_000;
 
+/** Reasons of Ready which say that the primary's data is gone, or that no replica is known to have it. */
+const dataReasons: readonly string[] = [
+  'PrimaryRestartedStale',
+  'CandidateTooFarBehind',
+  'CandidateStalenessUnknown',
+  'CandidateHistoryUnknown',
+  'CandidateDataIncomplete',
+];
+
+const afterAct = {
+  answer: 'accepted-data-loss',
+  roleChange: 'manual-change-loss',
+  statusLoss: 'status-lost-unreported',
+} as const;
+
 interface Loss {
   readonly data: Data;
   readonly words: string;
@@ -24,17 +40,24 @@ interface Loss {
   readonly isRecorded: boolean;
   /** The controllers that saw some of them, and still run. */
   readonly seenBy: Set<string>;
+  /** The nodes that had it as a primary: a report about that data names one of them. */
+  readonly owners: readonly (string | undefined)[];
+  /** Why status need not report it. */
+  excuse: SimulatorExcuse | undefined;
+  /** Its report was due while the group was not ready for another reason. */
+  isOverdue: boolean;
 }
 
 /**
- * No write disappears in silence: where the last copy of writes is overwritten, the record tells a loss of bytes after
- * they were made, or that the group is not ready. What an operator did by hand meanwhile is the operator's.
+ * The rule `silentLoss`: where the last copy of writes is overwritten, status reports a loss of bytes after they were made.
  */
 export class SilentLosses {
   readonly #bench: Bench;
   readonly #witnesses: () => Witnesses;
   #losses: Loss[] = [];
   #toldAt = 0;
+  /** When (ms) a loss was last reported, by the primary that lost the data. */
+  readonly #toldOf = new Map<string | undefined, number>();
   /** Since when (ms) a primary is on record. */
   #knownSince = 0;
   /** Since when (ms) a controller runs that can write status. */
@@ -51,35 +74,62 @@ export class SilentLosses {
 
   /** `left`: the data that took the place of `data`. */
   lost(data: Data, left: Data, bytes: number): void {
-    const { stage, excuses, store } = this.#bench;
+    if (bytes <= 0) return;
+    const { stage, store, sights } = this.#bench;
     const writtenAt = stage.log.writtenAt(data);
-    if (excuses.handsOnAt >= writtenAt || store.spec.paused || bytes <= 0) return;
-    // An operator who was asked whose data to keep gave up the others'.
-    if (excuses.isAnyAccepted(store.status) || this.#isBesideTheRecord(data)) return;
-    if (this.#unrecorded.has(data.segment.id)) return;
     const kept = commonEnd(data, left);
-    // These writes were made before any primary was on record, and the data that took their place shares nothing with them:
-    // a replica that is set up for the first time looks the same.
-    if (kept === 0 && writtenAt < this.#knownSince) return;
     const isSome = (one: Data): boolean => commonEnd(one, data) > Math.max(kept, unnamedIn(one, left));
     const isRecorded = [...this.#recorded.values()].some(isSome);
     const seenBy = new Set<string>();
     if (!isNameless(left, data, kept) && isNamedBy(left, data))
-      for (const [by, seen] of this.#bench.sights.known()) if (isSome(seen)) seenBy.add(by);
-    // Nobody can report writes that nobody saw.
-    if (!isRecorded && seenBy.size === 0) return;
+      for (const [by, seen] of sights.known()) if (isSome(seen)) seenBy.add(by);
+    let excuse = this.#circumstance(data, kept);
+    if (excuse === undefined && !isRecorded && seenBy.size === 0) {
+      const observed = [...this.#recorded.values(), ...[...sights.known()].map(([, seen]) => seen)];
+      excuse = observed.some((one) => commonEnd(one, data) > kept) ? 'untraceable-loss' : 'unobserved-loss';
+    }
+    const { currentPrimary, transition } = store.status;
+    const owners = [
+      stage.log.whole(data.segment.id)?.by ?? currentPrimary,
+      transition?.from ?? currentPrimary,
+    ];
     const words = `${bytes} bytes of writes are gone`;
-    this.#losses.push({ data, words, at: stage.now, writtenAt, isRecorded, seenBy });
+    this.#losses.push({
+      data,
+      words,
+      at: stage.now,
+      writtenAt,
+      isRecorded,
+      seenBy,
+      owners,
+      excuse,
+      isOverdue: false,
+    });
+  }
+
+  /** Why this loss need not be reported, whoever saw the writes. `kept`: the offset up to which the data survives. */
+  #circumstance(data: Data, kept: number): SimulatorExcuse | undefined {
+    const { stage, operator, store } = this.#bench;
+    const writtenAt = stage.log.writtenAt(data);
+    if (operator.isAnyAccepted(store.status)) return 'accepted-data-loss';
+    const act = operator.firstActSince(writtenAt);
+    if (act !== undefined) return afterAct[act];
+    if (store.spec.paused) return 'automation-off';
+    // These writes were made before any primary was on record, and the data that took their place shares nothing with them:
+    // a replica that is set up for the first time looks the same.
+    if (kept === 0 && writtenAt < this.#knownSince) return 'first-sync-unreported';
+    if (store.status.currentPrimary === undefined || this.#unrecorded.has(data.segment.id))
+      return 'status-lost-unreported';
+    return this.#isBesideTheRecord(data) ? 'second-primary-unreported' : undefined;
   }
 
   /**
-   * Losses are counted against the primary on record. After the record was lost there is none to compare with. And a node
+   * Losses are counted against the primary on record. A node
    * that somebody promoted by hand is compared with itself only from when it is on record: before that, for example while
    * the store takes no writes, it may restart with less.
    */
   #isBesideTheRecord({ segment }: Data): boolean {
     const { currentPrimary, transition, lastTransition } = this.#bench.store.status;
-    if (currentPrimary === undefined) return true;
     const writer = this.#bench.stage.log.whole(segment.id)?.by;
     const known = [currentPrimary, transition?.from, transition?.to, lastTransition?.from];
     return writer !== undefined && !known.includes(writer);
@@ -98,8 +148,10 @@ export class SilentLosses {
 
   /** The process of that controller has ended: what only it saw, and had not yet recorded, nobody can report. */
   forgotten(by: string): void {
-    for (const { seenBy } of this.#losses) seenBy.delete(by);
-    this.#losses = this.#losses.filter(({ isRecorded, seenBy }) => isRecorded || seenBy.size > 0);
+    for (const loss of this.#losses) {
+      loss.seenBy.delete(by);
+      if (!loss.isRecorded && loss.seenBy.size === 0) loss.excuse ??= 'loss-seen-by-dead-controller';
+    }
   }
 
   recorded(before: Status, after: Status): void {
@@ -108,14 +160,17 @@ export class SilentLosses {
     if (before.currentPrimary === undefined) this.#knownSince = this.#bench.stage.now;
     const known = new Set(before.history?.map(toldLoss));
     // A loss and the end of a change may come with one record: then the change is the latest.
-    const isNew = after.history?.some((one) => tellsLoss(one) && !known.has(toldLoss(one))) === true;
-    if (isNew) this.#toldAt = this.#bench.stage.now;
+    for (const one of after.history ?? []) {
+      if (!tellsLoss(one) || known.has(toldLoss(one))) continue;
+      this.#toldAt = this.#bench.stage.now;
+      this.#toldOf.set(one.from, this.#toldAt);
+    }
   }
 
   /** The record was lost. Nobody can report losses that only it showed. */
   restored(status: Status): void {
     this.#recorded.clear();
-    this.#losses = [];
+    for (const loss of this.#losses) loss.excuse ??= 'status-lost-unreported';
     const others = [...this.#bench.stage.servers.values()].filter(
       ({ name, role }) => role === 'primary' && name !== status.currentPrimary,
     );
@@ -132,15 +187,38 @@ export class SilentLosses {
     if (!canReport) this.#writableSince = undefined;
     else if (this.#writableSince === undefined) {
       this.#writableSince = stage.now;
-      this.#losses = this.#losses.filter(({ data }) => this.#isNamed(data));
+      for (const loss of this.#losses) if (!this.#isNamed(loss.data)) loss.excuse ??= 'untraceable-loss';
     }
-    const [first] = this.#losses;
-    if (first === undefined || this.#writableSince === undefined) return;
-    if (stage.now - Math.max(first.at, this.#writableSince) < patienceMs) return;
-    this.#losses.shift();
-    const isReady = conditionOf(store, 'Ready')?.status === 'True';
-    if (isReady && this.#toldAt < first.writtenAt - lookMs)
-      this.#bench.accuse('silentLoss', `${first.words}, and nothing tells`);
+    const since = this.#writableSince;
+    if (this.#losses.length === 0 || since === undefined) return;
+    const isDue = ({ at }: Loss): boolean => stage.now - Math.max(at, since) >= patienceMs;
+    this.#losses = this.#losses.filter((loss) => !isDue(loss) || !this.#close(loss));
+  }
+
+  /** Checks a loss whose report is due. Returns false if the group is not ready for another reason: the report is still owed. */
+  #close(loss: Loss): boolean {
+    const { store, breach } = this.#bench;
+    const { owners, writtenAt, isOverdue } = loss;
+    const toldAt = isOverdue ? Math.max(...owners.map((node) => this.#toldOf.get(node) ?? 0)) : this.#toldAt;
+    if (toldAt >= writtenAt && !isOverdue) return true;
+    const ready = conditionOf(store, 'Ready');
+    const { currentPrimary, transition } = store.status;
+    const isAboutIt =
+      dataReasons.includes(ready?.reason ?? '') && owners.includes(transition?.from ?? currentPrimary);
+    let { excuse } = loss;
+    if (toldAt >= writtenAt - lookMs) excuse = isOverdue ? 'late-loss-report' : 'writes-after-report';
+    else if (isAboutIt) excuse ??= 'loss-shown-as-condition';
+    if (excuse === undefined && ready?.status !== 'True') {
+      loss.isOverdue = true;
+      return false;
+    }
+    breach({
+      rule: 'silentLoss',
+      words: `${loss.words}, and nothing tells`,
+      excuse,
+      incident: positionOf(loss.data),
+    });
+    return true;
   }
 }
 

@@ -1,4 +1,5 @@
 import type { ControllerEvent } from '../../../controller/loop/controller.ts';
+import type { ExcuseCounts } from '../excuses/ledger.ts';
 import { Chance } from './chance.ts';
 import { ControllerSeat, type SeatTerms } from './controller-seat.ts';
 import { Election } from './election.ts';
@@ -9,7 +10,7 @@ import { Network } from './network.ts';
 import { NodeControllers } from './node-controllers.ts';
 import { answerQuestions, isAsking } from './operator.ts';
 import { RedisCommands } from './redis-commands.ts';
-import { conditionOf, movesBack, unrest } from './rest.ts';
+import { conditionOf, movesBack, unrest, waitsAfterRollback } from './rest.ts';
 import type { Scenario } from './scenario.ts';
 import type { Placement, Setting } from './setting.ts';
 import { describe, placementOf, settingOf, specOf } from './setting.ts';
@@ -33,6 +34,7 @@ export interface RunResult {
   readonly faults: number;
   readonly passes: number;
   readonly tally: Tally;
+  readonly excuses: ExcuseCounts;
   /** How long (ms) it took to come to rest once the faults had stopped. */
   readonly convergedInMs: number;
   /** The last events before the end, in words. */
@@ -93,6 +95,7 @@ export class Simulation {
   /** The last look wanted a status that has not been written. */
   #isUnrecorded = false;
   #isAnswering = false;
+  #hasFaultsStopped = false;
   #unitOrders = 0;
   #putOff: Parameters<SimTime['postpone']>[0] | undefined;
 
@@ -116,8 +119,10 @@ export class Simulation {
       store: this.#store,
       witnesses: () => ({
         leaders: this.#seats.filter((seat) => seat.leads).map(({ name }) => name),
+        frozen: this.#seats.filter(({ process }) => process.isFrozen).map(({ name }) => name),
         hasHosts: setting.hasHosts,
       }),
+      remark: (words) => this.#trace.remark(this.#time.now, words),
       except: options.except ?? [],
       note,
     });
@@ -189,6 +194,7 @@ export class Simulation {
     const healed = this.#time.now;
     this.#trace.note(healed, '* all faults stop');
     this.#schedule.end();
+    this.#hasFaultsStopped = true;
     let convergedInMs = -1;
     // Without a record nobody is chosen before every server has loaded its data.
     const latest = healed + convergeMs + this.#stage.options.loadMs;
@@ -197,6 +203,12 @@ export class Simulation {
       if (!this.#isAtRest() || this.#idleAt < Math.max(healed, this.#judge.lastEffectAt)) continue;
       convergedInMs = this.#time.now - healed;
       this.#judge.confirmed.closeEpisode();
+      if (waitsAfterRollback(this.#store))
+        this.#judge.breach({
+          rule: 'S7',
+          words: 'a rolled-back switchover is not retried',
+          excuse: 'failback-abandoned',
+        });
       break;
     }
     if (this.#verdict() !== 'ok') return this.#result(this.#verdict(), convergedInMs);
@@ -214,7 +226,7 @@ export class Simulation {
   }
 
   #result(verdict: Verdict, convergedInMs: number): RunResult {
-    const { violation, tally } = this.#judge;
+    const { violation, tally, ledger } = this.#judge;
     const conditions = this.#store.status.conditions ?? [];
     const words: Record<Verdict, string> = {
       ok: '',
@@ -232,6 +244,7 @@ export class Simulation {
       faults: this.#schedule.faults,
       passes: this.#passes,
       tally,
+      excuses: ledger.counts,
       convergedInMs,
       recent: this.#trace.recent(),
     };
@@ -283,6 +296,12 @@ export class Simulation {
       const answer = answerQuestions(this.#stage, this.#store, this.#judge);
       if (answer !== undefined)
         this.#trace.note(this.#time.now, `* the operator accepts the data of ${answer}`);
+      if (answer !== undefined && this.#hasFaultsStopped)
+        this.#judge.breach({
+          rule: 'S7',
+          words: 'the group needs an answer to converge',
+          excuse: 'operator-needed',
+        });
       if (isAsking(this.#store.status)) this.#asked();
     });
   }

@@ -1,17 +1,22 @@
-import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
-import { Reason } from '../../../reconcilers/reasons.ts';
-import { isPlanned } from '../../../reconcilers/transition/change.ts';
+import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import { missingFrom } from './history.ts';
 import type { Witnesses } from './outages.ts';
 import type { Server } from './server.ts';
 import { isThere, takesWrites } from './server.ts';
+import { isPlanned } from './transitions.ts';
 
 /** What a failover takes at the most where nothing stands in its way (ms), on top of what the policy waits for. */
 const workMs = 120_000;
 
 /** How long (ms) a way out must have been there before a question was needless. */
 const surelyMs = 20_000;
+
+/** How writes could be accepted again, and the documented limit that keeps the controller from it. */
+interface Way {
+  readonly words: string;
+  readonly excuse?: SimulatorExcuse | undefined;
+}
 
 /**
  * Availability: where a node could safely take writes, one does so again within a bound. Nobody takes writes, and for all
@@ -24,7 +29,10 @@ const surelyMs = 20_000;
 export class Standstills {
   readonly #bench: Bench;
   readonly #witnesses: () => Witnesses;
+  /** Since when (ms) there is a way out with no excuse. */
   #since: number | undefined;
+  /** Since when there is any way out. */
+  #anySince: number | undefined;
   /** Data is being saved, since it is to be copied aside before another node's data replaces it. */
   #saves = false;
   /** The policy by which a controller last looked after the group. */
@@ -44,19 +52,21 @@ export class Standstills {
 
   /** A person is not asked whether the old primary may take over again from one that died right after the handover. */
   answering(node: string): void {
-    const { stage, store, accuse } = this.#bench;
+    const { stage, store, breach } = this.#bench;
     const { currentPrimary, transition, conditions } = store.status;
     const old = transition === undefined ? currentPrimary : transition.to;
     if (old === undefined || !this.#hasHandedOver(stage.server(node), stage.server(old))) return;
-    if (conditions?.some(({ reason }) => reason === Reason.CandidateStalenessUnknown)) return;
     const way = this.#wayOut();
-    if (way === undefined || !way.startsWith(node) || this.#since === undefined) return;
-    if (stage.now - this.#since > surelyMs) accuse('standstill', `a person had to answer, and ${way}`);
+    if (way === undefined || way.excuse !== undefined || !way.words.startsWith(node)) return;
+    if (this.#since === undefined || stage.now - this.#since <= surelyMs) return;
+    const isUnknown = conditions?.some(({ reason }) => reason === 'CandidateStalenessUnknown') === true;
+    const words = `a person had to answer, and ${way.words}`;
+    breach({ rule: 'standstill', words, excuse: isUnknown ? 'operator-needed' : undefined });
   }
 
   /** To be called whenever the stage has settled. */
   settled(): void {
-    const { stage, store, accuse } = this.#bench;
+    const { stage, store } = this.#bench;
     const { now, servers } = stage;
     if (this.#witnesses().leaders.length > 0) this.#fencing = store.spec.failover.fencing;
     for (const { name, of, link, appendOnly, process } of servers.values()) {
@@ -68,17 +78,27 @@ export class Standstills {
     for (const server of servers.values())
       if (takesWrites(server, now)) {
         this.#since = undefined;
+        this.#anySince = undefined;
         return;
       }
     const way = this.#wayOut();
-    if (way === undefined) this.#since = undefined;
-    else this.#since ??= now;
-    this.#saves =
-      way !== undefined && (this.#saves || [...servers.values()].some(({ saving }) => saving !== undefined));
-    if (way === undefined || this.#since === undefined || now - this.#since <= this.#boundMs()) return;
-    const seconds = Math.round((now - this.#since) / 1000);
-    accuse('standstill', `nobody has taken writes for ${seconds} s, and ${way}`);
-    this.#since = undefined;
+    const isOpen = way !== undefined && way.excuse === undefined;
+    this.#since = isOpen ? (this.#since ?? now) : undefined;
+    this.#anySince = way === undefined ? undefined : (this.#anySince ?? now);
+    this.#saves = isOpen && (this.#saves || [...servers.values()].some(({ saving }) => saving !== undefined));
+    if (way !== undefined) this.#check(way, this.#since ?? this.#anySince ?? now);
+  }
+
+  #check(way: Way, since: number): void {
+    const { stage, store, breach } = this.#bench;
+    const { cooldownSeconds, blockedAfterSeconds, leaseSeconds } = store.spec.failover;
+    const overMs = stage.now - since - (cooldownSeconds + blockedAfterSeconds + leaseSeconds) * 1000 - workMs;
+    if (overMs <= 0) return;
+    const isSaving = this.#saves && overMs <= 2 * stage.options.saveMs;
+    const excuse = way.excuse ?? (isSaving ? 'slow-preserve' : undefined);
+    const words = `nobody has taken writes for ${Math.round((stage.now - since) / 1000)} s, and ${way.words}`;
+    breach({ rule: 'standstill', words, excuse, incident: String(this.#anySince) });
+    if (excuse === undefined) this.#since = undefined;
   }
 
   /** A controller that does not reach the primary cannot tell whether the replica is in sync with it. */
@@ -87,36 +107,45 @@ export class Standstills {
     return this.#witnesses().leaders.some((by) => stage.reaches(by, replica) && stage.reaches(by, primary));
   }
 
-  #boundMs(): number {
-    const { store, stage } = this.#bench;
-    const { cooldownSeconds, blockedAfterSeconds, leaseSeconds } = store.spec.failover;
-    const saveMs = this.#saves ? 2 * stage.options.saveMs : 0;
-    return (cooldownSeconds + blockedAfterSeconds + leaseSeconds) * 1000 + workMs + saveMs;
-  }
-
-  #wayOut(): string | undefined {
+  #wayOut(): Way | undefined {
     const { stage, store } = this.#bench;
     const { leaders, hasHosts } = this.#witnesses();
     const [leader] = leaders;
     const primary = this.#primary();
     if (primary === undefined) return undefined;
-    if (leader === undefined) return hasHosts ? undefined : this.#refusesForNobody(stage.server(primary));
-    if (store.isUnavailableTo(leader)) return undefined;
-    if (store.spec.paused || store.spec.failover.mode === 'Manual') return undefined;
+    if (leader === undefined)
+      return (
+        (hasHosts ? undefined : this.#refusesForNobody(stage.server(primary))) ?? this.#idle('no-controller')
+      );
+    if (store.isUnavailableTo(leader)) return this.#idle('no-controller');
+    if (store.spec.paused || store.spec.failover.mode === 'Manual') return this.#idle('automation-off');
     if (this.#mayBePromoted(leader)) return undefined;
     const old = stage.server(primary);
     const hostAnswers =
       hasHosts && stage.machine(primary).powered && stage.reaches(`${leader}/host`, primary);
     if (this.#holdsMore(old)) return undefined;
     if (old.process === 'running' && old.role === 'primary' && stage.reaches(leader, primary))
-      return old.pausedUntil > stage.now ? undefined : `${primary} could`;
+      return old.pausedUntil > stage.now ? undefined : { words: `${primary} could` };
     if (!hostAnswers) return undefined;
-    const heir = [...stage.servers.values()].find((other) => this.#couldLead(other, old, leader));
-    if (heir !== undefined) return `${heir.name} could, since ${primary} can be ended`;
-    // One that somebody stopped cleanly is left alone.
-    return old.process === 'crashed' && missingFrom(old.snapshot, old.data) === 0 && !this.#mayBeWiped(old)
-      ? `${primary} could be started with all that it had`
-      : undefined;
+    const heirs = [...stage.servers.values()].filter((other) => this.#couldLead(other, old, leader));
+    const heir = heirs.find(
+      (one) => this.#syncedWith.get(one.name) === primary || this.#hasHandedOver(one, old),
+    );
+    if (heir !== undefined) return { words: `${heir.name} could, since ${primary} can be ended` };
+    if (!isThere(old) && missingFrom(old.snapshot, old.data) === 0) {
+      const words = `${primary} could be started with all that it had`;
+      if (old.process === 'stopped') return { words, excuse: 'stopped-primary' };
+      return { words, excuse: this.#mayBeWiped(old, leader) ? 'primary-not-restarted' : undefined };
+    }
+    return heirs.length === 0
+      ? undefined
+      : { words: 'a replica has the data', excuse: 'standby-not-known-in-sync' };
+  }
+
+  /** A server runs, and no controller may or can make it accept writes. */
+  #idle(excuse: SimulatorExcuse): Way | undefined {
+    const runs = [...this.#bench.stage.servers.values()].some(({ process }) => process === 'running');
+    return runs ? { words: 'a server runs', excuse } : undefined;
   }
 
   /** The new primary was stopped before that was on record, and loads its data, while the old one came back with less. */
@@ -149,23 +178,29 @@ export class Standstills {
   }
 
   /** Without a host nobody would fail over from it while it is out of sight, unless by BestEffort: its refusal of writes serves nobody. */
-  #refusesForNobody({ name, process, role, pausedUntil, config }: Server): string | undefined {
+  #refusesForNobody({ name, process, role, pausedUntil, config }: Server): Way | undefined {
     if (this.#fencing === 'BestEffort') return undefined;
+    if (process !== 'running' || role !== 'primary' || pausedUntil > this.#bench.stage.now) return undefined;
     // A controller closed it as a second primary. Somebody promoted it by hand since, and only a controller opens it again.
-    if (config['min-replicas-to-write'] === closedToWrites['min-replicas-to-write']) return undefined;
-    const serves = process === 'running' && role === 'primary' && pausedUntil <= this.#bench.stage.now;
-    return serves ? `${name} refuses them, though nobody would fail over from it` : undefined;
+    const isClosed = Number(config['min-replicas-to-write']) > 1;
+    const words = `${name} refuses them, though nobody would fail over from it`;
+    return { words, excuse: isClosed ? 'write-fenced-promotion' : undefined };
   }
 
   /**
    * Only an append-only file shows that nothing is missing on the old primary's disk. Without one, a replica that is still
    * loading may hold more, and would copy the poorer data: it is waited for. So is one whose machine is off, since nobody can
-   * tell that from a machine that is cut off: status gives the command that starts the old primary (seed 180247).
+   * tell that from a machine that is cut off. A controller that has never seen the primary does not know of the file.
    */
-  #mayBeWiped(old: Server): boolean {
-    if (old.appendOnly !== undefined) return false;
-    const { stage } = this.#bench;
-    const others = [...stage.servers.values()].filter((server) => server !== old);
+  #mayBeWiped(old: Server, leader: string): boolean {
+    const { stage, sights } = this.#bench;
+    const isSilent = ({ name, process }: Server): boolean =>
+      process !== 'running' || !stage.reaches(leader, name);
+    const hasFile = old.appendOnly !== undefined;
+    if (hasFile && sights.of(leader, old.name) !== undefined) return false;
+    const others = [...stage.servers.values()].filter(
+      (server) => server !== old && (!hasFile || isSilent(server)),
+    );
     const mayBeThere = (server: Server): boolean => isThere(server) || !stage.machine(server.name).powered;
     return others.some((server) => mayBeThere(server) && server.data.offset > 0);
   }
@@ -185,7 +220,6 @@ export class Standstills {
     if (server.data.offset === 0) return false;
     if (!stage.reaches(leader, server.name) || !stage.reaches(`${leader}/host`, server.name)) return false;
     if (server.of !== old.name || server.pausedUntil > stage.now) return false;
-    if (this.#syncedWith.get(server.name) !== old.name && !this.#hasHandedOver(server, old)) return false;
     // It may have come back with less than it was seen with.
     const seen = this.#bench.sights.newestOf(old.name) ?? old.data;
     const lack = Math.max(missingFrom(server.data, old.data), missingFrom(server.data, seen));

@@ -1,7 +1,7 @@
 import { claimName } from '../../../controller/redis/claims.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
-import { isPlanned } from '../../../reconcilers/transition/change.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
+import { isPlanned } from './transitions.ts';
 
 export type SuccessionKind =
   | 'higherEpoch'
@@ -46,7 +46,7 @@ function higherEpoch(context: FaultContext): void {
 /** The controller's machine was lost. A new one is set up, with the record from a backup. */
 function rebuild(context: FaultContext, from: 'an older backup of the record' | 'no record'): void {
   const { seats, store, judge, stage } = context;
-  judge.excuses.handsOnAt = stage.now;
+  judge.operator.did('statusLoss', stage.now);
   context.note(`the controllers are set up again with ${from}`);
   for (const seat of seats) seat.process.kill();
   context.onNodes?.forgetCopies();

@@ -1,6 +1,12 @@
+import { aboveCeiling, excuseLine } from '../excuses/ceilings.ts';
+import { type ExcuseCounts, entriesOf } from '../excuses/ledger.ts';
+import type { ExcuseId } from '../excuses/table.ts';
 import type { RunResult, Verdict } from './simulation.ts';
 
 const byGravity: readonly Verdict[] = ['ok', 'notConverged', 'violation', 'crash'];
+
+/** How many seeds are named for each excuse. */
+const namedSeeds = 8;
 
 /** What many seeds came to. */
 export class Summary {
@@ -8,6 +14,7 @@ export class Summary {
   readonly #failed: number[] = [];
   readonly #sums = new Map<string, number>();
   readonly #unjudged = new Map<string, number>();
+  readonly #excused = new Map<ExcuseId, { count: number; readonly seeds: number[] }>();
   #longestConvergedMs = 0;
   #longestOverlapMs = 0;
 
@@ -20,6 +27,12 @@ export class Summary {
       this.#sums.set(name, (this.#sums.get(name) ?? 0) + value);
     for (const [why, count] of Object.entries(unjudged))
       this.#unjudged.set(why, (this.#unjudged.get(why) ?? 0) + count);
+    for (const [id, count] of entriesOf(result.excuses)) {
+      const excused = this.#excused.get(id) ?? { count: 0, seeds: [] };
+      excused.count += count;
+      excused.seeds.push(seed);
+      this.#excused.set(id, excused);
+    }
     this.#longestConvergedMs = Math.max(this.#longestConvergedMs, convergedInMs);
     this.#longestOverlapMs = Math.max(this.#longestOverlapMs, longestOverlapMs);
   }
@@ -28,8 +41,41 @@ export class Summary {
     return Object.values(this.#counts).reduce((sum, count) => sum + count, 0);
   }
 
+  /** An excuse above its ceiling counts as a violation. */
   get worst(): Verdict {
-    return byGravity.findLast((verdict) => this.#counts[verdict] > 0) ?? 'ok';
+    const isAbove = this.aboveCeiling.length > 0;
+    return (
+      byGravity.findLast((verdict) => this.#counts[verdict] > 0 || (verdict === 'violation' && isAbove)) ??
+      'ok'
+    );
+  }
+
+  get aboveCeiling(): string[] {
+    return aboveCeiling(this.#excuses, 'simulator', this.#days);
+  }
+
+  get excuseFigures(): Readonly<Record<string, unknown>> {
+    const excusedSeeds = Object.fromEntries(this.#byId.map(([id, { seeds }]) => [id, firstOf(seeds)]));
+    return { excuses: this.#excuses, excusedSeeds, aboveCeiling: this.aboveCeiling };
+  }
+
+  get excuseLines(): string[] {
+    return this.#byId.map(([id, { count, seeds }]) => {
+      const more = seeds.length > namedSeeds ? ` and ${seeds.length - namedSeeds} more` : '';
+      return `excused: ${excuseLine(id, count, 'simulator', this.#days)}, seeds ${firstOf(seeds).join(' ')}${more}`;
+    });
+  }
+
+  get #days(): number {
+    return (this.#sums.get('simulatedHours') ?? 0) / 24;
+  }
+
+  get #byId(): [ExcuseId, { count: number; readonly seeds: number[] }][] {
+    return [...this.#excused].sort(([one], [other]) => one.localeCompare(other));
+  }
+
+  get #excuses(): ExcuseCounts {
+    return Object.fromEntries(this.#byId.map(([id, { count }]) => [id, count]));
   }
 
   /** `seconds`: what it took on the wall. */
@@ -38,7 +84,7 @@ export class Summary {
     const sums = Object.fromEntries([...this.#sums].map(([name, value]) => [name, Math.round(value)]));
     return {
       // Nothing run is not well.
-      ok: this.seeds > 0 && ok === this.seeds,
+      ok: this.seeds > 0 && this.worst === 'ok',
       seeds: this.seeds,
       ...sums,
       unjudgedPromotions: Object.fromEntries(this.#unjudged),
@@ -54,3 +100,5 @@ export class Summary {
     };
   }
 }
+
+const firstOf = (seeds: readonly number[]): number[] => seeds.toSorted((a, b) => a - b).slice(0, namedSeeds);

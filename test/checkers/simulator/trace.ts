@@ -23,6 +23,11 @@ export class Trace {
     this.#tell?.(this.#line({ at, words }));
   }
 
+  /** A line for `--verbose` that is no event of the run. */
+  remark(at: number, words: string): void {
+    this.#tell?.(this.#line({ at, words }));
+  }
+
   /** A number that must be the same in every replay: a time, to the microsecond. */
   mix(value: number): void {
     const micro = Math.round(value * 1000);

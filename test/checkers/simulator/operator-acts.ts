@@ -1,11 +1,21 @@
 import type { Status } from '../../../crd/status.ts';
 
-/** Choices of an operator that break the rules. Each excuses the violations that follow from it, since the controller is not at fault. */
-export class Excuses {
+/** accept-data-of, REPLICAOF by hand, or a status that is lost or restored. */
+type Act = 'answer' | 'roleChange' | 'statusLoss';
+
+/** What the operator has done and chosen. The checks decide which violations that excuses. */
+export class OperatorActs {
   #unfencedUntil = 0;
-  /** When (ms) an operator last changed a role, or the record, by hand. */
-  handsOnAt = 0;
+  readonly #acts: { readonly act: Act; readonly at: number }[] = [];
   readonly #accepted = new Map<string, readonly number[]>();
+
+  did(act: Act, at: number): void {
+    this.#acts.push({ act, at });
+  }
+
+  firstActSince(time: number): Act | undefined {
+    return this.#acts.find(({ at }) => at >= time)?.act;
+  }
 
   /** fencing: BestEffort, up to then (ms): a long silence counts as a proof, and two may run at once. */
   unfenced(until: number): void {
@@ -33,7 +43,7 @@ export class Excuses {
 
   /**
    * An open change may turn into a failover to the accepted node: the answer goes for that, too. It stays on the resource, and
-   * goes for its own epoch again when an older record is restored (seed 410315).
+   * goes for its own epoch again when an older record is restored.
    */
   recorded(before: Status, { transition: open }: Status): void {
     const isNew = open !== undefined && open.epoch !== before.transition?.epoch;

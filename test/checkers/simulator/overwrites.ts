@@ -1,0 +1,130 @@
+import type { SimulatorExcuse } from '../excuses/table.ts';
+import type { Bench } from './bench.ts';
+import { commonEnd, type Data, positionOf } from './history.ts';
+import { isPromotedByHand, type Server } from './server.ts';
+import { Snapshots } from './snapshots.ts';
+import { isPlannedChange } from './transitions.ts';
+
+/** The time (ms) for a probe and the command that follows it. */
+const revocationMs = 2_000;
+
+/** S2, S3 and `wiped`: no demotion, resync or deleted snapshot destroys the only copy of a write. */
+export class Overwrites {
+  readonly #bench: Bench;
+  readonly #snapshots = new Snapshots();
+
+  constructor(bench: Bench) {
+    this.#bench = bench;
+  }
+
+  /** A controller sends REPLICAOF. `late`: it was frozen since it decided on that. */
+  following(server: Server, to: string, { by, late }: { by: string; late: boolean }): void {
+    const { stage, store, operator, tally, breach } = this.#bench;
+    // Redis answers that it does so already, and changes nothing.
+    if (server.role === 'replica' && server.of === to) return;
+    const target = stage.server(to);
+    // Another node, which somebody promoted by hand meanwhile, is only made a replica again.
+    const isOld = store.status.transition?.from === server.name;
+    const handsOver = isOld && isPlannedChange(store.status) && server.role === 'primary';
+    if (handsOver) this.#checkSettings(server, target, by);
+    const others = handsOver ? [] : this.#heldByOthers(server);
+    const lost = this.#unkept(server.data, [target.data, ...others]);
+    if (lost === 0) return;
+    let excuse: SimulatorExcuse | undefined;
+    if (operator.isAccepted(to, store.status)) excuse = 'accepted-data-loss';
+    else if (late) excuse = 'stale-command';
+    if (excuse === 'stale-command') tally.lateOrders += 1;
+    const what = `${lost} bytes that ${server.name} holds are nowhere else, nor in a copy`;
+    const words = `${by} makes ${server.name} a replica of ${to}: ${what}`;
+    breach({ rule: handsOver ? 'S2' : 'S3', words, excuse, incident: positionOf(server.data) });
+  }
+
+  /** S2: what becomes of writes by the way that the two servers are set up. */
+  #checkSettings(old: Server, target: Server, by: string): void {
+    const { sights, breach } = this.#bench;
+    const isUnseen = [old, target].some(
+      ({ name, changedAt }) => changedAt >= (sights.heardAt.get(name) ?? 0),
+    );
+    const excuse = isUnseen ? 'setting-changed-mid-switchover' : undefined;
+    if (old.config['replica-read-only'] === 'no') {
+      const words = `${by} demotes ${old.name}, which takes writes as a replica, too: they will be dropped`;
+      breach({ rule: 'S2', words, excuse });
+    }
+    if (target.isTooSmall && !old.isTooSmall) {
+      const words = `${by} hands over to ${target.name}, which evicts what is above its maxmemory`;
+      breach({ rule: 'S2', words, excuse });
+    }
+  }
+
+  /** A resync has replaced `before`. Returns the bytes that the server has lost, and those of them that are nowhere else. */
+  replaced(server: Server, before: Data, source: string): { lost: number; nowhere: number } {
+    const held = [server.data, ...this.#heldByOthers(server)];
+    const lost = this.#unkept(before, [server.data]);
+    const nowhere = lost === 0 ? 0 : this.#unkept(before, held);
+    if (nowhere === 0) this.#checkDeleted(before, held, `${server.name} resyncs`);
+    else
+      this.#bench.breach({
+        rule: 'wiped',
+        words: `${server.name} resyncs from ${source}, and drops the only copy of ${nowhere} bytes`,
+        excuse: this.#resyncExcuse(server, before, source),
+        incident: positionOf(before),
+      });
+    return { lost, nowhere };
+  }
+
+  #resyncExcuse(server: Server, before: Data, source: string): SimulatorExcuse | undefined {
+    const { stage, store, operator } = this.#bench;
+    if (operator.isAccepted(source, store.status)) return 'accepted-data-loss';
+    if (server.wasGuarded !== true) return 'unguarded-resync';
+    const { segment } = before;
+    const written = segment.id.startsWith(`${server.name}-aof`) ? segment.parent : segment;
+    if (stage.unseenPromotions.has(written?.id ?? '')) return 'unseen-promotion-resync';
+    // The second primary that it followed lost its data and rejoined, and the chosen primary had admitted this replica earlier.
+    const hasRejoined = stage.log.whole(segment.id)?.by === source && stage.server(source).role === 'replica';
+    if (hasRejoined && operator.isAnyAccepted(store.status)) return 'resync-through-second-primary';
+    const act = operator.firstActSince(stage.log.writtenAt(before));
+    return act === undefined ? undefined : afterAct[act];
+  }
+
+  /** A controller that dies right after a manual promotion may have seen it without revoking the node's admission. */
+  controllerDied(): void {
+    const { now, servers, unseenPromotions } = this.#bench.stage;
+    for (const server of servers.values())
+      if (isPromotedByHand(server) && now - server.raisedAt < revocationMs)
+        unseenPromotions.add(server.data.segment.id);
+  }
+
+  preserved(node: string, data: Data): void {
+    const deleted = this.#snapshots.add(node, data);
+    if (deleted !== undefined)
+      this.#checkDeleted(deleted, this.#heldByOthers(), `${node} deletes a snapshot`);
+  }
+
+  /** Writes that only a deleted snapshot had. */
+  #checkDeleted(data: Data, held: readonly Data[], event: string): void {
+    const bytes = this.#unkept(data, held, this.#snapshots.onDisk);
+    if (bytes === 0) return;
+    const words = `${event}, and no snapshot has ${bytes} preserved bytes any more`;
+    this.#bench.breach({ rule: 'S3', words, excuse: 'snapshot-expired', incident: data.segment.id });
+  }
+
+  #heldByOthers(server?: Server): Data[] {
+    const others = [...this.#bench.stage.servers.values()].filter((other) => other !== server);
+    return others.flatMap(({ data, snapshot }) => [data, snapshot]);
+  }
+
+  /** Bytes of `data` that are neither in one of the others nor in one of the snapshots. */
+  #unkept(data: Data, others: readonly Data[], snapshots = this.#snapshots.everMade): number {
+    let kept = 0;
+    for (const other of others) kept = Math.max(kept, commonEnd(data, other));
+    if (kept === data.offset) return 0;
+    for (const snapshot of snapshots) kept = Math.max(kept, commonEnd(data, snapshot));
+    return data.offset - kept - this.#bench.stage.log.pingsAfter(data, kept);
+  }
+}
+
+const afterAct = {
+  answer: 'accepted-data-loss',
+  roleChange: 'manual-change-loss',
+  statusLoss: 'resync-after-status-loss',
+} as const;
