@@ -1,8 +1,9 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Backup } from '../../controller/backup/manifest.ts';
 import { GroupStage } from '../controller/cli/group-stage.ts';
 import { fill } from '../e2e/maintenance/keys.ts';
+import { runCommand } from '../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../support/redis/redis-binary.ts';
 import type { RedisServer } from '../support/redis/redis-server.ts';
 import { type Percentiles, percentile, percentiles } from './percentile.ts';
@@ -96,15 +97,7 @@ const meter =
   };
 
 async function backUp(stage: GroupStage): Promise<Backup> {
-  const main = new URL('../../controller/main.ts', import.meta.url).pathname;
-  const words = [main, '--file', stage.file, 'backup', '--to', `${stage.folder}/backups`, '--json'];
-  const child = spawn('taskset', ['-c', '1', process.execPath, ...words], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
-  let said = '';
-  child.stdout.on('data', (chunk: Buffer) => {
-    said += chunk;
-  });
-  await new Promise((resolve) => child.once('close', resolve));
-  return (JSON.parse(said) as { backup: Backup }).backup;
+  const args = ['--file', stage.file, 'backup', '--to', `${stage.folder}/backups`, '--json'];
+  const { out } = await runCommand(args, { wrap: (argv) => ['taskset', '-c', '1', ...argv] });
+  return (JSON.parse(out) as { backup: Backup }).backup;
 }

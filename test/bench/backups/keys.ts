@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { GroupStage } from '../../controller/cli/group-stage.ts';
-import { attempt } from '../../e2e/lab/command.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 
 /** The speed-up over c86ff7c that a million keys should show. */
@@ -32,19 +32,13 @@ export async function benchKeys(
   const stage = await GroupStage.start();
   const run = async (checkout: string, args: readonly string[], expected: string): Promise<Cost> => {
     tell(`${args[0]} in ${checkout}`);
-    const main = [process.execPath, '--import', reportUsage, join(checkout, 'controller/main.ts')];
+    const command = [process.execPath, '--import', reportUsage, join(checkout, 'controller/main.ts')];
     const began = performance.now();
-    const { stdout, stderr } = await attempt([
-      ...main,
-      '--file',
-      stage.file,
-      ...args,
-      '--to',
-      stage.folder,
-      '--json',
-    ]);
-    assert.ok(stdout.includes(`"${expected}":${keys}`), stdout + stderr);
-    const usage = JSON.parse(stderr.trim().split('\n').at(-1) ?? '') as NodeJS.ResourceUsage;
+    const { out, err } = await runCommand(['--file', stage.file, ...args, '--to', stage.folder, '--json'], {
+      command,
+    });
+    assert.ok(out.includes(`"${expected}":${keys}`), out + err);
+    const usage = JSON.parse(err.trim().split('\n').at(-1) ?? '') as NodeJS.ResourceUsage;
     return {
       seconds: rounded((performance.now() - began) / 1e3),
       cpuSeconds: rounded((usage.userCPUTime + usage.systemCPUTime) / 1e6),

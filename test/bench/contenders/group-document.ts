@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
 import type { RedisPair } from '../../support/redis/redis-pair.ts';
 
 /** The names of the pair's nodes in the group: `pair.primary` is a, `pair.replica` is b. */
@@ -25,18 +26,13 @@ export function groupDocument(pair: RedisPair, { folder, passwordFile, units, no
     redis: { host, port },
     local: { directory: join(folder, name) },
   });
-  return {
-    apiVersion: 'understudy.dev/v1alpha1',
-    kind: 'FailoverGroup',
-    metadata: { name: 'group' },
-    spec: {
-      primary: 'a' satisfies NodeName,
-      nodes: [node('a', pair.primary), node('b', pair.replica)],
-      redis: { auth: { passwordFrom: { file: passwordFile } } },
-      units: units.map((unit) => ({ name: unit })),
-      failover: { fencing: 'BestEffort', cooldownSeconds: 0, leaseSeconds: 0, stoppedGraceSeconds: 0 },
-      switchover: { trialSeconds: 0 },
-      ...(notify === undefined ? {} : { notify }),
-    },
-  };
+  return groupManifest('group', {
+    primary: 'a' satisfies NodeName,
+    nodes: [node('a', pair.primary), node('b', pair.replica)],
+    redis: { auth: { passwordFrom: { file: passwordFile } } },
+    units: units.map((unit) => ({ name: unit })),
+    failover: { fencing: 'BestEffort', cooldownSeconds: 0, leaseSeconds: 0, stoppedGraceSeconds: 0 },
+    switchover: { trialSeconds: 0 },
+    ...(notify === undefined ? {} : { notify }),
+  });
 }

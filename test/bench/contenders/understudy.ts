@@ -1,21 +1,18 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseDocument, stringify } from 'yaml';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import { stopUnit } from '../../../controller/hosts/local/unit-control.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import { ControllerProcess, shippedCommand } from '../../support/controller/controller-process.ts';
 import type { RedisPair } from '../../support/redis/redis-pair.ts';
 import type { CrashContender, HandoverContender } from '../contender.ts';
 import { groupDocument, type NodeName } from './group-document.ts';
 import { readStatus, type SeenStatus, untilStatus } from './status-file.ts';
 
-const UNDERSTUDY = join(import.meta.dirname, '../../../deploy/understudy');
 const nodes: readonly NodeName[] = ['a', 'b'];
 const TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 5_000;
-const LOG_LINES = 30;
 
 /** What else the controller does for people. */
 export interface Watched {
@@ -29,8 +26,7 @@ export class Understudy implements HandoverContender, CrashContender {
   readonly #units: readonly string[];
   readonly #watched: Watched | undefined;
   #directory = '';
-  #child: ChildProcess | undefined;
-  #log: string[] = [];
+  #controller: ControllerProcess | undefined;
   readonly #ended = new AbortController();
 
   /** `units`: what runs beside the primary, if anything: programs that do nothing. */
@@ -72,7 +68,7 @@ export class Understudy implements HandoverContender, CrashContender {
 
   /** The pid of the controller, for those who measure it. */
   get pid(): number | undefined {
-    return this.#child?.pid;
+    return this.#controller?.pid;
   }
 
   /** Edits spec.primary as an operator's editor does: a new file, renamed over the old one. */
@@ -92,14 +88,7 @@ export class Understudy implements HandoverContender, CrashContender {
   }
 
   async tearDown(): Promise<void> {
-    const child = this.#child;
-    if (child !== undefined && child.exitCode === null && child.signalCode === null) {
-      const exited = new Promise((resolve) => child.once('exit', resolve));
-      child.kill('SIGTERM');
-      const impatience = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
-      await exited;
-      clearTimeout(impatience);
-    }
+    await this.#controller?.stop(STOP_TIMEOUT_MS);
     for (const node of nodes)
       for (const unit of this.#units) await stopUnit(join(this.#directory, node), unit);
     if (this.#directory !== '') await rm(this.#directory, { recursive: true, force: true });
@@ -115,17 +104,12 @@ export class Understudy implements HandoverContender, CrashContender {
 
   #launch(): void {
     const served = this.#watched === undefined ? [] : ['--http', this.#watched.http];
-    const child = spawn(UNDERSTUDY, ['run', '--file', this.#groupFile, ...served], {
-      stdio: ['ignore', 'ignore', 'pipe'],
+    this.#controller = new ControllerProcess(['run', '--file', this.#groupFile, ...served], {
+      command: [shippedCommand],
     });
-    this.#child = child;
-    reapOnExit(child);
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.#log = [...this.#log, ...text.trimEnd().split('\n')].slice(-LOG_LINES);
-    });
-    child.once('exit', (code, signal) => {
-      this.#ended.abort(new Error(`the controller ended (${code ?? signal}):\n${this.#log.join('\n')}`));
-    });
+    void this.#controller.ended.then(({ code, signal }) =>
+      this.#ended.abort(new Error(`the controller ended (${code ?? signal})`)),
+    );
   }
 
   /** Waits for a status with this primary that passes; at first also for the group to be Ready. */
@@ -142,7 +126,7 @@ export class Understudy implements HandoverContender, CrashContender {
       );
     } catch (cause) {
       const seen = JSON.stringify(await readStatus(this.#statusFile));
-      const log = this.#log.join('\n');
+      const log = this.#controller?.logTail();
       throw new Error(`understudy did not get there; status ${seen}; log:\n${log}`, { cause });
     }
   }

@@ -3,8 +3,9 @@ import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
 import type { Traffic } from '../../../controller/demo/traffic/traffic.ts';
 import { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 import { apiServerVersion } from '../../e2e/kubernetes/assets.ts';
-import { acted, type ControllerProcess, type LogLine } from '../../e2e/kubernetes/controller-process.ts';
+import type { ClusterController } from '../../e2e/kubernetes/cluster-controller.ts';
 import { FailoverStage, type NodeName } from '../../e2e/kubernetes/failover-stage.ts';
+import { acted, type LogLine } from '../../support/controller/controller-log.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { RoleWatch } from '../role-watch.ts';
 
@@ -62,7 +63,7 @@ export async function benchPatches(runs: number, progress: (line: string) => voi
 
 interface Set {
   readonly stage: FailoverStage;
-  readonly controller: ControllerProcess;
+  readonly controller: ClusterController;
   readonly traffic: Traffic;
 }
 

@@ -1,8 +1,8 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import type { FromWorld, ToController, ToWorld } from './world-messages.ts';
 
 /** The process that plays the nodes. */
@@ -41,42 +41,20 @@ export class WorldProcess {
     });
   }
 
-  stop(): Promise<void> {
-    return ended(this.#child);
+  async stop(): Promise<void> {
+    if (this.#child.kill('SIGTERM')) await once(this.#child, 'exit');
   }
 }
 
 /** The controller under measurement: a process of its own, so that what it costs is its own. */
-export class ControllerUnderLoad {
-  readonly #child: ChildProcess;
-
-  /** `log`: a file for what it says. */
-  constructor(log: string) {
-    const file = openSync(log, 'a');
-    this.#child = fork(join(import.meta.dirname, 'controller-process.ts'), {
-      execArgv: ['--max-semi-space-size=16', '--import', join(import.meta.dirname, 'heap-flags.ts')],
-      stdio: ['ignore', file, file, 'ipc'],
-    });
-    reapOnExit(this.#child);
-  }
-
-  get pid(): number {
-    return this.#child.pid ?? 0;
+export class ControllerUnderLoad extends ControllerProcess {
+  constructor(logFile: string) {
+    const flags = ['--max-semi-space-size=16', '--import', join(import.meta.dirname, 'heap-flags.ts')];
+    const command = [process.execPath, ...flags, join(import.meta.dirname, 'controller-process.ts')];
+    super([], { command, logFile, spawn: { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] } });
   }
 
   tell(message: ToController): void {
-    this.#child.send(message);
+    this.child.send(message);
   }
-
-  /** As a pod is ended. */
-  stop(): Promise<void> {
-    return ended(this.#child);
-  }
-}
-
-async function ended(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  const exit = once(child, 'exit');
-  child.kill('SIGTERM');
-  await exit;
 }

@@ -1,17 +1,10 @@
-import { randomBytes } from 'node:crypto';
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { closeAdmin, connectAdmin, type RedisAddress } from '../../../controller/demo/admin-connection.ts';
-import { endProcessesOf, killProcessesOf } from '../../../controller/demo/own-processes.ts';
 import { startUnit } from '../../../controller/hosts/local/unit-control.ts';
-import { freePort } from '../../support/redis/free-port.ts';
-import { info } from '../../support/redis/info.ts';
-import { redisBinary } from '../../support/redis/redis-binary.ts';
+import { RedisStage } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { awayFile } from './away-host.ts';
 import { fenceOf, PowerSwitch } from './power-switch.ts';
-import { botScript, botTerms, redisConf, redisTerms, unitFile } from './stage-files.ts';
 
 export const nodeNames = ['a', 'b'] as const;
 export type NodeName = (typeof nodeNames)[number];
@@ -31,13 +24,27 @@ export interface Wanted {
   readonly fencePort?: number;
 }
 
-type Admin = Awaited<ReturnType<typeof connectAdmin>>;
+const config = [
+  'logfile redis.log',
+  'repl-diskless-sync-delay 0',
+  // After a diskless sync the link is up, but nothing is streamed before the replica's next acknowledgement, up to 1 s
+  // later (networking.c, repl_start_cmd_stream_on_ack): what is lost in a crash would differ from run to run.
+  'repl-diskless-sync no',
+  'appendfsync no',
+];
 
-/** Two real Redis servers and two units on each node, in a folder of their own, with the group's file. */
-export class CrashStage {
-  readonly folder: string;
-  readonly ports: Readonly<Record<NodeName, number>>;
-  password: string;
+/** Writes down when it starts and when it is told to end; lives no longer than the folder. */
+const botScript = `#!/bin/sh
+# bot.sh UNIT NODE FOLDER
+note() { echo "$1 $2 $3" >>"$4/bots.log"; }
+trap 'note end "$1" "$2" "$3"; exit 0' TERM
+note start "$1" "$2" "$3"
+while [ -d "$3" ]; do sleep 1 & wait $!; done
+`;
+
+/** A stage whose servers are units, with two more units on each node and a group file that scenarios edit. */
+export class CrashStage extends RedisStage {
+  readonly records: string = join(this.folder, 'bots.log');
   wanted: Wanted = {
     primary: 'a',
     annotations: {},
@@ -46,89 +53,56 @@ export class CrashStage {
     unreachableAfterSeconds: 5,
   };
   #powerSwitch: PowerSwitch | undefined;
-  readonly #onExit: () => void;
-
-  private constructor(folder: string, ports: Readonly<Record<NodeName, number>>, password: string) {
-    this.folder = folder;
-    this.ports = ports;
-    this.password = password;
-    this.#onExit = () => killProcessesOf(folder);
-    process.on('exit', this.#onExit);
-  }
 
   /** Both servers run, b replicates from a; no unit runs and no controller has ever looked. */
   static async raise(): Promise<CrashStage> {
-    const folder = await mkdtemp(join(tmpdir(), 'understudy-crash-'));
-    const ports = { a: await freePort(), b: await freePort() };
-    const stage = new CrashStage(folder, ports, randomBytes(16).toString('hex'));
-    await writeFile(join(folder, 'bot.sh'), botScript);
-    await stage.keepPassword(stage.password);
+    const stage = new CrashStage({
+      name: 'crash',
+      server: { appendonly: true, config },
+      // A server that hangs is killed a second later.
+      redisUnit: { name: redisUnit, settings: ['Restart=no', 'TimeoutStopSec=1'] },
+    });
+    await stage.startServers({ inSync: true });
+    const bot = join(stage.folder, 'bot.sh');
+    await writeFile(bot, botScript);
+    for (const unit of units)
+      stage.addUnit(unit, (node) => `/bin/sh ${bot} ${unit} ${node} ${stage.folder}`, [
+        'Restart=always',
+        'RestartSec=0',
+      ]);
     await stage.ask({});
-    for (const node of nodeNames) await stage.#writeNode(node);
-    await Promise.all(nodeNames.map((node) => startUnit(stage.directory(node), redisUnit)));
-    await stage.untilLinked('b');
-    await stage.admin('a', async (admin) => {
+    await stage.a.withClient(async (admin) => {
       await admin.set('kept', 'from the beginning');
       if ((await admin.wait(1, 5_000)) !== 1) throw new Error('b did not get what a had');
     });
     return stage;
   }
 
-  get groupFile(): string {
-    return join(this.folder, 'group.yaml');
+  /** What the stage itself logs in with. */
+  get password(): string {
+    return this.a.password;
   }
 
-  get records(): string {
-    return join(this.folder, 'bots.log');
-  }
-
-  directory(node: NodeName): string {
-    return join(this.folder, node, 'units');
+  set password(password: string) {
+    for (const node of this.nodes) node.password = password;
   }
 
   redisLog(node: NodeName): string {
-    return join(this.folder, node, 'redis.log');
-  }
-
-  redisConfig(node: NodeName): string {
-    return join(this.folder, node, 'redis.conf');
-  }
-
-  address(node: NodeName): Required<RedisAddress> {
-    return { host: '127.0.0.1', port: this.ports[node], password: this.password };
+    return join(this.node(node).directory, 'redis.log');
   }
 
   /** Whose port it is. */
-  nodeAt(port: number): NodeName | undefined {
-    return nodeNames.find((node) => this.ports[node] === port);
-  }
-
-  /** On a connection of its own. */
-  async admin<T>(node: NodeName, work: (admin: Admin) => Promise<T>): Promise<T> {
-    const admin = await connectAdmin(this.address(node));
-    try {
-      return await work(admin);
-    } finally {
-      closeAdmin(admin);
-    }
+  nodeAt(port: number): string | undefined {
+    return this.nodes.find((node) => node.port === port)?.name;
   }
 
   async pidOf(node: NodeName): Promise<number> {
-    return this.admin(node, async (admin) => Number((await info(admin, 'server')).process_id));
-  }
-
-  async untilLinked(replica: NodeName): Promise<void> {
-    await this.admin(replica, (admin) =>
-      until(`the link of ${replica}`, async () => {
-        const seen = await info(admin, 'replication');
-        return seen.master_link_status === 'up' && seen.master_sync_in_progress === '0';
-      }),
-    );
+    return Number(await this.node(node).info('process_id'));
   }
 
   /** As an operator would; resolves when the unit has said that it runs. */
   async startBot(node: NodeName, unit: string): Promise<void> {
-    await startUnit(this.directory(node), unit);
+    await startUnit(this.hostDirectory(node), unit);
     await until(`${unit} on ${node} to tell of its start`, async () => {
       const records = await readFile(this.records, 'utf8').catch(() => '');
       return records.includes(`start ${unit} ${node}`);
@@ -136,20 +110,20 @@ export class CrashStage {
   }
 
   startRedis(node: NodeName): Promise<void> {
-    return startUnit(this.directory(node), redisUnit);
+    return startUnit(this.hostDirectory(node), redisUnit);
   }
 
   /** There is another machine that can switch the nodes off. */
   async giveFences(): Promise<void> {
     const power = await PowerSwitch.start({
-      directory: (name) => nodeNames.filter((node) => node === name).map((node) => this.directory(node))[0],
+      directory: (name) => this.nodeSpecs.find((node) => node.name === name)?.local?.directory,
       redisUnit,
       units,
       records: this.records,
     });
     this.#powerSwitch = power;
-    await this.#replace('key', power.privateKey);
-    await this.#replace('known_hosts', power.knownHosts);
+    this.writeFile('key', power.privateKey);
+    this.writeFile('known_hosts', power.knownHosts);
     await this.ask({ fencePort: power.port });
   }
 
@@ -160,84 +134,44 @@ export class CrashStage {
     process.kill(pid, 'SIGSTOP');
   }
 
-  /** As an editor writes: a new file, renamed over the old one. */
   async ask(change: Partial<Wanted>): Promise<void> {
     this.wanted = { ...this.wanted, ...change };
-    await this.#replace('group.yaml', `${JSON.stringify(this.#document(), null, 2)}\n`);
+    this.writeGroup(this.#spec(), { annotations: this.wanted.annotations });
   }
 
   async keepPassword(password: string, file: 'password' | 'former-password' = 'password'): Promise<void> {
-    await this.#replace(file, `${password}\n`);
+    this.writeFile(file, `${password}\n`);
   }
 
-  /** Ends all that runs in the folder, and removes it. */
-  async strike(): Promise<void> {
-    // The bots end by themselves when the folder is gone, should one have been missed.
+  override async stop(): Promise<void> {
     await this.#powerSwitch?.stop();
-    await endProcessesOf(this.folder, 0);
-    await rm(this.folder, { recursive: true, force: true });
-    process.off('exit', this.#onExit);
+    await super.stop();
   }
 
-  async #replace(name: string, text: string): Promise<void> {
-    const file = join(this.folder, name);
-    await writeFile(`${file}.new`, text, { mode: 0o600 });
-    await rename(`${file}.new`, file);
-  }
-
-  #document(): unknown {
-    const { primary, annotations, paused, formerPassword, unreachableAfterSeconds, fencePort } = this.wanted;
+  #spec(): object {
+    const { primary, paused, formerPassword, unreachableAfterSeconds, fencePort } = this.wanted;
     const inFolder = (name: string) => ({ file: join(this.folder, name) });
     return {
-      apiVersion: 'understudy.dev/v1alpha1',
-      kind: 'FailoverGroup',
-      metadata: { name: 'crash', annotations },
-      spec: {
-        primary,
-        paused,
-        nodes: nodeNames.map((name) => ({
-          name,
-          redis: { host: '127.0.0.1', port: this.ports[name] },
-          local: { directory: this.directory(name) },
-          ...(fencePort === undefined ? {} : { fence: fenceOf(name, fencePort) }),
-        })),
-        ...(fencePort === undefined
-          ? {}
-          : { ssh: { privateKeyFrom: inFolder('key'), knownHostsFrom: inFolder('known_hosts') } }),
-        redis: {
-          auth: {
-            passwordFrom: inFolder('password'),
-            keepFormerSeconds: this.wanted.keepFormerSeconds ?? 0,
-            ...(formerPassword ? { formerPasswordFrom: inFolder('former-password') } : {}),
-          },
-          unit: redisUnit,
-          // Redis waits 5 s before a full sync otherwise, for more replicas to come.
-          config: { 'repl-diskless-sync-delay': '0' },
+      primary,
+      paused,
+      ...(fencePort !== undefined && {
+        nodes: this.nodeSpecs.map((node) => ({ ...node, fence: fenceOf(node.name, fencePort) })),
+        ssh: { privateKeyFrom: inFolder('key'), knownHostsFrom: inFolder('known_hosts') },
+      }),
+      redis: {
+        auth: {
+          passwordFrom: inFolder('password'),
+          keepFormerSeconds: this.wanted.keepFormerSeconds ?? 0,
+          ...(formerPassword ? { formerPasswordFrom: inFolder('former-password') } : {}),
         },
-        units: units.map((name) => ({ name })),
-        failover: { cooldownSeconds: 0, unreachableAfterSeconds },
-        backup: { to: { directory: join(this.folder, 'backups') } },
-        switchover: { trialSeconds: 0 },
+        unit: redisUnit,
+        // Redis waits 5 s before a full sync otherwise, for more replicas to come.
+        config: { 'repl-diskless-sync-delay': '0' },
       },
+      units: units.map((name) => ({ name })),
+      failover: { cooldownSeconds: 0, unreachableAfterSeconds },
+      backup: { to: { directory: join(this.folder, 'backups') } },
+      switchover: { trialSeconds: 0 },
     };
-  }
-
-  async #writeNode(node: NodeName): Promise<void> {
-    const directory = this.directory(node);
-    await mkdir(directory, { recursive: true });
-    const conf = redisConf({
-      port: this.ports[node],
-      folder: join(this.folder, node),
-      password: this.password,
-      ...(node === 'b' ? { follows: this.ports.a } : {}),
-    });
-    await writeFile(this.redisConfig(node), conf, { mode: 0o600 });
-    await writeFile(
-      join(directory, redisUnit),
-      unitFile([redisBinary(), this.redisConfig(node)], redisTerms),
-    );
-    const bot = join(this.folder, 'bot.sh');
-    for (const unit of units)
-      await writeFile(join(directory, unit), unitFile(['/bin/sh', bot, unit, node, this.folder], botTerms));
   }
 }

@@ -1,5 +1,4 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -27,15 +26,10 @@ interface NodeEnd {
 export async function endStateOf(stage: CrashStage): Promise<EndState> {
   const [a, b] = await Promise.all(nodeNames.map((node) => nodeEnd(stage, node)));
   if (a === undefined || b === undefined) throw new Error('two nodes are expected');
-  const status = await readStatus(stage);
+  const status = await stage.status();
   // Last: it is replicated, too.
   const writes = { a: await writesAt(stage, 'a'), b: await writesAt(stage, 'b') };
   return { nodes: { a, b }, status: statusEnd(status), losses: lossesIn(status), writes };
-}
-
-export async function readStatus({ folder }: CrashStage): Promise<Status> {
-  const text = await readFile(join(folder, 'group.status.json'), 'utf8').catch(() => '{"status":{}}');
-  return (JSON.parse(text) as { status: Status }).status;
 }
 
 async function nodeEnd(stage: CrashStage, node: NodeName): Promise<NodeEnd> {
@@ -50,7 +44,7 @@ async function nodeEnd(stage: CrashStage, node: NodeName): Promise<NodeEnd> {
 }
 
 async function hostView(stage: CrashStage, node: NodeName) {
-  const host = new LocalHost({ directory: stage.directory(node), units, redisUnit });
+  const host = new LocalHost({ directory: stage.hostDirectory(node), units, redisUnit });
   const view = await host.observe();
   host.close();
   if (view.state !== 'answers') throw new Error(`the host of ${node}: ${view.state}`);
@@ -70,7 +64,7 @@ const defaults = {
 const settings = ['requirepass', 'masterauth', ...Object.keys(defaults)];
 
 async function redisEnd(stage: CrashStage, node: NodeName): Promise<unknown> {
-  return stage.admin(node, async (admin) => {
+  return stage.node(node).withClient(async (admin) => {
     const seen = await info(admin, 'replication');
     const keys = (await admin.keys('*')).sort();
     const config = (await admin.config('GET', ...settings)) as string[];
@@ -99,7 +93,7 @@ const writeTimeoutMs = 2_000;
 async function writesAt(stage: CrashStage, node: NodeName): Promise<string> {
   const host = await hostView(stage, node);
   if (host.redisUnit?.state !== 'running') return 'down';
-  return stage.admin(node, async (admin) => {
+  return stage.node(node).withClient(async (admin) => {
     const answered = new AbortController();
     const late = delay(writeTimeoutMs, 'paused', { signal: answered.signal }).catch(() => 'paused');
     const taken = admin.set('last', 'of all').then(
@@ -124,7 +118,7 @@ function pairs(config: readonly string[], stage: CrashStage): Record<string, str
 
 /** What the server would come back as. */
 async function kept(stage: CrashStage, node: NodeName): Promise<unknown> {
-  const file = await readFile(stage.redisConfig(node), 'utf8');
+  const file = await readFile(stage.node(node).configFile, 'utf8');
   const of = /^replicaof \S+ (\d+)$/m.exec(file)?.[1];
   const password = /^requirepass "?(\w+)"?$/m.exec(file)?.[1] === stage.password;
   return {

@@ -8,10 +8,9 @@ import { formatPasswordRequest } from '../../../crd/requests/password-request.ts
 import type { Status } from '../../../crd/status.ts';
 import { until } from '../../support/redis/until.ts';
 import type { CrashStage } from './crash-stage.ts';
-import { readStatus } from './end-state.ts';
 
 /** Resolves to the ID of a new backup. */
-export function backUp({ groupFile: file }: CrashStage): Promise<string> {
+export function backUp({ file }: CrashStage): Promise<string> {
   return withGroup({ file }, (access) =>
     withNodes(access, (nodes) =>
       inStore(access, async (store) => (await takeBackup({ group: 'crash', nodes, store })).id),
@@ -27,7 +26,7 @@ export function requestRestore(stage: CrashStage): Promise<void> {
 /** What `rotate-password` and `--finish` do. No file has the previous password afterwards. */
 export async function rotateAndFinish(stage: CrashStage): Promise<void> {
   const recorded = <T>(what: string, pick: (status: Status) => T | false) =>
-    until(what, async () => pick(await readStatus(stage)), { timeoutMs: 60_000 });
+    until(what, async () => pick(await stage.status()), { timeoutMs: 60_000 });
   const password = randomBytes(16).toString('hex');
   const hash = createHash('sha256').update(password).digest('hex');
   const request = formatPasswordRequest({ hash, at: Date.now(), isCancelled: false });

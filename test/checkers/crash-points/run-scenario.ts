@@ -53,7 +53,7 @@ export async function runScenario(scenario: Scenario, order: RunOrder = {}): Pro
     };
   } finally {
     await controller.reap();
-    await stage.strike();
+    await stage.stop();
   }
 }
 
@@ -75,6 +75,6 @@ export async function runSteady(happen?: (stage: CrashStage) => Promise<void>): 
     return { effects: controller.effects, disturbed: true, end: await endStateOf(stage), counts };
   } finally {
     await controller.reap();
-    await stage.strike();
+    await stage.stop();
   }
 }

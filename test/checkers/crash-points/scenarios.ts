@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto';
 import { failbackAnnotation } from '../../../crd/annotations.ts';
 import type { Status } from '../../../crd/status.ts';
 import { type CrashStage, type NodeName, nodeNames, units } from './crash-stage.ts';
-import { readStatus } from './end-state.ts';
 import { settle } from './own-controller.ts';
 import { backUp, requestRestore, rotateAndFinish } from './requests.ts';
 
@@ -52,7 +51,7 @@ async function crash(stage: CrashStage, write: boolean): Promise<void> {
     process.kill(pid, 'SIGKILL');
     return;
   }
-  await stage.admin('a', async (admin) => {
+  await stage.a.withClient(async (admin) => {
     await admin.config('SET', 'min-replicas-to-write', '0');
     process.kill(bystander, 'SIGSTOP');
     try {
@@ -133,7 +132,7 @@ export const scenarios: readonly Scenario[] = [
     },
     before: readyOn('b'),
     trigger: async (stage) => {
-      const { epoch = 0 } = await readStatus(stage);
+      const { epoch = 0 } = await stage.status();
       await stage.ask({ annotations: { [failbackAnnotation]: String(epoch) } });
     },
     goal: readyOn('a'),
@@ -153,7 +152,7 @@ export const scenarios: readonly Scenario[] = [
     },
     // Tries again until it is let in.
     arrived: async (stage) => {
-      for (const node of nodeNames) await stage.admin(node, (admin) => admin.ping());
+      for (const node of nodeNames) await stage.node(node).withClient((admin) => admin.ping());
     },
     goal: readyOn('a'),
   },
@@ -173,7 +172,7 @@ export const scenarios: readonly Scenario[] = [
     prepare: async (stage) => {
       await settled(stage);
       await backUp(stage);
-      await stage.admin('a', (admin) => admin.set('after the backup', 'x'));
+      await stage.a.withClient((admin) => admin.set('after the backup', 'x'));
     },
     before: readyOn('a'),
     trigger: requestRestore,

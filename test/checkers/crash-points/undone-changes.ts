@@ -13,21 +13,22 @@ export interface UndoneChange {
 }
 
 async function restart(stage: CrashStage, node: NodeName): Promise<void> {
-  await stopUnit(stage.directory(node), redisUnit);
+  await stopUnit(stage.hostDirectory(node), redisUnit);
   await stage.startRedis(node);
-  await stage.admin(node, (admin) => admin.dbsize());
+  await stage.node(node).withClient((admin) => admin.dbsize());
   // A restarted primary admits its replica only after the controller's next look (the resync guard).
-  if (node === 'b') await stage.untilLinked('b');
+  if (node === 'b') await stage.b.untilLinked();
 }
 
 async function replicaOf(stage: CrashStage, node: NodeName, of: NodeName | undefined): Promise<void> {
-  const words: [string, string] = of === undefined ? ['NO', 'ONE'] : ['127.0.0.1', String(stage.ports[of])];
-  await stage.admin(node, (admin) => admin.call('REPLICAOF', ...words));
+  const words: [string, string] =
+    of === undefined ? ['NO', 'ONE'] : ['127.0.0.1', String(stage.node(of).port)];
+  await stage.node(node).withClient((admin) => admin.call('REPLICAOF', ...words));
 }
 
 /** Its supervisor runs it again at once (Restart=always). */
 async function crashUnit(stage: CrashStage): Promise<void> {
-  const { record } = new UnitFolder(stage.directory('a')).place(units[0]);
+  const { record } = new UnitFolder(stage.hostDirectory('a')).place(units[0]);
   const before = readRecord(record)?.main?.pid;
   if (before === undefined) throw new Error(`${units[0]} does not run on a`);
   const starts = async (): Promise<number> =>
@@ -45,8 +46,8 @@ export const undoneChanges: readonly UndoneChange[] = [
   {
     name: 'the replication link was cut and healed',
     happen: async (stage) => {
-      await stage.admin('a', (admin) => admin.call('CLIENT', 'KILL', 'TYPE', 'replica'));
-      await stage.untilLinked('b');
+      await stage.a.withClient((admin) => admin.call('CLIENT', 'KILL', 'TYPE', 'replica'));
+      await stage.b.untilLinked();
     },
   },
   {
@@ -54,7 +55,7 @@ export const undoneChanges: readonly UndoneChange[] = [
     happen: async (stage) => {
       await replicaOf(stage, 'b', undefined);
       await replicaOf(stage, 'b', 'a');
-      await stage.untilLinked('b');
+      await stage.b.untilLinked();
     },
   },
   {
@@ -62,7 +63,7 @@ export const undoneChanges: readonly UndoneChange[] = [
     happen: async (stage) => {
       await replicaOf(stage, 'a', 'b');
       await replicaOf(stage, 'a', undefined);
-      await stage.untilLinked('b');
+      await stage.b.untilLinked();
     },
   },
   { name: 'a unit crashed and was run again by its supervisor', happen: crashUnit },

@@ -1,8 +1,7 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import type { Status } from '../../../crd/status.ts';
+import { ControllerProcess, compileCache } from '../../support/controller/controller-process.ts';
 import type { Order, Report } from './reports.ts';
 import { RestWatch } from './rest-watch.ts';
 
@@ -12,25 +11,18 @@ export type Effect = Omit<Extract<Report, { kind: 'effect' }>, 'kind'>;
 /** The real controller in a process that tells of every effect, and can be killed after any of them. */
 export class WatchedController {
   readonly #effects: Effect[] = [];
-  readonly #child: ChildProcess;
+  readonly #process: ControllerProcess;
   readonly #rest = new RestWatch();
-  readonly #ended: Promise<NodeJS.Signals | null>;
   #held: () => void = () => undefined;
-  #said = '';
 
   /** It loads at once, and begins when told to. */
   constructor(folder: string) {
-    const program = join(import.meta.dirname, 'controller-child.ts');
-    const child = spawn(process.execPath, [program, folder], { stdio: ['pipe', 'pipe', 'pipe'] });
-    reapOnExit(child);
-    this.#child = child;
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.#said += text;
-    });
+    const command = [process.execPath, join(import.meta.dirname, 'controller-child.ts')];
+    this.#process = new ControllerProcess([folder], { command, env: compileCache, spawn: { stdio: 'pipe' } });
+    const { stdin, stdout } = this.#process.child;
     // A process that was killed reads no more orders.
-    child.stdin.on('error', () => undefined);
-    createInterface(child.stdout).on('line', (line) => this.#note(JSON.parse(line) as Report));
-    this.#ended = new Promise((resolve) => child.once('close', (_code, signal) => resolve(signal)));
+    stdin?.on('error', () => undefined);
+    if (stdout !== null) createInterface(stdout).on('line', (line) => this.#note(JSON.parse(line) as Report));
   }
 
   /** In the order in which they were begun. */
@@ -54,8 +46,8 @@ export class WatchedController {
   async atRest(goal: (status: Status) => boolean, arrived: Promise<void>): Promise<boolean> {
     const rest = arrived.then(() => this.#rest.atRest(goal));
     rest.catch(() => undefined);
-    const killed = this.#ended.then((signal) => {
-      if (signal !== 'SIGKILL') throw new Error(`the controller ended by itself:\n${this.#said}`);
+    const killed = this.#process.ended.then(({ signal, err }) => {
+      if (signal !== 'SIGKILL') throw new Error(`the controller ended by itself:\n${err}`);
       return false;
     });
     return Promise.race([rest.then(() => true), killed]);
@@ -76,18 +68,17 @@ export class WatchedController {
 
   async end(): Promise<void> {
     this.#send({ run: 'stop' });
-    await this.#ended;
+    await this.#process.ended;
   }
 
   /** Ends it without ceremony, whatever it does. */
   async reap(): Promise<void> {
-    this.#child.kill('SIGKILL');
-    await this.#ended;
+    await this.#process.kill();
     this.#rest.close();
   }
 
   #send(order: object): void {
-    this.#child.stdin?.write(`${JSON.stringify(order)}\n`);
+    this.#process.child.stdin?.write(`${JSON.stringify(order)}\n`);
   }
 
   #note(report: Report): void {

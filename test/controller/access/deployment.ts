@@ -1,13 +1,13 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { stringify } from 'yaml';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import type { GroupChoice } from '../../../controller/ports/group-access.ts';
 import type { SecretSource } from '../../../crd/failover-group.ts';
+import { ControllerProcess } from '../../support/controller/controller-process.ts';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
 
 /** An empty place for groups, managed by a GitOps tool. */
 export interface Deployment {
@@ -23,15 +23,6 @@ export interface Deployment {
 }
 
 export type Deploy = (t: TestContext) => Promise<Deployment>;
-
-export const manifest = (name: string, spec: object): object => ({
-  apiVersion: 'understudy.dev/v1alpha1',
-  kind: 'FailoverGroup',
-  metadata: { name },
-  spec,
-});
-
-const main = join(import.meta.dirname, '../../../controller/main.ts');
 
 export const inCheckout: Deploy = async (t) => {
   const root = await mkdtemp(join(tmpdir(), 'understudy-checkout-'));
@@ -63,20 +54,14 @@ export const inCheckout: Deploy = async (t) => {
       return { file: join(root, name) };
     },
     apply: async (spec, name = 'pair') => {
-      await writeFile(join(root, 'next'), stringify(manifest(name, spec)));
+      await writeFile(join(root, 'next'), stringify(groupManifest(name, spec)));
       await rename(join(root, 'next'), join(file, `${name}.yaml`));
       git('add', `${name}.yaml`);
       git('commit', '--allow-empty', '--message', 'Sync');
     },
     run: () => {
-      const child = spawn(process.execPath, [main, 'run', ...options], { stdio: 'ignore' });
-      reapOnExit(child);
-      const exited = once(child, 'exit');
-      const stop = async () => {
-        child.kill();
-        await exited;
-        return child.exitCode;
-      };
+      const controller = new ControllerProcess(['run', ...options]);
+      const stop = async () => (await controller.stop()).code;
       stops.push(stop);
       return stop;
     },

@@ -3,10 +3,10 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { stringify } from 'yaml';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { group } from '../conformance/store.suite.ts';
 import { DatabaseStage, inDatabase, postgresForFile } from '../stores/postgres/database-stage.ts';
 import { commandTable } from './command-table.ts';
-import { manifest } from './deployment.ts';
 import { jsonOf, syncedGroup } from './synced-group.ts';
 
 const servers = postgresForFile('PgBouncer');
@@ -25,7 +25,7 @@ async function emptyDatabase(t: TestContext) {
   const run = (line: string, codes?: number[]) =>
     jsonOf([...line.split(' '), '--database-from', stage.file], codes);
   const save = (name: string, spec: object, head = '') =>
-    writeFile(join(folder, `${name}.yaml`), head + stringify(manifest(name, spec)));
+    writeFile(join(folder, `${name}.yaml`), head + stringify(groupManifest(name, spec)));
   return {
     stage,
     run,

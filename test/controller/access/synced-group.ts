@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { openGroup } from '../../../controller/access/open-group.ts';
 import { runProgram } from '../../../controller/cli/program.ts';
@@ -13,7 +10,8 @@ import type { GroupAccess, SpecEdit } from '../../../controller/ports/group-acce
 import { paintFor } from '../../../controller/render/paint.ts';
 import type { Status } from '../../../crd/status.ts';
 import { Bots, botUnit } from '../../e2e/kubernetes/bots.ts';
-import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
+import { pairOf, type RedisPair } from '../../support/redis/redis-pair.ts';
+import { RedisStage } from '../../support/redis/redis-stage.ts';
 import type { Deploy, Deployment } from './deployment.ts';
 
 type Document = Readonly<Record<string, unknown>>;
@@ -70,32 +68,25 @@ export async function syncedGroup(t: TestContext, deploy: Deploy): Promise<Synce
     await stopController?.();
   });
   const deployment = await deploy(t);
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-synced-'));
-  const [pair, bots] = await Promise.all([startPair(), Bots.prepare(folder)]);
+  const stage = new RedisStage({ hosts: true });
+  t.after(() => stage.stop());
+  await stage.startServers({ inSync: true });
+  const bots = new Bots(stage);
   let notifications = 0;
   const webhook = createServer((_request, response) => {
     notifications += 1;
     response.end();
   }).listen(0, '127.0.0.1');
-  t.after(async () => {
-    webhook.close();
-    await Promise.all([bots.end(), pair.stop()]);
-    await rm(folder, { recursive: true, force: true });
-  });
+  t.after(() => webhook.close());
   await once(webhook, 'listening');
   const url = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
-  const nodes = Object.entries({ a: pair.primary, b: pair.replica }).map(([name, { host, port }]) => ({
-    name,
-    redis: { host, port },
-    local: { directory: bots.directory(name) },
-  }));
-  for (const { local } of nodes)
-    await writeFile(join(local.directory, 'check.service'), '[Service]\nType=oneshot\nExecStart=/bin/true\n');
+  const nodes = stage.nodeSpecs;
+  stage.addUnit('check.service', () => '/bin/true', ['Type=oneshot']);
   const spec = {
     primary: 'a',
     paused: false,
     nodes,
-    redis: { auth: { passwordFrom: await deployment.secret('password', pair.primary.password) } },
+    redis: { auth: { passwordFrom: await deployment.secret('password', stage.a.password) } },
     units: [{ name: botUnit, check: 'check.service' }],
     failover: { cooldownSeconds: 0 },
     switchover: { trialSeconds: 0 },
@@ -117,7 +108,7 @@ export async function syncedGroup(t: TestContext, deploy: Deploy): Promise<Synce
     return stop;
   };
   return {
-    ...{ deploy, access, pair, bots, folder, sync },
+    ...{ deploy, access, pair: pairOf(stage), bots, folder: stage.folder, sync },
     deployment: { ...deployment, run },
     notifications: () => notifications,
     committing: (edit, command) =>

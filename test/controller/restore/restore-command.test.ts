@@ -10,7 +10,7 @@ test('a full restore through a fixed address, without a temporary directory', as
   const { stage, backup, start, untilStatus, endsWith, seen } = await restoreStage(context, env);
   const restore = (...args: readonly string[]) => start('restore', '--yes', ...args);
   const setOnStandby = (name: string, value: string) =>
-    stage.admin('b', (admin) => admin.config('SET', name, value));
+    stage.b.withClient((admin) => admin.config('SET', name, value));
 
   await context.test('is rolled back by Ctrl-C, and leaves nothing to undo', async () => {
     await setOnStandby('key-load-delay', '4000');

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -15,10 +14,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { entryPoint } from '../../../controller/ports/shipped-files.ts';
 import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
 import { readablePath } from '../../../controller/secrets/secret-path.ts';
 import { syncMirror } from '../../../controller/secrets/secrets-mirror.ts';
+import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
 
 function folders(context: TestContext): Record<'top' | 'source' | 'mirror', string> {
@@ -64,10 +63,9 @@ test('only paths in /etc/understudy are redirected, and only to a mirror that ex
 
 test('a running controller sees a new and a changed secret, also under its credential path', async (context) => {
   const { top, source, mirror } = folders(context);
-  const service = spawn(process.execPath, [entryPoint('main'), 'mirror-secrets', source], {
-    env: { RUNTIME_DIRECTORY: top },
+  const service = new ControllerProcess(['mirror-secrets', source], {
+    spawn: { env: { RUNTIME_DIRECTORY: top } },
   });
-  const closed = once(service, 'close');
   const secrets = new FileSecrets({ folder: '/', env: { UNDERSTUDY_SECRETS_MIRROR: mirror } });
   const read = async (folder: string) =>
     (await secrets.read({ file: `${folder}/token` }, { field: 'token' })).current.reveal();
@@ -91,7 +89,6 @@ test('a running controller sees a new and a changed secret, also under its crede
     assert.equal(await read('/run/credentials/understudy.service'), 'second');
   } finally {
     secrets.close();
-    service.kill();
-    await closed;
+    await service.stop();
   }
 });

@@ -1,21 +1,19 @@
 import assert from 'node:assert/strict';
-import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFile, chmod, chown, readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { ControllerProcess, mainFile } from '../../support/controller/controller-process.ts';
 import { GroupStage } from '../cli/group-stage.ts';
 
-const main = join(import.meta.dirname, '../../../controller/main.ts');
 const [service, reader] = [65_534, 65_533];
 
 function whySkipped(): string | false {
   try {
-    execFileSync('test', ['-r', main, '-a', '-x', process.execPath], { uid: service, gid: service });
+    execFileSync('test', ['-r', mainFile, '-a', '-x', process.execPath], { uid: service, gid: service });
     return false;
   } catch {
     return 'needs root, and a checkout that other users can read';
@@ -24,19 +22,14 @@ function whySkipped(): string | false {
 
 describe('with a controller that runs as another user', { skip: whySkipped() }, () => {
   let stage: GroupStage;
-  let controller: ChildProcessWithoutNullStreams;
+  let controller: ControllerProcess;
   const sink = createServer((_request, response) => response.end('thanks'));
 
-  function runAs(uid: number, ...words: readonly string[]): ChildProcessWithoutNullStreams {
+  function runAs(uid: number, ...words: readonly string[]): ControllerProcess {
     const env = { PATH: process.env.PATH, HOME: stage.folder };
-    const child = spawn(process.execPath, [main, '--file', stage.file, ...words], {
-      uid,
-      gid: uid,
-      env,
-      cwd: '/',
+    return new ControllerProcess(['--file', stage.file, ...words], {
+      spawn: { uid, gid: uid, env, cwd: '/' },
     });
-    reapOnExit(child);
-    return child;
   }
   const json = async (...words: readonly string[]) =>
     JSON.parse((await stage.command(...words, '--json')).out);
@@ -58,13 +51,12 @@ describe('with a controller that runs as another user', { skip: whySkipped() }, 
     for (const path of [folder, join(folder, 'password')]) await chown(path, service, service);
     await chmod(folder, 0o755);
     controller = runAs(service, 'run');
-    controller.stderr.resume();
     await stage.untilStatus('the first status', ({ conditions }) => conditions !== undefined, {
       timeoutMs: 120_000,
     });
   });
   after(async () => {
-    controller.kill('SIGKILL');
+    await controller.kill();
     sink.close();
     await stage.stop();
   });
@@ -97,15 +89,13 @@ describe('with a controller that runs as another user', { skip: whySkipped() }, 
   });
 
   it('a caller who may only read does the work itself, and is told so', async () => {
-    const { stdout, stderr } = runAs(reader, 'notify', 'test', '--sink', 'public');
-    const [out, err] = await Promise.all([text(stdout), text(stderr)]);
+    const { out, err } = await runAs(reader, 'notify', 'test', '--sink', 'public').ended;
     assert.match(err, /cannot be asked.*your permissions and network/);
     assert.match(out, /public: works/);
   });
 
   it('once the controller is stopped, root does the work itself', async () => {
-    controller.kill('SIGTERM');
-    await once(controller, 'exit');
+    await controller.stop();
     const { code, err } = await stage.command('notify', 'test');
     assert.match(err, /No controller is running.*your permissions and network/);
     assert.equal(code, 0);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { acted, type LogLine } from '../../support/controller/controller-log.ts';
 import { ApiServer } from './api-server.ts';
-import { acted, type ControllerProcess, type LogLine } from './controller-process.ts';
+import type { ClusterController } from './cluster-controller.ts';
 import { FailoverStage, type StageTerms } from './failover-stage.ts';
 
 /** How long the API server is away (ms): after half a minute without contact a person is asked, and a busy one takes long to come back. */
@@ -29,7 +30,7 @@ async function bringBack(): Promise<void> {
 
 interface Led {
   readonly stage: FailoverStage;
-  readonly controller: ControllerProcess;
+  readonly controller: ClusterController;
 }
 
 /** So many groups, each with a controller of its own that leads it. */

@@ -7,7 +7,7 @@ import { validateFailoverGroup } from '../../../crd/parse.ts';
 import type { Status } from '../../../crd/status.ts';
 import { until } from '../../support/redis/until.ts';
 import { ApiServer } from './api-server.ts';
-import { ControllerProcess } from './controller-process.ts';
+import { ClusterController } from './cluster-controller.ts';
 import { type Spoiled, spoiledGroups } from './spoiled-groups.ts';
 
 const patience = { timeoutMs: 60_000, everyMs: 200 };
@@ -104,7 +104,7 @@ function withoutNulls(value: unknown): unknown {
 test('hundreds of bad manifests: each is refused by the server with its place, or told of in its Ready condition', async (context) => {
   const namespace = await server.createNamespace();
   const collection = `/apis/understudy.dev/v1alpha1/namespaces/${namespace}/failovergroups`;
-  const controller = ControllerProcess.start({
+  const controller = new ClusterController({
     kubeconfig: server.kubeconfig,
     namespace,
     leaseNamespace: namespace,
@@ -146,7 +146,7 @@ test('hundreds of bad manifests: each is refused by the server with its place, o
       patience,
     );
   assert.ok(fates.refused > 0);
-  assert.deepEqual(await controller.stop(), { code: 0, signal: null });
+  assert.equal((await controller.stop()).code, 0);
 });
 
 test('what the parser takes the server takes and means the same by it, but for what is named here', async () => {

@@ -1,7 +1,8 @@
 import { KubeAccess, PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
-import { type Deploy, manifest } from '../../controller/access/deployment.ts';
+import type { Deploy } from '../../controller/access/deployment.ts';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
 import type { ApiServer } from './api-server.ts';
-import { ControllerProcess } from './controller-process.ts';
+import { ClusterController } from './cluster-controller.ts';
 
 /** A namespace whose groups are applied as Flux does: server-side, with force. */
 export const inCluster =
@@ -25,12 +26,12 @@ export const inCluster =
           path: `/apis/understudy.dev/v1alpha1/namespaces/${namespace}/failovergroups/${name}`,
           query: { fieldManager: 'kustomize-controller', force: true },
           patch: PatchType.Apply,
-          body: manifest(name, spec),
+          body: groupManifest(name, spec),
           timeoutMs: 60_000,
         });
       },
       run: () => {
-        const controller = ControllerProcess.start({
+        const controller = new ClusterController({
           kubeconfig,
           namespace,
           leaseNamespace: namespace,

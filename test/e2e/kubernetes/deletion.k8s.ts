@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { closeAdmin } from '../../../controller/demo/admin-connection.ts';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { LogLine } from '../../support/controller/controller-log.ts';
 import { until } from '../../support/redis/until.ts';
 import { ApiServer } from './api-server.ts';
-import type { ControllerProcess, LogLine } from './controller-process.ts';
+import type { ClusterController } from './cluster-controller.ts';
 import { FailoverStage, type NodeName } from './failover-stage.ts';
 
 /** A node that is away keeps its group no longer than this (ms), and not much less than a minute. */
@@ -17,7 +18,7 @@ before(async () => {
 });
 after(() => server.stop());
 
-async function on(play: (stage: FailoverStage, controller: ControllerProcess) => Promise<void>) {
+async function on(play: (stage: FailoverStage, controller: ClusterController) => Promise<void>) {
   const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig, folderHosts: true });
   try {
     const controller = stage.controller('one');
@@ -137,7 +138,7 @@ describe('A group that is deleted', { concurrency: 5 }, () => {
 const beginning = ({ msg, action }: LogLine): boolean => msg === 'acted' && action === 'record';
 
 /** How many the server has from the controller. */
-async function connections(stage: FailoverStage, { address }: ControllerProcess): Promise<number> {
+async function connections(stage: FailoverStage, { address }: ClusterController): Promise<number> {
   const admin = await stage.server('a').admin();
   const list = String(await admin.client('LIST'));
   closeAdmin(admin);

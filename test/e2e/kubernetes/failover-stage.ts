@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
 import { ApiFault } from '../../../controller/stores/kubernetes/api-fault.ts';
@@ -13,13 +12,15 @@ import {
 import type { Status } from '../../../crd/status.ts';
 import type { ConditionType } from '../../../reconcilers/reasons.ts';
 import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
+import type { LogLine } from '../../support/controller/controller-log.ts';
 import { FaultProxy } from '../../support/network/fault-proxy.ts';
-import { info } from '../../support/redis/info.ts';
-import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
+import { pairOf, type RedisPair } from '../../support/redis/redis-pair.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
-import { until } from '../../support/redis/until.ts';
+import { RedisStage } from '../../support/redis/redis-stage.ts';
+import { type UntilOptions, until } from '../../support/redis/until.ts';
 import { Bots, botUnit } from './bots.ts';
-import { ControllerProcess, type LogLine } from './controller-process.ts';
+import { ClusterController } from './cluster-controller.ts';
 import { type Effect, RedisWitness, witnessed } from './redis-witness.ts';
 
 const root = '/apis/understudy.dev/v1alpha1';
@@ -44,29 +45,25 @@ export interface StageTerms {
 export type NodeName = 'a' | 'b';
 
 /** A namespace with a real Redis pair (node a leads at first), the Secret of its password and a group. */
-export class FailoverStage {
+export class FailoverStage extends RedisStage {
   readonly namespace = `stage-${randomBytes(4).toString('hex')}`;
-  readonly pair: RedisPair;
   readonly access: KubeAccess;
   readonly #terms: StageTerms;
-  readonly #folder: string;
-  readonly #controllers: ControllerProcess[] = [];
   readonly #proxies: FaultProxy[] = [];
   readonly #traffic: Traffic[] = [];
   #bots: Bots | undefined;
 
-  private constructor(terms: StageTerms, pair: RedisPair, folder: string) {
+  private constructor(terms: StageTerms) {
+    super({ server: { settings: witnessed }, hosts: terms.units === true });
     this.#terms = terms;
-    this.pair = pair;
-    this.#folder = folder;
     this.access = KubeAccess.from(terms.kubeconfig);
   }
 
   static async raise(terms: StageTerms): Promise<FailoverStage> {
-    const pair = await startPair({ settings: witnessed });
-    const stage = new FailoverStage(terms, pair, await mkdtemp(join(tmpdir(), 'understudy-stage-')));
+    const stage = new FailoverStage(terms);
     try {
-      if (terms.units === true) stage.#bots = await Bots.prepare(stage.#folder);
+      await stage.startServers({ inSync: true });
+      if (terms.units === true) stage.#bots = new Bots(stage);
       const body = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: stage.namespace } };
       await stage.call({ method: 'POST', path: '/api/v1/namespaces', body });
       if (terms.without !== 'secret') await stage.createSecret();
@@ -92,7 +89,11 @@ export class FailoverStage {
   }
 
   server(node: NodeName): RedisServer {
-    return node === 'a' ? this.pair.primary : this.pair.replica;
+    return this.node(node);
+  }
+
+  get pair(): RedisPair {
+    return pairOf(this);
   }
 
   /** As somebody with all rights. Tried again while the API server is away. */
@@ -122,29 +123,19 @@ export class FailoverStage {
 
   /** `spec`: over the usual one. */
   async createGroup(spec: Readonly<Record<string, unknown>> = {}): Promise<void> {
-    const node = (name: NodeName) => {
-      const { host, port } = this.server(name);
-      const local = this.#bots && { local: { directory: this.#bots.directory(name) } };
-      return { name, redis: { host, port }, ...local };
-    };
     await this.call({
       method: 'POST',
       path: `${root}/namespaces/${this.namespace}/failovergroups`,
-      body: {
-        apiVersion: 'understudy.dev/v1alpha1',
-        kind: 'FailoverGroup',
-        metadata: { name: group },
-        spec: {
-          primary: 'a',
-          nodes: [node('a'), node('b')],
-          redis: { auth: { passwordFrom: { secret: { name: secret, key: 'password' } } } },
-          failover: { cooldownSeconds: 0 },
-          switchover: { trialSeconds: 0 },
-          ...(this.#bots && { units: [{ name: botUnit }] }),
-          ...this.#terms.spec,
-          ...spec,
-        },
-      },
+      body: groupManifest(group, {
+        primary: 'a',
+        nodes: this.nodeSpecs,
+        redis: { auth: { passwordFrom: { secret: { name: secret, key: 'password' } } } },
+        failover: { cooldownSeconds: 0 },
+        switchover: { trialSeconds: 0 },
+        ...(this.#bots && { units: [{ name: botUnit }] }),
+        ...this.#terms.spec,
+        ...spec,
+      }),
     });
   }
 
@@ -189,28 +180,17 @@ export class FailoverStage {
     }
   }
 
-  async status(): Promise<Status> {
+  override async status(): Promise<Status> {
     return ((await this.object())?.status ?? {}) as Status;
   }
 
-  async untilStatus(
+  /** Each poll is a request to the API server. */
+  override untilStatus(
     what: string,
-    fits: (status: Status) => boolean,
-    timeoutMs = patienceMs,
+    fits: (status: Status) => boolean | undefined,
+    options: UntilOptions = {},
   ): Promise<Status> {
-    let last: Status = {};
-    try {
-      return await until(
-        what,
-        async () => {
-          last = await this.status();
-          return fits(last) && last;
-        },
-        { timeoutMs, everyMs: 50 },
-      );
-    } catch (cause) {
-      throw new Error(`${String(cause)}\n${JSON.stringify(last)}\n${this.logs()}`);
-    }
+    return super.untilStatus(what, fits, { everyMs: 50, ...options });
   }
 
   /** The node leads, nothing is under way, and the group is as it should be. */
@@ -222,12 +202,12 @@ export class FailoverStage {
         status.transition === undefined &&
         condition(status, 'Ready') === 'True' &&
         condition(status, 'ReplicaInSync') === 'True',
-      timeoutMs,
+      { timeoutMs },
     );
   }
 
   /** Resolves when the controller has looked twice more and found nothing to do: its beginnings are over. */
-  async untilCalm(controller: ControllerProcess): Promise<void> {
+  async untilCalm(controller: ClusterController): Promise<void> {
     for (;;) {
       const marks = await this.marks();
       await this.looked(controller, 2, 'a');
@@ -240,16 +220,16 @@ export class FailoverStage {
     identity: string,
     options: { kubeconfig?: string; leaseNamespace?: string; selector?: string } = {},
   ) {
-    const controller = ControllerProcess.start({
+    const controller = new ClusterController({
       ...options,
       kubeconfig: options.kubeconfig ?? this.kubeconfig,
       leaseNamespace: options.leaseNamespace ?? this.namespace,
       namespace: this.namespace,
       identity,
-      address: `127.0.0.${11 + this.#controllers.length}`,
+      address: `127.0.0.${11 + this.controllers.length}`,
       folderHosts: this.#terms.folderHosts ?? this.#bots !== undefined,
     });
-    this.#controllers.push(controller);
+    this.controllers.push(controller);
     return controller;
   }
 
@@ -259,7 +239,7 @@ export class FailoverStage {
     const port = Number(/https:\/\/127\.0\.0\.1:(\d+)/.exec(text)?.[1]);
     const proxy = await FaultProxy.start(port);
     this.#proxies.push(proxy);
-    const kubeconfig = join(this.#folder, `kubeconfig-${this.#proxies.length}`);
+    const kubeconfig = join(this.folder, `kubeconfig-${this.#proxies.length}`);
     await writeFile(kubeconfig, text.replace(`127.0.0.1:${port}`, `127.0.0.1:${proxy.port}`), {
       mode: 0o600,
     });
@@ -268,7 +248,7 @@ export class FailoverStage {
 
   /** Writers beside everything that happens; ended with the stage. */
   async traffic(): Promise<Traffic> {
-    const endpoints = [this.server('a'), this.server('b')].map(({ host, port }) => ({ host, port }));
+    const endpoints = this.nodes.map(({ endpoint }) => endpoint);
     const traffic = await Traffic.start({
       endpoints,
       password: this.pair.primary.password,
@@ -288,7 +268,7 @@ export class FailoverStage {
 
   /** Everything that the controller had both servers do, since the marks when they are given. */
   async effects(
-    { address }: ControllerProcess,
+    { address }: ClusterController,
     marks: Partial<Readonly<Record<NodeName, number>>> = {},
   ): Promise<(Effect & { readonly node: NodeName })[]> {
     const all: (Effect & { readonly node: NodeName })[] = [];
@@ -310,7 +290,7 @@ export class FailoverStage {
   }
 
   /** Resolves when the controller has looked at the node so often since the mark: time passes in passes. */
-  async looked({ address, identity }: ControllerProcess, times: number, at: NodeName): Promise<void> {
+  async looked({ address, identity }: ClusterController, times: number, at: NodeName): Promise<void> {
     const witness = new RedisWitness(this.server(at));
     const after = await witness.mark();
     try {
@@ -330,19 +310,12 @@ export class FailoverStage {
     return this.#bots.look();
   }
 
-  async role(node: NodeName): Promise<string | undefined> {
-    const admin = await this.server(node).admin();
-    const { role } = await info(admin, 'replication');
-    admin.disconnect();
-    return role;
+  role(node: NodeName): Promise<string | undefined> {
+    return this.node(node).info('role');
   }
 
   async roles(): Promise<Record<NodeName, string | undefined>> {
     return { a: await this.role('a'), b: await this.role('b') };
-  }
-
-  logs(): string {
-    return this.#controllers.map((one) => one.logTail()).join('\n');
   }
 
   /** A line of this stage's group. */
@@ -351,15 +324,9 @@ export class FailoverStage {
   }
 
   async dispose(): Promise<void> {
-    for (const controller of this.#controllers) {
-      controller.signal('SIGCONT');
-      await controller.kill();
-    }
-    await this.#bots?.end();
     for (const proxy of this.#proxies) proxy.stop();
     for (const traffic of this.#traffic) await traffic.close();
-    await this.pair.stop();
-    await rm(this.#folder, { recursive: true, force: true });
+    await this.stop();
   }
 }
 

@@ -6,8 +6,8 @@ import { groupAccessSuite } from '../../controller/conformance/group-access.suit
 import { freePort } from '../../support/redis/free-port.ts';
 import { until } from '../../support/redis/until.ts';
 import { ApiServer } from './api-server.ts';
+import type { ClusterController } from './cluster-controller.ts';
 import { inCluster } from './cluster-deployment.ts';
-import type { ControllerProcess } from './controller-process.ts';
 import { FailoverStage } from './failover-stage.ts';
 import { OwnGroup } from './own-group.ts';
 
@@ -21,7 +21,7 @@ after(() => server.stop());
 groupAccessSuite(inCluster(() => server));
 
 /** Reads the web UI's event stream until it shows this primary. */
-async function untilShown(replica: ControllerProcess, primary: string): Promise<void> {
+async function untilShown(replica: ClusterController, primary: string): Promise<void> {
   const { body } = await fetch(`http://127.0.0.1:${await replica.httpPort()}/events`, {
     signal: AbortSignal.timeout(60_000),
   });

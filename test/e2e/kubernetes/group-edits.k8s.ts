@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { ApiServer } from './api-server.ts';
-import type { ControllerProcess } from './controller-process.ts';
+import type { ClusterController } from './cluster-controller.ts';
 import { condition, FailoverStage, messageOf, reasonOf, type StageTerms } from './failover-stage.ts';
 
 let server: ApiServer;
@@ -15,7 +15,7 @@ after(() => server.stop());
 
 interface Led {
   readonly stage: FailoverStage;
-  readonly controller: ControllerProcess;
+  readonly controller: ClusterController;
 }
 
 /** A group and its controller. `terms` decide whether the group already has a primary. */

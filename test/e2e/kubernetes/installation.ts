@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
 import type { ApiServer } from './api-server.ts';
-import type { ControllerTerms } from './controller-process.ts';
+import type { ControllerTerms } from './cluster-controller.ts';
 
 const overlays = join(import.meta.dirname, '../../../deploy/kubernetes/overlays');
 const account = 'understudy-controller';

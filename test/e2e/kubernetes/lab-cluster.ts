@@ -8,7 +8,7 @@ import { Lab } from '../lab/lab.ts';
 import { LabPaths } from '../lab/lab-paths.ts';
 import { groupName, nodeNames, units } from '../scenarios/group-document.ts';
 import { ApiServer } from './api-server.ts';
-import { ControllerProcess, type ControllerTerms } from './controller-process.ts';
+import { ClusterController, type ControllerTerms } from './cluster-controller.ts';
 import { condition } from './failover-stage.ts';
 import { LoopbackDoor } from './loopback-door.ts';
 
@@ -23,7 +23,7 @@ export class LabCluster {
   /** Where the group is. */
   readonly namespace: string;
   readonly #door: LoopbackDoor;
-  readonly #controllers: ControllerProcess[] = [];
+  readonly #controllers: ClusterController[] = [];
 
   private constructor(lab: Lab, server: ApiServer, door: LoopbackDoor, namespace: string) {
     this.lab = lab;
@@ -55,15 +55,15 @@ export class LabCluster {
     await this.lab.clean();
   }
 
-  get controller(): ControllerProcess {
+  get controller(): ClusterController {
     const controller = this.#controllers.at(-1);
     if (controller === undefined) throw new Error('no controller was started');
     return controller;
   }
 
   /** At the controller's place in the lab's network. */
-  startController(terms: ControllerTerms): ControllerProcess {
-    const controller = ControllerProcess.start({ ...terms, behind: this.lab.enter([]) });
+  startController(terms: ControllerTerms): ClusterController {
+    const controller = new ClusterController({ ...terms, behind: this.lab.enter([]) });
     this.#controllers.push(controller);
     return controller;
   }

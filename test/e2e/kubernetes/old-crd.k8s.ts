@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { parse } from 'yaml';
 import { deployedCrdFile } from '../../../crd/generate.ts';
+import { acted } from '../../support/controller/controller-log.ts';
 import { ApiServer } from './api-server.ts';
-import { acted } from './controller-process.ts';
 import { FailoverStage } from './failover-stage.ts';
 
 let server: ApiServer;

@@ -1,6 +1,7 @@
 import { ApiFault } from '../../../controller/stores/kubernetes/api-fault.ts';
 import { KubeAccess, type KubeObject, PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
 import type { Status } from '../../../crd/status.ts';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { until } from '../../support/redis/until.ts';
 import { endpointSliceApi } from './assets.ts';
 
@@ -43,12 +44,7 @@ export class OwnGroup {
     await this.access.call({
       method: 'POST',
       path: this.path.slice(0, this.path.lastIndexOf('/')),
-      body: {
-        apiVersion: 'understudy.dev/v1alpha1',
-        kind: 'FailoverGroup',
-        metadata: { name: this.name },
-        spec,
-      },
+      body: groupManifest(this.name, spec),
     });
   }
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
 import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
 import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
-import { ControllerProcess, type ControllerTerms } from './controller-process.ts';
+import { ClusterController, type ControllerTerms } from './cluster-controller.ts';
 import { isOwnedBy, OwnGroup } from './own-group.ts';
 
 const patienceMs = 60_000;
@@ -23,7 +23,7 @@ export interface JourneyTerms {
 /** Two controllers taken through everything that they ever ask of the API server. Both have ended at its end. */
 export class RbacJourney {
   readonly group: OwnGroup;
-  readonly controllers: ControllerProcess[] = [];
+  readonly controllers: ClusterController[] = [];
   readonly #terms: JourneyTerms;
   readonly #pair: RedisPair;
 
@@ -57,8 +57,8 @@ export class RbacJourney {
     return `/apis/coordination.k8s.io/v1/namespaces/${leaseNamespace}/leases/understudy-controller`;
   }
 
-  #start(terms: ControllerTerms): ControllerProcess {
-    const controller = ControllerProcess.start(terms);
+  #start(terms: ControllerTerms): ClusterController {
+    const controller = new ClusterController(terms);
     this.controllers.push(controller);
     return controller;
   }
@@ -160,7 +160,7 @@ export class RbacJourney {
   }
 
   /** What the controller itself counts. */
-  async #assertNothingDenied(controller: ControllerProcess | undefined): Promise<void> {
+  async #assertNothingDenied(controller: ClusterController | undefined): Promise<void> {
     const response = await fetch(`http://127.0.0.1:${await controller?.httpPort()}/metrics`);
     const lines = (await response.text()).split('\n');
     const requests = lines.filter((line) => line.startsWith('understudy_api_requests_total{'));

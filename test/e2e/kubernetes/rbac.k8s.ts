@@ -8,7 +8,7 @@ import { until } from '../../support/redis/until.ts';
 import { everywhere, may } from './access-review.ts';
 import { ApiServer, type User } from './api-server.ts';
 import { AuditLog, type Judged } from './audit-log.ts';
-import { ControllerProcess } from './controller-process.ts';
+import { ClusterController } from './cluster-controller.ts';
 import { type Grant, Installation } from './installation.ts';
 import { OwnGroup } from './own-group.ts';
 import { RbacJourney } from './rbac-journey.ts';
@@ -86,7 +86,7 @@ describe('the whole cluster', () => {
     await group.createSecret('nobody asks for it');
     await group.create([1, 2]);
     const { mark } = audit;
-    const controller = ControllerProcess.start(await installed.controllerTerms('pod-3'));
+    const controller = new ClusterController(await installed.controllerTerms('pod-3'));
     try {
       const refusal = await refused(installed, mark);
       assert.match(grantText(refusal), /^create (core\/services|discovery.k8s.io\/endpointslices)$/);

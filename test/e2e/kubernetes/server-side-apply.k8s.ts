@@ -4,7 +4,7 @@ import { after, afterEach, before, beforeEach, describe, test } from 'node:test'
 import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
 import { until } from '../../support/redis/until.ts';
 import { ApiServer } from './api-server.ts';
-import type { ControllerProcess } from './controller-process.ts';
+import type { ClusterController } from './cluster-controller.ts';
 import { FailoverStage, type NodeName } from './failover-stage.ts';
 
 /** .ci/proof has a hundred. */
@@ -12,7 +12,7 @@ const times = process.env.UNDERSTUDY_PROOF === '1' ? 100 : 10;
 const flags = ['--server-side', '--force-conflicts', '--field-manager=gitops', '--validate=false'];
 let server: ApiServer;
 let stage: FailoverStage;
-let controller: ControllerProcess;
+let controller: ClusterController;
 
 before(async () => {
   server = await ApiServer.start();

@@ -8,10 +8,11 @@ import { claimOn } from '../../../controller/stores/kubernetes/shards/claim.ts';
 import { holdMs } from '../../../controller/stores/kubernetes/shards/contest.ts';
 import { leaseName, shardedName, shardOf } from '../../../controller/stores/kubernetes/shards/shard.ts';
 import { manifest, run } from '../../../deploy/release/project.ts';
+import type { LogLine } from '../../support/controller/controller-log.ts';
 import { until } from '../../support/redis/until.ts';
 import { may } from './access-review.ts';
 import { ApiServer } from './api-server.ts';
-import { ControllerProcess, type LogLine } from './controller-process.ts';
+import { ClusterController } from './cluster-controller.ts';
 import { FailoverStage, reasonOf } from './failover-stage.ts';
 import { Installation } from './installation.ts';
 
@@ -48,8 +49,8 @@ async function onStage(play: (stage: FailoverStage) => Promise<void>): Promise<v
 
 interface Shards {
   readonly stage: FailoverStage;
-  readonly old: ControllerProcess;
-  readonly next: ControllerProcess;
+  readonly old: ClusterController;
+  readonly next: ClusterController;
 }
 
 /** `old` manages the group. Both shards have their Lease in one namespace. */
@@ -242,13 +243,13 @@ test('two Helm releases manage disjoint groups and move one with only the rights
       run(process.execPath, ['deploy/release/main.ts', '--out', server.folder, '--only', 'chart']);
       await label(first, 'red');
       await label(second, 'blue');
-      const start = async (namespace: string, selector: string): Promise<ControllerProcess> => {
+      const start = async (namespace: string, selector: string): Promise<ClusterController> => {
         const installation = release(namespace, selector);
         await installation.apply();
         const wish = { verb: 'update', group: 'coordination.k8s.io', resource: 'leases', namespace };
         const user = { name: installation.user };
         assert.equal(await may(server.kubeconfig, user, { ...wish, name: 'understudy-controller' }), false);
-        const controller = ControllerProcess.start(await installation.controllerTerms(namespace));
+        const controller = new ClusterController(await installation.controllerTerms(namespace));
         context.after(() => controller.kill());
         return controller;
       };

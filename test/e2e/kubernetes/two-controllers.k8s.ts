@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { acted, type LogLine } from '../../support/controller/controller-log.ts';
 import { ApiServer } from './api-server.ts';
-import { acted, type ControllerProcess, type LogLine } from './controller-process.ts';
+import type { ClusterController } from './cluster-controller.ts';
 import { FailoverStage, type StageTerms } from './failover-stage.ts';
 
 /** The lease of the election (ms): after so long without a renewal nobody acts on it any more. */
@@ -19,8 +20,8 @@ after(() => server.stop());
 
 interface Pair {
   readonly stage: FailoverStage;
-  readonly leader: ControllerProcess;
-  readonly standby: ControllerProcess;
+  readonly leader: ClusterController;
+  readonly standby: ClusterController;
 }
 
 /** A led group, its leader and a standby that knows it. */

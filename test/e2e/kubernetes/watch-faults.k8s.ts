@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import type { LogLine } from '../../support/controller/controller-log.ts';
 import type { FaultProxy } from '../../support/network/fault-proxy.ts';
 import { ApiServer } from './api-server.ts';
-import type { ControllerProcess, LogLine } from './controller-process.ts';
+import type { ClusterController } from './cluster-controller.ts';
 import { FailoverStage } from './failover-stage.ts';
 
 let server: ApiServer;
@@ -14,7 +15,7 @@ after(() => server.stop());
 
 interface Proxied {
   readonly stage: FailoverStage;
-  readonly controller: ControllerProcess;
+  readonly controller: ClusterController;
   readonly proxy: FaultProxy;
 }
 

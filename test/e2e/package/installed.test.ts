@@ -1,6 +1,5 @@
 /** Installs the package from its tarball and from a git URL, deletes the source, and uses the installed command. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
@@ -80,18 +79,15 @@ async function withController(
   cwd: string,
   work: () => Promise<void>,
 ): Promise<void> {
-  const child = machine.start(argv, cwd);
-  const closed = once(child, 'close');
-  const log: string[] = [];
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => log.push(String(chunk)));
+  const controller = machine.start(argv, cwd);
   try {
     await work();
   } catch (cause) {
-    throw new Error(`the controller logged:\n${log.join('')}`, { cause });
+    throw new Error(`the controller logged:\n${controller.log}`, { cause });
   } finally {
-    child.kill();
+    controller.signal('SIGTERM');
   }
-  assert.deepEqual(await closed, [0, null], log.join(''));
+  assert.equal((await controller.ended).code, 0, controller.log);
 }
 
 test('the tarball is below 5 MB and has the CRD and the unit file, but no sources or tests', async (context) => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -13,8 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
 
 const repository = join(import.meta.dirname, '../../..');
@@ -77,23 +75,15 @@ export class UserMachine {
     return folder;
   }
 
-  start([command = '', ...args]: readonly string[], cwd: string = this.home): ChildProcessWithoutNullStreams {
-    const child = spawn(command, args, { cwd, env: this.#env, ...user });
-    reapOnExit(child);
-    return child;
+  start(command: readonly string[], cwd: string = this.home): ControllerProcess {
+    return new ControllerProcess([], { command, spawn: { cwd, env: this.#env, ...user } });
   }
 
   /** Resolves to stdout. Rejects with all output unless the command exits with 0. */
   async run(argv: readonly string[], cwd?: string): Promise<string> {
-    const child = this.start(argv, cwd);
-    child.stdin.end();
-    const [stdout, stderr, [code]] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'close'),
-    ]);
-    assert.equal(code, 0, `${argv.join(' ')}\n${stdout}${stderr}`);
-    return stdout;
+    const { code, out, err } = await this.start(argv, cwd).ended;
+    assert.equal(code, 0, `${argv.join(' ')}\n${out}${err}`);
+    return out;
   }
 
   remove(): void {

@@ -1,18 +1,16 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { RealGroup } from './real-group.ts';
-
-const main = join(import.meta.dirname, '../../../controller/main.ts');
 
 test('a second controller changes nothing until the first one freezes', async (t) => {
   const group = await RealGroup.withoutController(t);
   const spec = await readFile(group.file, 'utf8');
   const copy = join(group.folder, 'copy.yaml');
   await writeFile(copy, spec);
-  const first = spawn(process.execPath, [main, 'run', '--file', copy], { stdio: 'ignore' });
+  const first = new ControllerProcess(['run', '--file', copy]);
   const firstSays = (text: string) =>
     group.until(text, async () =>
       (await readFile(join(group.folder, 'copy.status.json'), 'utf8').catch(() => '')).includes(text),
@@ -28,12 +26,12 @@ test('a second controller changes nothing until the first one freezes', async (t
     assert.match(out, /Another controller, at 127.0.0.1/);
     assert.equal(await group.a.info('role'), 'master');
 
-    first.kill('SIGSTOP');
+    first.freeze();
     await group.untilPrimary(group.b);
-    first.kill('SIGCONT');
+    first.thaw();
     await firstSays('OtherController');
     assert.equal(await group.b.info('role'), 'master');
   } finally {
-    first.kill('SIGKILL');
+    await first.kill();
   }
 });

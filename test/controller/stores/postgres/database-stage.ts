@@ -1,6 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,15 +7,16 @@ import pg from 'pg';
 import { stringify } from 'yaml';
 import { withTable } from '../../../../controller/access/database/database-view.ts';
 import type { DatabaseRunOptions } from '../../../../controller/daemon/database/run-with-database.ts';
-import { reapOnExit } from '../../../../controller/demo/reap-on-exit.ts';
 import { Database } from '../../../../controller/stores/postgres/database.ts';
 import { Mirror } from '../../../../controller/stores/postgres/mirror.ts';
 import { applyDocument, changeSpec } from '../../../../controller/stores/postgres/stored-groups.ts';
 import { Table } from '../../../../controller/stores/postgres/table.ts';
 import { parseFailoverGroup } from '../../../../crd/parse.ts';
+import { ControllerProcess, compileCache } from '../../../support/controller/controller-process.ts';
 import { startPgBouncer } from '../../../support/postgres/pgbouncer.ts';
 import { PostgresServer } from '../../../support/postgres/postgres-server.ts';
-import { type Deploy, manifest } from '../../access/deployment.ts';
+import { groupManifest } from '../../../support/redis/group-manifest.ts';
+import type { Deploy } from '../../access/deployment.ts';
 
 /** A role without privileges of its own, which owns its databases. */
 const role = 'understudy';
@@ -43,31 +42,6 @@ export function postgresForFile(via: 'directly' | 'PgBouncer'): () => Servers {
     await servers.postgres.stop();
   });
   return () => servers;
-}
-
-export class ControllerProcess {
-  readonly child: ChildProcess;
-  readonly #exited: Promise<unknown>;
-  log = '';
-
-  constructor(options: Partial<DatabaseRunOptions>) {
-    const main = join(import.meta.dirname, 'controller-main.ts');
-    this.child = spawn(process.execPath, [main, JSON.stringify(options)], {
-      stdio: ['ignore', 'ignore', 'pipe'],
-    });
-    reapOnExit(this.child);
-    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.log += text;
-    });
-    this.#exited = once(this.child, 'exit');
-  }
-
-  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
-    this.child.kill(signal);
-    this.child.kill('SIGCONT');
-    await this.#exited;
-    return this.child.exitCode;
-  }
 }
 
 /** An empty database, and everything that a test connects to it. */
@@ -124,7 +98,7 @@ export class DatabaseStage {
 
   /** An invalid spec is stored too, as a newer release might. */
   apply(name: string, spec: object): Promise<unknown> {
-    const document = stringify(manifest(name, spec));
+    const document = stringify(groupManifest(name, spec));
     return withTable(this.file, async (table) => {
       if (parseFailoverGroup(document, name).ok) return applyDocument(table, document);
       return changeSpec(table, name, (value) => ({ ...value, document, generation: value.generation + 1 }));
@@ -136,12 +110,9 @@ export class DatabaseStage {
   }
 
   controller(identity: string, options: Partial<DatabaseRunOptions> = {}): ControllerProcess {
-    const controller = new ControllerProcess({
-      databaseFrom: this.file,
-      stateDir: this.stateDir(identity),
-      identity,
-      ...options,
-    });
+    const all = { databaseFrom: this.file, stateDir: this.stateDir(identity), identity, ...options };
+    const command = [process.execPath, join(import.meta.dirname, 'controller-main.ts')];
+    const controller = new ControllerProcess([JSON.stringify(all)], { command, env: compileCache });
     this.#stops.push(() => controller.stop());
     return controller;
   }
@@ -170,7 +141,7 @@ export const inDatabase =
       apply: async (spec, name = 'pair') => void (await stage.apply(name, spec)),
       run: () => {
         const controller = stage.controller('one');
-        return () => controller.stop();
+        return async () => (await controller.stop()).code;
       },
     };
   };

@@ -108,11 +108,11 @@ test('two controllers share a database', async (t) => {
 
   await t.test('a leader that is frozen is replaced, and changes nothing when it resumes', async () => {
     const [leader, follower] = await roles();
-    controllers[leader].child.kill('SIGSTOP');
+    controllers[leader].freeze();
     await untilRecord('the other to lead', (record) => record.leader === follower);
     await run('switchover a');
     const from = controllers[leader].log.length;
-    controllers[leader].child.kill('SIGCONT');
+    controllers[leader].thaw();
     await until(
       'it to follow',
       async () => controllers[leader].log.slice(from).includes('"following"'),
@@ -184,7 +184,7 @@ test('two controllers share a database', async (t) => {
 
   await t.test('a leader that shuts down releases its lease, and its absence becomes a finding', async () => {
     const [leader, follower] = await roles();
-    assert.equal(await controllers[leader].stop(), 0);
+    assert.equal((await controllers[leader].stop()).code, 0);
     assert.notEqual((await access.record()).leader, leader);
     const { leader: next } = await untilRecord(
       'a finding',
