@@ -26,7 +26,7 @@ test('a controller that is killed after any effect of a switchover or a failover
   );
 });
 
-test('a machine that falls silent is switched off by another one before its replica is promoted, and again by who comes after a controller that died right then', async () => {
+test('a machine that falls silent is switched off by another one before its replica is promoted', async (t) => {
   const scenario = scenarios.find(({ name }) => name === 'failover from a silent machine');
   assert.ok(scenario !== undefined);
   const undisturbed = await runScenario(scenario);
@@ -34,20 +34,18 @@ test('a machine that falls silent is switched off by another one before its repl
   const [fenced, promoted] = [names.indexOf('fence a powerOff'), names.indexOf('redis b promote')];
   assert.ok(0 <= fenced && fenced < promoted, names.join(', '));
   assert.deepEqual((undisturbed.end.status as { fences: unknown }).fences, ['a PoweredOff']);
-  const killed = await runScenario(scenario, { killAfter: { name: 'fence a powerOff', occurrence: 1 } });
-  assert.equal(killed.disturbed, true);
-  assert.deepEqual(killed.end, undisturbed.end);
-  assert.deepEqual(killed.counts, undisturbed.counts);
-});
 
-test('a fence whose proof died with the controller that had it is had again, and the units are started', async () => {
-  const scenario = scenarios.find(({ name }) => name === 'failover from a silent machine');
-  assert.ok(scenario !== undefined);
-  const undisturbed = await runScenario(scenario);
-  const killed = await runScenario(scenario, { killAfter: { name: 'redis b promote', occurrence: 1 } });
-  assert.equal(killed.disturbed, true);
-  assert.deepEqual(killed.end, undisturbed.end);
-  assert.deepEqual(killed.counts, undisturbed.counts);
+  // The proof of the fence dies with the controller that had it.
+  for (const name of ['fence a powerOff', 'redis b promote'])
+    await t.test(
+      `the next controller fences again and starts the units, after a kill at ${name}`,
+      async () => {
+        const killed = await runScenario(scenario, { killAfter: { name, occurrence: 1 } });
+        assert.equal(killed.disturbed, true);
+        assert.deepEqual(killed.end, undisturbed.end);
+        assert.deepEqual(killed.counts, undisturbed.counts);
+      },
+    );
 });
 
 test('an edit that is taken back between two looks is never seen, however long it stood', async () => {

@@ -1,13 +1,17 @@
 import { oneOf, optionsOf, runChecker, wholeNumber } from '../../support/world/checker-arguments.ts';
 import { crashPoints } from './crash-points.ts';
+import { disturbances } from './disturbances.ts';
 import { figuresOf } from './figures.ts';
 import { scenarios } from './scenarios.ts';
 
-const usage = `npm run crash-points -- [--json] [--scenario NAME]... [--jobs N]
+const kinds = [...disturbances.map(({ name }) => name), 'undone' as const];
+
+const usage = `npm run crash-points -- [--json] [--scenario NAME]... [--disturbance NAME]... [--jobs N]
 The real controller on real Redis servers is killed after each of its effects in turn; old views are replayed to it,
 and changes are undone between two of its looks. Progress goes to stderr.
-  --scenario NAME  ${scenarios.map(({ name }) => name).join(', ')}; all, and what is undone, when none is named
-  --jobs N         how many at once (2)
+  --scenario NAME     ${scenarios.map(({ name }) => name).join(', ')}; all, and what is undone, when none is named
+  --disturbance NAME  ${kinds.join(', ')}; all when none is named
+  --jobs N            how many at once (2)
 Exit codes: 0 every end and every count as undisturbed, 1 not, 64 these arguments make no sense.`;
 
 const tell = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -16,6 +20,7 @@ async function run(): Promise<number> {
   const values = optionsOf({
     json: { type: 'boolean' },
     scenario: { type: 'string', multiple: true },
+    disturbance: { type: 'string', multiple: true },
     jobs: { type: 'string' },
     help: { type: 'boolean' },
   });
@@ -28,8 +33,15 @@ async function run(): Promise<number> {
   const chosen = scenarios.filter(({ name }) => named?.includes(name) ?? true);
   const jobs = wholeNumber('--jobs', values.jobs ?? '2', { least: 1, most: 64 });
   const begun = performance.now();
-  const undone = named === undefined;
-  const { table, notAgain } = await crashPoints({ scenarios: chosen, undone, jobs, tell });
+  const only = values.disturbance?.map((text) => oneOf('--disturbance', text, kinds));
+  const undone = only?.includes('undone') ?? named === undefined;
+  const { table, notAgain } = await crashPoints({
+    scenarios: chosen,
+    ...(only && { disturbances: only.filter((name) => name !== 'undone') }),
+    undone,
+    jobs,
+    tell,
+  });
   const { ok, ...rest } = figuresOf(table, notAgain);
   tell(`${Math.round((performance.now() - begun) / 1000)} s`);
   console.log(

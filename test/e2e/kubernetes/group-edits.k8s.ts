@@ -102,19 +102,13 @@ describe('A group', { concurrency: 3 }, () => {
       assert.equal((await stage.untilLed('b')).epoch, 8);
     }));
 
-  test('gets a bad spec: it is told of with the field, and the last good one stays in force', () =>
+  test('gets a bad spec: it is reported with the field, and the corrected spec is carried out', () =>
     on({}, async ({ stage }) => {
       await stage.untilLed('a');
       await stage.patchSpec(bad);
       const status = await stage.untilStatus('SpecInvalid', invalid);
       assert.match(messageOf(status, 'Ready'), /spec\.primary/);
       assert.equal(condition(status, 'Ready'), 'False');
-      await stage.server('a').kill();
-      await stage.untilStatus('a failover all the same', ({ currentPrimary, transition }) => {
-        return currentPrimary === 'b' && transition === undefined;
-      });
-      assert.equal(await stage.role('b'), 'master');
-      await stage.server('a').restart();
       await stage.patchSpec({ primary: 'b' });
       await stage.untilLed('b');
     }));

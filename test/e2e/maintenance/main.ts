@@ -35,7 +35,6 @@ async function year(): Promise<boolean> {
 }
 
 async function main(): Promise<Readonly<Record<string, unknown>> & { readonly ok: boolean }> {
-  putRedisOnPath();
   const [{ ok, scenarios }, { made, verified, tried }] = await Promise.all([hosts(), Targets.tryAll(tell)]);
   const isYearWell = await year();
   const played = (name: string) => scenarios.find((scenario) => scenario.name === name);
@@ -51,12 +50,20 @@ async function main(): Promise<Readonly<Record<string, unknown>> & { readonly ok
   };
 }
 
+/** The rest of this suite is also part of test:lab and npm test. */
+async function backupsOnly(): Promise<{ readonly ok: boolean; readonly backups: object }> {
+  const { made, verified, tried } = await Targets.tryAll(tell);
+  return { ok: tried.every((one) => one.ok), backups: { made, verified, tried } };
+}
+
 const flags = new Command('test:maintenance')
   .description('drills, backups and restores, on real hosts, servers and stores')
   .option('--json', 'one JSON document as the last line')
+  .option('--backups-only', 'only the backup targets, which need no lab')
   .parse()
-  .opts<{ readonly json?: boolean }>();
-const result = await main().catch((cause: unknown) => {
+  .opts<{ readonly json?: boolean; readonly backupsOnly?: boolean }>();
+putRedisOnPath();
+const result = await (flags.backupsOnly === true ? backupsOnly() : main()).catch((cause: unknown) => {
   tell(inspect(cause));
   return { ok: false };
 });
