@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { closeAdmin, connectAdmin, type RedisAddress } from '../../../controller/demo/admin-connection.ts';
 import type { BotRun } from '../../../controller/demo/bot-record.ts';
 import type { Weather } from '../../support/network/passage.ts';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { info } from '../../support/redis/info.ts';
 
 export const redisUnit = 'redis-server.service';
@@ -34,6 +35,25 @@ export interface PlaceSpec {
   readonly failover?: object;
 }
 
+export const nodeNames = ({ size }: GroupTerms): string[] => ['a', 'b', 'c'].slice(0, size);
+
+export function persistenceConf(isVolatile: boolean): string {
+  return `save ${isVolatile ? '3600 1' : '""'}
+appendonly ${isVolatile ? 'no' : 'yes'}
+enable-debug-command local
+# A server that loads slowly says so all the same.
+loading-process-events-interval-bytes 1024
+# No fault clears the page cache, not even a power loss in the lab.
+appendfsync no
+`;
+}
+
+export const unitSettings = (restart: 'no' | 'always'): string[] => [
+  `Restart=${restart}`,
+  'RestartSec=0.2',
+  'TimeoutStopSec=2',
+];
+
 type Admin = Awaited<ReturnType<typeof connectAdmin>>;
 
 /** A group of real Redis servers and bots on a network that can be disturbed. Subclasses say where the nodes run. */
@@ -44,10 +64,10 @@ export abstract class ChaosStage {
   readonly volatile: readonly string[];
   wanted: Wanted = { primary: 'a', annotations: {}, paused: false };
 
-  constructor(folder: string, { size, volatile }: GroupTerms) {
+  constructor(folder: string, terms: GroupTerms) {
     this.folder = folder;
-    this.nodes = ['a', 'b', 'c'].slice(0, size);
-    this.volatile = volatile;
+    this.nodes = nodeNames(terms);
+    this.volatile = terms.volatile;
   }
 
   /** Starts all servers. They know nothing of each other, and no controller has probed them. */
@@ -129,31 +149,27 @@ export abstract class ChaosStage {
   #document(): unknown {
     const { primary, annotations, paused } = this.wanted;
     const place = this.placeSpec();
-    return {
-      apiVersion: 'understudy.dev/v1alpha1',
-      kind: 'FailoverGroup',
-      metadata: { name: 'chaos', annotations },
-      spec: {
-        primary,
-        paused,
-        ...place,
-        redis: {
-          auth: { passwordFrom: { file: this.passwordFile } },
-          unit: redisUnit,
-          // Redis waits 5 s before a full sync otherwise, for more replicas to come.
-          config: { 'repl-diskless-sync-delay': '0' },
-        },
-        units: bots.map((bot) => ({ name: `${bot}.service` })),
-        // A run of minutes has no time for the waits of an ordinary one.
-        failover: {
-          cooldownSeconds: 0,
-          unreachableAfterSeconds: 2,
-          stoppedGraceSeconds: 1,
-          ...place.failover,
-        },
-        switchover: { catchUpTimeoutSeconds: 3, trialSeconds: 1 },
+    const spec = {
+      primary,
+      paused,
+      ...place,
+      redis: {
+        auth: { passwordFrom: { file: this.passwordFile } },
+        unit: redisUnit,
+        // Redis waits 5 s before a full sync otherwise, for more replicas to come.
+        config: { 'repl-diskless-sync-delay': '0' },
       },
+      units: bots.map((bot) => ({ name: `${bot}.service` })),
+      // A run of minutes has no time for the waits of an ordinary one.
+      failover: {
+        cooldownSeconds: 0,
+        unreachableAfterSeconds: 2,
+        stoppedGraceSeconds: 1,
+        ...place.failover,
+      },
+      switchover: { catchUpTimeoutSeconds: 3, trialSeconds: 1 },
     };
+    return groupManifest('chaos', spec, { annotations });
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type PlannedFault, plannedFaults } from './fault-plan.ts';
-import { localOnly, plannedLabFaults } from './lab-plan.ts';
+import { localOnly, missedKinds, opening, plannedLabFaults } from './lab-plan.ts';
 
 function some(seed: number): PlannedFault[] {
   const plan = plannedFaults(seed);
@@ -26,11 +26,18 @@ test('ten minutes hold well over a hundred faults, of every kind', () => {
   }
 });
 
-test("a lab run plays the seed's plan after its opening, with a power loss for each fault that needs local nodes", () => {
+test("a lab run plays the seed's plan, with a power loss for each fault that needs local nodes", () => {
   const drawn = some(7);
   const plan = plannedLabFaults(7);
-  const onLab = Array.from({ length: 5 + drawn.length }, () => plan.next().value).slice(5);
+  const onLab = Array.from({ length: drawn.length }, () => plan.next().value);
   for (const [index, planned] of drawn.entries())
     if (localOnly.includes(planned.fault.kind)) assert.equal(onLab[index]?.fault.kind, 'power loss');
     else assert.deepEqual(onLab[index], planned);
+});
+
+test('a lab run fails if no fault of a kind in its opening took place', () => {
+  const done = opening.map(({ fault: { kind } }) =>
+    kind === 'power loss' ? { kind, failure: 'no boot' } : { kind },
+  );
+  assert.deepEqual(missedKinds(done), ["no fault 'power loss' took place"]);
 });

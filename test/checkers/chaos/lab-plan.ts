@@ -1,4 +1,5 @@
 import { type Fault, type PlannedFault, plannedFaults } from './fault-plan.ts';
+import type { DoneFault } from './mayhem.ts';
 
 const victim = { role: 'primary' } as const;
 
@@ -14,17 +15,22 @@ export const localOnly: readonly Fault['kind'][] = [
  * Every lab run begins with the faults that the node script exists for, so that a short run has them whatever its seed.
  * The partition outlasts the lease, as no drawn one does: the watchdog must stop the programs before they start elsewhere.
  */
-const opening: readonly PlannedFault[] = [
+export const opening: readonly PlannedFault[] = [
   { pauseMs: 3_000, fault: { kind: 'cut from all', victim, forMs: 18_000 } },
-  { pauseMs: 24_000, fault: { kind: 'switchover', to: 0 } },
+  { pauseMs: 24_000, fault: { kind: 'power loss', victim, downMs: 8_000 } },
+  { pauseMs: 14_000, fault: { kind: 'switchover', to: 0 } },
   { pauseMs: 4_000, fault: { kind: 'redis killed', victim, downMs: 2_000, with: 'all its data' } },
-  { pauseMs: 5_000, fault: { kind: 'controller killed', downMs: 500 } },
-  { pauseMs: 4_000, fault: { kind: 'power loss', victim, downMs: 12_000 } },
+  { pauseMs: 1_000, fault: { kind: 'controller killed', downMs: 500 } },
 ];
 
-/** The opening, and then the seed's plan. */
+/** A fault can fail, or give way to a milder one while the group has its data only once. */
+export function missedKinds(done: readonly Pick<DoneFault, 'kind' | 'failure'>[]): string[] {
+  const kinds = new Set(done.filter(({ failure }) => failure === undefined).map(({ kind }) => kind));
+  return opening.flatMap(({ fault: { kind } }) => (kinds.has(kind) ? [] : [`no fault '${kind}' took place`]));
+}
+
+/** The seed's plan, as the lab can carry it out. */
 export function* plannedLabFaults(seed: number): Generator<PlannedFault> {
-  yield* opening;
   for (const planned of plannedFaults(seed)) {
     const { pauseMs, fault } = planned;
     const downMs = 'downMs' in fault ? fault.downMs : 'forMs' in fault ? fault.forMs : 0;

@@ -1,5 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type BotRun, readBotRuns } from '../../../controller/demo/bot-record.ts';
 import type { BotSettings } from '../../../controller/demo/bot-settings.ts';
@@ -12,11 +21,13 @@ import {
   bots,
   ChaosStage,
   controllerName,
+  type GroupTerms,
   type PlaceSpec,
+  persistenceConf,
   redisUnit,
   type ServerAddress,
+  unitSettings,
 } from './chaos-stage.ts';
-import { persistenceConf, unitFile } from './node-files.ts';
 import { type NodeScriptCounts, nodeScriptCounts } from './node-script.ts';
 
 /** Paths on a host. */
@@ -36,6 +47,10 @@ export class LabStage extends ChaosStage {
     const env = { ...process.env, UNDERSTUDY_LAB: this.#lab.folder };
     spawnSync(process.execPath, [labCommand, 'clean'], { env });
   };
+
+  constructor(terms: GroupTerms) {
+    super(mkdtempSync(join(tmpdir(), 'understudy-chaos-')), terms);
+  }
 
   async raise(): Promise<void> {
     process.on('exit', this.#onExit);
@@ -215,8 +230,11 @@ export class LabStage extends ChaosStage {
       const passwordFile = '/etc/quantshift/redis-password';
       const settings: BotSettings = { bot, node, endpoints, passwordFile, records, deafFile };
       writeFileSync(this.#root(node, `/etc/${bot}.json`), JSON.stringify(settings));
-      const command = ['/opt/node/bin/node', '/opt/understudy/controller/demo/bot.ts', `/etc/${bot}.json`];
-      writeFileSync(join(units, `${bot}.service`), unitFile(command, 'always'));
+      const command = `ExecStart=/opt/node/bin/node /opt/understudy/controller/demo/bot.ts /etc/${bot}.json`;
+      writeFileSync(
+        join(units, `${bot}.service`),
+        ['[Service]', command, ...unitSettings('always'), ''].join('\n'),
+      );
     }
     // The file also copies the folder to the host's own disk, where it can be read before any bot has run.
     await this.#run(

@@ -1,11 +1,10 @@
-import { randomBytes } from 'node:crypto';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type BotRun, readBotRuns } from '../../../controller/demo/bot-record.ts';
 import type { BotSettings } from '../../../controller/demo/bot-settings.ts';
 import { botProgram } from '../../../controller/demo/child-programs.ts';
-import { endProcessesOf, killProcessesOf, processesOf } from '../../../controller/demo/own-processes.ts';
+import { endProcessesOf, processesOf } from '../../../controller/demo/own-processes.ts';
 import { livingProcess } from '../../../controller/hosts/local/process-stat.ts';
 import { startUnit, stopUnit } from '../../../controller/hosts/local/unit-control.ts';
 import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
@@ -13,52 +12,71 @@ import { readRecord } from '../../../controller/hosts/local/unit-record.ts';
 import type { Weather } from '../../support/network/passage.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
+import { RedisStage } from '../../support/redis/redis-stage.ts';
 import {
   bots,
   ChaosStage,
   controllerName,
+  type GroupTerms,
+  nodeNames,
   type PlaceSpec,
+  persistenceConf,
   redisUnit,
   type ServerAddress,
+  unitSettings,
 } from './chaos-stage.ts';
 import { Door } from './door.ts';
-import { asOrdinaryUser, redisConf, unitFile } from './node-files.ts';
 
-interface Ports {
-  /** Where Redis itself listens. Writers and bots go there. */
-  readonly redis: number;
-  /** Where the controller and the other nodes reach it. */
-  readonly door: number;
-}
+const setpriv = '/usr/bin/setpriv';
+
+/** Root may write where nobody may. Without that right, a folder without write permission is one for root as well. */
+const asOrdinaryUser: readonly string[] =
+  process.getuid?.() === 0 && existsSync(setpriv)
+    ? [setpriv, '--bounding-set=-dac_override', '--inh-caps=-dac_override']
+    : [];
 
 /** Nodes as local hosts in the stage's folder. A proxy in front of each server plays the network. */
 export class LocalStage extends ChaosStage {
-  readonly #password = randomBytes(16).toString('hex');
+  readonly #stage: RedisStage;
   readonly #records = join(this.folder, 'records');
-  readonly #ports = new Map<string, Ports>();
+  readonly #publicPorts = new Map<string, number>();
   readonly #doors = new Map<string, Door>();
-  readonly #onExit = (): void => killProcessesOf(this.folder);
 
-  async raise(): Promise<void> {
-    process.on('exit', this.#onExit);
-    for (const node of this.nodes) this.#ports.set(node, { redis: await freePort(), door: await freePort() });
-    await mkdir(this.#records);
-    await writeFile(this.passwordFile, `${this.#password}\n`, { mode: 0o600 });
-    await this.ask({});
-    for (const node of this.nodes) await this.#writeNode(node);
-    for (const node of this.nodes) {
-      await this.startRedis(node);
-      closeAdmin(await connectAdmin(this.address(node)));
-      const { redis: target, door: own } = this.#portsOf(node);
-      this.#doors.set(
-        node,
-        Door.open({ target, own }, (address) => this.#whoIs(address), controllerName),
-      );
-    }
+  constructor(terms: GroupTerms) {
+    const stage = new RedisStage({
+      nodes: nodeNames(terms),
+      redisUnit: { name: redisUnit, settings: [] },
+      server: (node) => ({ config: this.#redisConf(node) }),
+    });
+    super(stage.folder, terms);
+    this.#stage = stage;
   }
 
-  #units(node: string): string {
-    return join(this.folder, node, 'units');
+  async raise(): Promise<void> {
+    await mkdir(this.#records);
+    for (const node of this.nodes) {
+      this.#publicPorts.set(node, await freePort());
+      await mkdir(this.data(node), { recursive: true });
+    }
+    await this.#stage.startServers();
+    // The servers restart from this unit, so that a read-only config folder is read-only for them.
+    const command = (node: string): string =>
+      [...asOrdinaryUser, redisBinary(), this.configFile(node)].join(' ');
+    this.#stage.addUnit(redisUnit, command, unitSettings('no'));
+    for (const bot of bots)
+      this.#stage.addUnit(`${bot}.service`, (node) => this.#botCommand(bot, node), unitSettings('always'));
+    for (const node of this.nodes) {
+      const server = this.#stage.node(node);
+      await this.stopRedis(node);
+      await this.startRedis(node);
+      await server.call('PING');
+      const ports = { target: server.port, own: this.publicPort(node) };
+      this.#doors.set(
+        node,
+        Door.open(ports, (address) => this.#whoIs(address), controllerName),
+      );
+    }
+    await this.ask({});
   }
 
   data(node: string): string {
@@ -66,7 +84,7 @@ export class LocalStage extends ChaosStage {
   }
 
   configFile(node: string): string {
-    return join(this.folder, node, 'config', 'redis.conf');
+    return this.#stage.node(node).configFile;
   }
 
   deafFile(node: string): string {
@@ -74,15 +92,15 @@ export class LocalStage extends ChaosStage {
   }
 
   preserved(node: string): string {
-    return join(this.#units(node), 'preserved');
+    return join(this.#stage.hostDirectory(node), 'preserved');
   }
 
   publicPort(node: string): number {
-    return this.#portsOf(node).door;
+    return this.#publicPorts.get(node) ?? 0;
   }
 
   address(node: string): ServerAddress {
-    return { host: '127.0.0.1', port: this.#portsOf(node).redis, password: this.#password };
+    return this.#stage.node(node).address;
   }
 
   async weather(node: string, source: string, weather: Partial<Weather>): Promise<void> {
@@ -104,15 +122,15 @@ export class LocalStage extends ChaosStage {
   }
 
   startRedis(node: string): Promise<void> {
-    return startUnit(this.#units(node), redisUnit);
+    return startUnit(this.#stage.hostDirectory(node), redisUnit);
   }
 
   async stopRedis(node: string): Promise<void> {
-    await stopUnit(this.#units(node), redisUnit);
+    await stopUnit(this.#stage.hostDirectory(node), redisUnit);
   }
 
   pidOf(node: string, unit: string): number | undefined {
-    const main = readRecord(new UnitFolder(this.#units(node)).place(unit).record)?.main;
+    const main = readRecord(new UnitFolder(this.#stage.hostDirectory(node)).place(unit).record)?.main;
     return main === undefined || livingProcess(main) === undefined ? undefined : main.pid;
   }
 
@@ -128,13 +146,6 @@ export class LocalStage extends ChaosStage {
   async strike(): Promise<void> {
     for (const door of this.#doors.values()) door.close();
     await endProcessesOf(this.folder, 0);
-    process.off('exit', this.#onExit);
-  }
-
-  #portsOf(node: string): Ports {
-    const ports = this.#ports.get(node);
-    if (ports === undefined) throw new Error(`there is no node ${node}`);
-    return ports;
   }
 
   #whoIs(address: string): string {
@@ -147,51 +158,42 @@ export class LocalStage extends ChaosStage {
   }
 
   protected get passwordFile(): string {
-    return join(this.folder, 'password');
+    return this.#stage.passwordFile;
   }
 
   protected placeSpec(): PlaceSpec {
     const nodes = this.nodes.map((name) => ({
       name,
       redis: { host: '127.0.0.1', port: this.publicPort(name) },
-      local: { directory: this.#units(name) },
+      local: { directory: this.#stage.hostDirectory(name) },
     }));
     return { nodes };
   }
 
-  async #writeNode(node: string): Promise<void> {
-    await mkdir(this.#units(node), { recursive: true });
-    await mkdir(this.data(node));
-    await mkdir(dirname(this.configFile(node)));
-    const conf = redisConf({
-      ...this.#portsOf(node),
-      source: this.#sourceOf(node),
-      folder: join(this.folder, node),
-      data: this.data(node),
-      password: this.#password,
-      isVolatile: this.isVolatile(node),
-    });
-    await writeFile(this.configFile(node), conf, { mode: 0o600 });
-    await writeFile(
-      join(this.#units(node), redisUnit),
-      unitFile([...asOrdinaryUser(), redisBinary(), this.configFile(node)], 'no'),
-    );
-    for (const bot of bots) {
-      const settings: BotSettings = {
-        bot,
-        node,
-        endpoints: this.nodes.map((name) => ({ host: '127.0.0.1', port: this.#portsOf(name).redis })),
-        passwordFile: this.passwordFile,
-        records: this.#records,
-        deafFile: this.deafFile(node),
-      };
-      const settingsFile = join(this.folder, node, `${bot}.json`);
-      await writeFile(settingsFile, JSON.stringify(settings));
-      const program = botProgram;
-      await writeFile(
-        join(this.#units(node), `${bot}.service`),
-        unitFile([process.execPath, program, settingsFile], 'always'),
-      );
-    }
+  #redisConf(node: string): string[] {
+    return [
+      `bind-source-addr ${this.#sourceOf(node)}`,
+      'replica-announce-ip 127.0.0.1',
+      `replica-announce-port ${this.publicPort(node)}`,
+      'replicaof no one',
+      // Apart from the config file, since faults wipe the one and lock the other.
+      `dir ${this.data(node)}`,
+      `logfile ${join(this.folder, node, 'redis.log')}`,
+      persistenceConf(this.isVolatile(node)),
+    ];
+  }
+
+  #botCommand(bot: string, node: string): string {
+    const settings: BotSettings = {
+      bot,
+      node,
+      endpoints: this.#stage.nodes.map(({ endpoint }) => endpoint),
+      passwordFile: this.passwordFile,
+      records: this.#records,
+      deafFile: this.deafFile(node),
+    };
+    const file = join(node, `${bot}.json`);
+    this.#stage.writeFile(file, JSON.stringify(settings));
+    return `${process.execPath} ${botProgram} ${join(this.folder, file)}`;
   }
 }

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { decimalNumber, optionsOf, runChecker, wholeNumber } from '../../support/world/checker-arguments.ts';
-import { localOnly } from './lab-plan.ts';
+import { localOnly, missedKinds } from './lab-plan.ts';
 import { lackingOf } from './lacking.ts';
 import { nodeScriptProblems } from './node-script.ts';
 import { type ChaosResult, runChaos } from './run-chaos.ts';
@@ -10,9 +10,9 @@ const usage = `npm run chaos -- [--minutes M] [--seed N] [--lab] [--json] [--kee
 Real Redis servers, bots, writers and the real controller under faults for M minutes (10); the same seed gives the
 same faults and pauses. Exit codes: 0 all held, 1 the run itself failed, 2 something happened that must not,
 3 no rest at the end, 64 these arguments make no sense, 130 interrupted.
---lab (root; M is 2 by default, at least 1) runs the nodes on lab hosts with the node script installed, and fails unless
-their journals show it at work (nodeScript in the JSON). The run opens with a partition that outlasts the lease, a
-switchover, a killed Redis, a killed controller and a power loss. A power loss also replaces these faults of the seed:
+--lab (root; M is 1.25 by default) runs the nodes on lab hosts with the node script installed, and fails unless their
+journals show it at work (nodeScript in the JSON). Before the M minutes come a partition that outlasts the lease, a power
+loss, a switchover, a killed Redis and a killed controller. A power loss also replaces these faults of the seed:
 ${localOnly.join('; ')}.`;
 
 const tell = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -43,13 +43,14 @@ async function main(): Promise<number> {
   const drawn = String(Date.now() % 1_000_000);
   const seed = wholeNumber('--seed', values.seed ?? drawn, { least: 0, most: 999_999_999 });
   const lab = values.lab === true;
-  const minutes = decimalNumber('--minutes', values.minutes ?? (lab ? '2' : '10'), {
-    least: lab ? 1 : 0.2,
+  const minutes = decimalNumber('--minutes', values.minutes ?? (lab ? '1.25' : '10'), {
+    least: 0.2,
     most: 10_000,
   });
   const problemsOf = (result: ChaosResult): string[] => [
     ...lackingOf(result, minutes),
     ...nodeScriptProblems(result.nodeScript),
+    ...(lab ? missedKinds(result.faults) : []),
   ];
   const interrupted = interruption();
   const again = `npm run chaos -- --seed ${seed} --minutes ${minutes}${lab ? ' --lab' : ''}`;

@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeStatus, StatusWatch } from '../../../controller/demo/status-watch.ts';
 import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
@@ -13,7 +11,7 @@ import { astrayAtTheEnd } from './end-state.ts';
 import { viewTheEnd } from './end-view.ts';
 import { groupTerms, plannedFaults } from './fault-plan.ts';
 import { keepSnapshot } from './fault-work.ts';
-import { plannedLabFaults } from './lab-plan.ts';
+import { opening, plannedLabFaults } from './lab-plan.ts';
 import { LabStage } from './lab-stage.ts';
 import { LocalStage } from './local-stage.ts';
 import { type DoneFault, Mayhem } from './mayhem.ts';
@@ -71,8 +69,7 @@ export async function runChaos(
 ): Promise<ChaosResult> {
   const began = monotonicMs();
   const wallOffsetMs = Date.now() - began;
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-chaos-'));
-  const stage = new (options.lab ? LabStage : LocalStage)(folder, groupTerms(options.seed));
+  const stage = new (options.lab ? LabStage : LocalStage)(groupTerms(options.seed));
   options.tell(`${stage.nodes.length} nodes in ${stage.folder}`);
   const clock = (): string => `${((monotonicMs() - began) / 1_000).toFixed(1).padStart(6)} s`;
   const status = new StatusWatch(stage.statusFile);
@@ -117,7 +114,7 @@ export async function runChaos(
     // The controller is stopped first, or it would start the others again.
     await play.controller.kill();
     await stage.strike();
-    if (!keep) await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+    if (!keep) await rm(stage.folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
@@ -135,6 +132,7 @@ async function rage(
   const over = new AbortController();
   const snapshots = keepSnapshots(stage, over.signal);
   try {
+    if (lab) await Promise.race([mayhem.rage(opening, Number.POSITIVE_INFINITY), ended(interrupted)]);
     const until = monotonicMs() + minutes * 60_000;
     const plan = lab ? plannedLabFaults(seed) : plannedFaults(seed);
     await Promise.race([mayhem.rage(plan, until), ended(interrupted)]);
