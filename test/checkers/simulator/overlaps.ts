@@ -137,7 +137,7 @@ export class Overlaps {
     if (episode.fencedMs <= allowance.ms) return allowance.excuse;
     const isUnheard = (sights.heardAt.get(older.name) ?? 0) < newer.raisedAt;
     if (allowance === stale && isUnheard) return this.#inTime(stale.excuse, episode);
-    const hasLostCommands = store.network.lastFaultAt >= episode.since;
+    const hasLostCommands = store.network.lastFaultAt >= episode.since - lostCommandMs;
     return allowance === resumed && hasLostCommands ? this.#inTime(resumed.excuse, episode) : undefined;
   }
 

@@ -6,7 +6,7 @@ import { Snapshots } from './snapshots.ts';
 import { isPlannedChange } from './transitions.ts';
 
 /** The time (ms) for a probe and the command that follows it. */
-const revocationMs = 2_000;
+const reactionMs = 2_000;
 
 /** S2, S3 and `wiped`: no demotion, resync or deleted snapshot destroys the only copy of a write. */
 export class Overwrites {
@@ -81,8 +81,10 @@ export class Overwrites {
     if (stage.unseenPromotions.has(written?.id ?? '')) return 'unseen-promotion-resync';
     // The second primary that it followed lost its data and rejoined, and the chosen primary had admitted this replica earlier.
     const hasRejoined = stage.log.whole(segment.id)?.by === source && stage.server(source).role === 'replica';
-    if (hasRejoined && operator.isAnyAccepted(store.status)) return 'resync-through-second-primary';
-    const act = operator.firstActSince(stage.log.writtenAt(before));
+    const writtenAt = stage.log.writtenAt(before);
+    if (hasRejoined && operator.hasAnsweredSince(writtenAt - reactionMs))
+      return 'resync-through-second-primary';
+    const act = operator.firstActSince(writtenAt);
     return act === undefined ? undefined : afterAct[act];
   }
 
@@ -90,7 +92,7 @@ export class Overwrites {
   controllerDied(): void {
     const { now, servers, unseenPromotions } = this.#bench.stage;
     for (const server of servers.values())
-      if (isPromotedByHand(server) && now - server.raisedAt < revocationMs)
+      if (isPromotedByHand(server) && now - server.raisedAt < reactionMs)
         unseenPromotions.add(server.data.segment.id);
   }
 
