@@ -50,4 +50,6 @@ async function run(): Promise<number> {
   return ok ? 0 : 1;
 }
 
+// A signal alone would skip the exit handlers that kill the stages' servers.
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 await runChecker(usage, run);

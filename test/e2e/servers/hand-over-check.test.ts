@@ -29,7 +29,7 @@ for (const [what, write] of Object.entries(lastWrites))
     ];
     await writeFile(script, lines.join('\n'));
     const unit = `[Service]\nEnvironment=PATH=${process.env.PATH}\nExecStart=/bin/sh ${script}\n`;
-    for (const name of ['a', 'b']) await writeFile(join(group.folder, 'hosts', name, 'bot.service'), unit);
+    for (const name of ['a', 'b']) await writeFile(join(group.hostDirectory(name), 'bot.service'), unit);
     group.startController();
     await group.untilReady();
     await group.until('the program to handle SIGTERM', () => existsSync(`${script}.ready`) || undefined);

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
@@ -36,10 +35,6 @@ export class RealGroup extends RedisStage {
     await group.startServers();
     group.writeGroup(spec);
     return group;
-  }
-
-  override hostDirectory(node: string): string {
-    return join(this.folder, 'hosts', node);
   }
 
   get c(): RedisServer {
