@@ -1,13 +1,11 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { reapOnExit } from '../../controller/demo/reap-on-exit.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
-import { GroupStage } from '../controller/cli/group-stage.ts';
+import { GroupStage, type StageOptions } from '../controller/cli/group-stage.ts';
+import { ControllerProcess } from '../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../support/redis/redis-binary.ts';
+import type { RedisServer } from '../support/redis/redis-server.ts';
 
 putRedisOnPath();
 
@@ -20,21 +18,25 @@ export interface Printed {
 export class Deployment {
   readonly stage: GroupStage;
   readonly #main: string;
-  #controller: ChildProcess | undefined;
 
   private constructor(root: string, stage: GroupStage) {
     this.#main = join(root, 'controller/main.ts');
     this.stage = stage;
   }
 
-  static async start(root: string): Promise<Deployment> {
-    const stage = await GroupStage.start({ unit: true, spec: '  failover: { stoppedGraceSeconds: 0 }\n' });
+  static async start(root: string, options: StageOptions = {}): Promise<Deployment> {
+    const spec = `  failover: { stoppedGraceSeconds: 0 }\n${options.spec ?? ''}`;
+    const stage = await GroupStage.start({ unit: true, ...options, spec });
     const deployment = new Deployment(root, stage);
     const hasTrials = (await readFile(join(root, 'crd/spec/policy-spec.ts'), 'utf8')).includes(
       'trialSeconds',
     );
     if (!hasTrials) await deployment.editSpec(/^.*trialSeconds.*\n/m, '');
     return deployment;
+  }
+
+  get servers(): Readonly<Record<'a' | 'b', RedisServer>> {
+    return { a: this.stage.a, b: this.stage.b };
   }
 
   path(name: string): string {
@@ -45,51 +47,59 @@ export class Deployment {
     await writeFile(this.stage.file, (await readFile(this.stage.file, 'utf8')).replace(from, to));
   }
 
+  /** Starts a command for this group. Its default state directory is inside the group's folder. */
+  launch(...args: readonly string[]): ControllerProcess {
+    const source = args.includes('--database-from') && args[0] !== 'apply' ? [] : ['--file', this.stage.file];
+    return new ControllerProcess([...source, ...args], {
+      command: [process.execPath, this.#main],
+      env: { XDG_STATE_HOME: this.path('home'), REDIS_PASSWORD: this.servers.a.password },
+      spawn: { cwd: this.stage.folder },
+    });
+  }
+
   /** Runs a command with --json. */
   async run(...args: readonly string[]): Promise<Printed> {
-    const child = spawn(process.execPath, [this.#main, '--file', this.stage.file, ...args, '--json'], {
-      cwd: this.stage.folder,
+    const { code, out, err } = await this.launch(...args, '--json').ended;
+    if (out === '' || code === null) throw new Error(`${args.join(' ')} printed no JSON: ${err}`);
+    return { code, document: JSON.parse(out.trim().split('\n').at(-1) ?? '') };
+  }
+
+  startController(...flags: readonly string[]): ControllerProcess {
+    const controller = this.launch('run', '--probe-ms', '100', ...flags);
+    this.stage.controllers.push(controller);
+    return controller;
+  }
+
+  killController(): Promise<void> {
+    return this.stage.killController();
+  }
+
+  /** Waits for a status, and gives up at once if the controller exits. */
+  until(what: string, passes: (status: Status) => boolean | undefined): Promise<Status> {
+    return this.stage.until(what, (status) => {
+      if (this.stage.controllers.at(-1)?.isRunning === false) throw new Error('the controller has exited');
+      return passes(status) === true ? status : undefined;
     });
-    reapOnExit(child);
-    const [stdout, stderr, [code]] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'close'),
-    ]);
-    if (stdout === '') throw new Error(`${args.join(' ')} printed no JSON: ${stderr}`);
-    return { code, document: JSON.parse(stdout.trim().split('\n').at(-1) ?? '') };
   }
 
-  startController(...flags: readonly string[]): void {
-    const child = spawn(process.execPath, [
-      this.#main,
-      'run',
-      '--file',
-      this.stage.file,
-      '--probe-ms',
-      '100',
-      ...flags,
-    ]);
-    reapOnExit(child);
-    child.stderr.resume();
-    this.#controller = child;
-  }
-
-  async killController(): Promise<void> {
-    if (this.#controller?.kill('SIGKILL') === true) await once(this.#controller, 'exit');
+  /** Waits until the status is the controller's own. A recorded spec gets other addresses, and so a new generation. */
+  untilObservedAfter(stored: Status): Promise<Status> {
+    return this.until(
+      'a new status',
+      ({ observedGeneration = 0 }) => observedGeneration > (stored.observedGeneration ?? 0),
+    );
   }
 
   /** Waits until no change is in progress, `node` is primary, and the condition is True. */
-  async untilPrimary(node: string, condition: 'Ready' | 'UnitsPlaced' = 'Ready'): Promise<Status> {
-    try {
-      return await this.stage.untilStatus(
-        `${condition} with ${node} as primary`,
-        (status) =>
-          status.currentPrimary === node && status.transition === undefined && isTrue(status, condition),
-      );
-    } catch (cause) {
-      throw new Error(`Last status: ${JSON.stringify(await this.stage.status())}`, { cause });
-    }
+  untilPrimary(
+    node: string,
+    condition: 'Ready' | 'UnitsPlaced' | 'FailoverReady' = 'Ready',
+  ): Promise<Status> {
+    return this.until(
+      `${condition} with ${node} as primary`,
+      (status) =>
+        status.currentPrimary === node && status.transition === undefined && isTrue(status, condition),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

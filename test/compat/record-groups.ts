@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Deployment } from './deployment.ts';
+import { saveFiles } from './recording.ts';
 import { releaseFile } from './releases.ts';
 import { writeSampleData } from './sample-data.ts';
 
@@ -18,15 +19,14 @@ export async function recordGroups(root: string, release: string): Promise<void>
     await group.untilPrimary('a');
     await reach(group);
     await group.killController();
-    await group.editSpec(new RegExp(group.stage.folder, 'g'), '/etc/understudy');
-    for (const name of ['group.yaml', 'group.status.json'])
-      await cp(group.path(name), releaseFile(release, state, name));
+    await saveFiles(group, releaseFile(release, state), ['group.yaml', 'group.status.json']);
   };
 
   await record('at-rest', async (group) => {
     if (!existsSync(join(root, 'controller/backup'))) return;
-    const { code, document } = await group.run('backup', '--to', releaseFile(release, 'backups'));
+    const { code, document } = await group.run('backup', '--to', group.path('backups'));
     assert.equal(code, 0, JSON.stringify(document));
+    await cp(group.path('backups'), releaseFile(release, 'backups'), { recursive: true });
   });
   await record('after-failover', async (group) => {
     await group.stage.pair.primary.kill();
@@ -34,6 +34,6 @@ export async function recordGroups(root: string, release: string): Promise<void>
   });
   await record('mid-switchover', async (group) => {
     await group.editSpec('primary: a', 'primary: b');
-    await group.stage.untilStatus('the switchover to begin', ({ transition }) => transition !== undefined);
+    await group.until('the switchover to begin', ({ transition }) => transition !== undefined);
   });
 }

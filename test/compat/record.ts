@@ -1,20 +1,49 @@
-// Records what a release offers and writes. Run it once for each release, oldest first, and commit the result.
+// Records what a release offers and writes. Run it once for each release, oldest first, on an idle machine, and commit the result.
 // Only this script needs the Git history. The release runs with the dependencies of this checkout.
 import { execFileSync } from 'node:child_process';
-import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { Command } from 'commander';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { declaredSurface } from './declared-surface.ts';
 import { observedSurface } from './observed-surface.ts';
+import { recordDatabase } from './record-database.ts';
 import { recordGroups } from './record-groups.ts';
+import { recordGuard } from './record-guard.ts';
 import { recordNode } from './record-node.ts';
+import { recordRequests, recordStateDirectory } from './record-state.ts';
 import { releaseFile, surfaceDigest } from './releases.ts';
 import { growSurfaceList, readSurfaceList } from './surface-list.ts';
 
 const git = (...args: readonly string[]): string =>
   execFileSync('git', args, { cwd: repository, encoding: 'utf8' }).trim();
+
+/** Each format, with a source file that shows whether a release has it. */
+const formats = [
+  ['a node', 'controller/hosts/ssh', recordNode],
+  ['status files and backups', 'controller/stores/file', recordGroups],
+  ['the state directory', 'controller/stores/file/state-dir.ts', recordStateDirectory],
+  ['requests', 'controller/stores/file/request-files.ts', recordRequests],
+  ['guard users', 'controller/redis/guard', recordGuard],
+  ['the database', 'controller/stores/postgres', recordDatabase],
+] as const;
+
+async function assertAnonymous(release: string): Promise<void> {
+  const traces = [`${tmpdir()}/understudy`, repository, 'PRIVATE KEY'];
+  for (const entry of await readdir(releaseFile(release), { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile()) continue;
+    const path = join(entry.parentPath, entry.name);
+    const content = path.endsWith('.gz') ? gunzipSync(await readFile(path)) : await readFile(path);
+    // A short host name also occurs inside other words, and by chance in the archived scripts.
+    const words = path.endsWith('.gz') ? [] : String(content).split(/[^A-Za-z0-9.-]+/);
+    const namesHost = words.includes(hostname());
+    const trace = namesHost ? hostname() : traces.find((text) => content.includes(text));
+    if (trace !== undefined) throw new Error(`${path} contains "${trace}". Do not commit it.`);
+  }
+}
 
 async function record(commit: string): Promise<void> {
   const release = git('rev-parse', '--verify', '--short=7', `${commit}^{commit}`);
@@ -26,11 +55,13 @@ async function record(commit: string): Promise<void> {
     await rm(releaseFile(release), { recursive: true, force: true });
     await mkdir(releaseFile(release));
 
-    console.error(`${release}: recording a node`);
-    await recordNode(root, release);
-    console.error(`${release}: recording specs, status files and backups`);
     await cp(join(root, 'crd/examples'), releaseFile(release, 'examples'), { recursive: true });
-    await recordGroups(root, release);
+    for (const [name, source, recordFormat] of formats) {
+      const isPresent = existsSync(join(root, source));
+      console.error(`${release}: ${isPresent ? 'recording' : 'predates'} ${name}`);
+      if (isPresent) await recordFormat(root, release);
+    }
+    await assertAnonymous(release);
     console.error(`${release}: recording the public surface`);
     await growSurfaceList([...(await declaredSurface(root)), ...(await observedSurface(root))], release);
     await writeFile(releaseFile(release, 'surface.sha256'), surfaceDigest(await readSurfaceList(), release));

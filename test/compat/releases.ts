@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 const folder = join(import.meta.dirname, 'releases');
@@ -9,6 +9,10 @@ export const releases: readonly string[] = readdirSync(folder);
 
 export const releaseFile = (release: string, ...path: readonly string[]): string =>
   join(folder, release, ...path);
+
+/** The releases whose recording has this file or folder. Earlier ones predate its format. */
+export const releasesWith = (...path: readonly string[]): string[] =>
+  releases.filter((release) => existsSync(releaseFile(release, ...path)));
 
 /** Reveals a search and replace that renamed something in the source and in the list alike. */
 export function surfaceDigest(list: ReadonlyMap<string, string>, release: string): string {

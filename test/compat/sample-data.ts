@@ -24,3 +24,9 @@ export async function readSampleData(redis: Redis): Promise<object> {
     expiresAt: Math.round((await redis.pexpiretime('order')) / 60_000) * 60_000,
   };
 }
+
+/** Moves the replication offset past any recorded one, which would otherwise read as lost writes. */
+export async function advanceOffset(redis: Redis): Promise<void> {
+  await redis.set('padding', 'x'.repeat(10_000));
+  await redis.wait(1, 0);
+}

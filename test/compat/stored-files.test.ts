@@ -5,21 +5,20 @@ import { describe, test } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { readStatusFile, writeStatusFile } from '../../controller/stores/file/status-file.ts';
 import { type Status, statusSchema } from '../../crd/status.ts';
-import { runCommandLine } from '../controller/cli/group-stage.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
+import { runCommand } from '../support/controller/controller-process.ts';
 import { info } from '../support/redis/info.ts';
 import { until } from '../support/redis/until.ts';
 import { Deployment } from './deployment.ts';
 import { lostLeaves } from './json-leaves.ts';
 import { releaseFile, releases } from './releases.ts';
-import { readSampleData, sampleData, writeSampleData } from './sample-data.ts';
+import { advanceOffset, readSampleData, sampleData, writeSampleData } from './sample-data.ts';
 
 /** Puts the recorded files in place. Only what identifies the servers is replaced: addresses, paths and the replication ID. */
 async function install(group: Deployment, release: string, state: string): Promise<Status> {
   const { pair, file } = group.stage;
   let primary = await pair.primary.admin();
-  // Moves the replication offset past the recorded one, which would otherwise read as lost writes.
-  await primary.set('padding', 'x'.repeat(10_000));
+  await advanceOffset(primary);
   await writeSampleData(primary);
   if (state === 'after-failover') {
     await pair.primary.kill();
@@ -55,10 +54,7 @@ async function assertOpensWhole(group: Deployment, stored: Status): Promise<void
 async function resume(group: Deployment, stored: Status, node: 'a' | 'b'): Promise<Status> {
   const { stage } = group;
   group.startController();
-  await stage.untilStatus(
-    'a new status',
-    ({ observedGeneration }) => observedGeneration !== stored.observedGeneration,
-  );
+  await group.untilObservedAfter(stored);
   const status = await group.untilPrimary(node, 'UnitsPlaced');
   const redis = await stage.pair[node === 'a' ? 'primary' : 'replica'].admin();
   await until(`${node} to accept writes`, () =>
@@ -74,7 +70,7 @@ async function resume(group: Deployment, stored: Status, node: 'a' | 'b'): Promi
 for (const release of releases)
   describe(`files written by ${release}`, { concurrency: 2 }, () => {
     test('its example specs are valid', async () => {
-      const { code, err } = await runCommandLine(['validate', releaseFile(release, 'examples')]);
+      const { code, err } = await runCommand(['validate', releaseFile(release, 'examples')]);
       assert.equal(code, 0, err);
     });
 

@@ -70,5 +70,3 @@ ${nodes.join('\n')}
     auth: { passwordFrom: { file: ${stage.passwordFile} } } # kept out of here
 ${unit ? `  units:\n    - name: bot.service\n${unitLines}  switchover: { trialSeconds: 0 }\n` : ''}${spec}`;
 }
-
-export { runCommand as runCommandLine } from '../../support/controller/controller-process.ts';

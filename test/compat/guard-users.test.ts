@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { cp, readFile, rm } from 'node:fs/promises';
+import { describe, test } from 'node:test';
+import { GuardState } from '../../controller/redis/guard/guard-state.ts';
+import { isTrue } from '../../reconcilers/facts/condition-of.ts';
+import { repository } from '../docs/reference/extract/source-tree.ts';
+import { info } from '../support/redis/info.ts';
+import { until } from '../support/redis/until.ts';
+import { Deployment } from './deployment.ts';
+import { installFiles } from './recording.ts';
+import { releaseFile, releasesWith } from './releases.ts';
+import { advanceOffset } from './sample-data.ts';
+
+const nodes = ['a', 'b'] as const;
+const read = (file: string): Promise<string> => readFile(file, 'utf8');
+
+/** The lines that make up the guard on a node. Its own user holds a stamp that changes with each save. */
+const guardLines = (node: string, text: string): string[] =>
+  text
+    .split('\n')
+    .filter((line) => /^(masteruser|user) /.test(line))
+    .map((line) =>
+      line.startsWith(`user understudy-replica-${node} `) ? line.replace(/#\w+/, '#STAMP') : line,
+    )
+    // Redis orders the rules at random, and adds this default when it loads a user.
+    .map((line) => line.replace(' sanitize-payload', '').split(' ').sort().join(' '))
+    .sort();
+
+/** Starts the controller, and waits until it has observed the servers and has nothing left to do. */
+async function resume(group: Deployment): Promise<void> {
+  const stored = await group.stage.status();
+  group.startController();
+  await group.untilObservedAfter(stored);
+  await group.until(
+    'the guard to be on',
+    (status) => isTrue(status, 'Ready') && isTrue(status, 'ResyncGuarded') && !status.configNotSaved?.length,
+  );
+}
+
+async function assertGuardIsAsRecorded(group: Deployment): Promise<void> {
+  for (const node of nodes) {
+    const server = group.servers[node];
+    const users = (await (await server.admin()).acl('LIST')) as string[];
+    assert.deepEqual(
+      guardLines(node, users.join('\n')),
+      guardLines(node, await read(group.path(`${node}.acl`))),
+    );
+  }
+}
+
+for (const release of releasesWith('guard'))
+  describe(`the guard users of ${release}`, { concurrency: 2 }, () => {
+    const recording = releaseFile(release, 'guard');
+
+    test('in running servers are kept, and the replica stays connected', async () => {
+      await using group = await Deployment.start(repository);
+      const primary = await group.servers.a.admin();
+      await advanceOffset(primary);
+      await installFiles(group, recording);
+      for (const node of nodes) {
+        const admin = await group.servers[node].admin();
+        const users = (await read(group.path(`${node}.acl`))).trim().split('\n');
+        for (const line of users) await admin.call('ACL', 'SETUSER', ...line.split(' ').slice(1));
+        const masteruser = /^masteruser "?([\w-]+)/m.exec(await read(group.path(`${node}.conf`)))?.[1] ?? '';
+        await admin.config('SET', 'masteruser', masteruser);
+        const guard = new GuardState(
+          { node, peers: nodes.filter((peer) => peer !== node), username: undefined },
+          { info: { value: await admin.info() }, counts: undefined, users: { value: users }, masteruser },
+        );
+        assert.ok(guard.isOn && guard.isSetUp && guard.view.isOutdated !== true, JSON.stringify(guard.view));
+        assert.ok(
+          guard.safe.configRewrites > 0 && guard.safe.configRewrites < 100,
+          'the stamp is understood',
+        );
+      }
+      await primary.call('CLIENT', 'KILL', 'TYPE', 'replica');
+      await until('the guard user to connect', async () =>
+        String(await primary.call('CLIENT', 'LIST', 'TYPE', 'replica')).includes('user=understudy-replica-b'),
+      );
+      await group.servers.b.untilLinked();
+      const { sync_full, sync_partial_ok } = await info(primary, 'stats');
+      await resume(group);
+      await assertGuardIsAsRecorded(group);
+      assert.partialDeepStrictEqual(await info(primary, 'stats'), { sync_full, sync_partial_ok });
+    });
+
+    test('in redis.conf keep the replica out after a restart, until the controller admits it', async () => {
+      await using group = await Deployment.start(repository);
+      await installFiles(group, recording);
+      for (const node of nodes) await group.servers[node].kill();
+      for (const node of nodes) {
+        await cp(group.path(`${node}.conf`), group.servers[node].configFile);
+        await group.servers[node].restart();
+      }
+      const primary = await group.servers.a.admin();
+      await until('the replica to be rejected', async () =>
+        String(await primary.call('ACL', 'LOG')).includes('understudy-replica-b'),
+      );
+      await primary.config('SET', 'repl-diskless-sync-delay', '0');
+      // The recorded status has seen data that these servers lack.
+      await rm(group.path('group.status.json'));
+      await resume(group);
+      await assertGuardIsAsRecorded(group);
+      for (const node of nodes)
+        assert.deepEqual(
+          guardLines(node, await read(group.servers[node].configFile)),
+          guardLines(node, await read(group.path(`${node}.conf`))),
+        );
+    });
+  });
