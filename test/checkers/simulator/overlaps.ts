@@ -155,9 +155,18 @@ export class Overlaps {
     );
   }
 
+  /** Status names no primary, or it was restored and names a third node that is down. */
+  #isUndecided(older: Server, newer: Server): boolean {
+    const { stage, store } = this.#bench;
+    const { currentPrimary } = store.status;
+    if (currentPrimary === undefined) return true;
+    const isThird = currentPrimary !== older.name && currentPrimary !== newer.name;
+    return this.#wasRestored && isThird && !isThere(stage.server(currentPrimary));
+  }
+
   /** Why there is a second primary. Undefined: the controller promoted a node over one that it had to fence. */
   #causeOf(older: Server, newer: Server): SimulatorExcuse | undefined {
-    if (this.#bench.store.status.currentPrimary === undefined) return 'undecided-split-brain';
+    if (this.#isUndecided(older, newer)) return 'undecided-split-brain';
     if (newer.raisedBy !== 'controller') return originOf(newer);
     const replaced = this.#replaced.get(newer.name);
     if (replaced?.name !== older.name || replaced.incarnation !== older.incarnation) return originOf(older);
