@@ -26,6 +26,7 @@ export const excuses = {
   'unknown-replica': { subject: 'split brain', simulator: 0.1 },
   'second-primary-out-of-reach': { subject: 'split brain', simulator: 2, chaos: 1 },
   'undecided-split-brain': { subject: 'split brain', simulator: 0.7 },
+  'split-brain-while-primary-down': { subject: 'split brain', simulator: 0.1 },
   'restored-status-overlap': { subject: 'split brain', simulator: 0.1 },
   'promoted-mid-switchover': { subject: 'split brain', simulator: 0.1 },
   'stale-command': { subject: 'split brain', simulator: 0.1 },

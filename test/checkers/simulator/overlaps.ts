@@ -125,7 +125,7 @@ export class Overlaps {
 
   /** A second primary is excused for the time that a demotion takes. Beyond that, only while no controller can demote it. */
   #inTime(cause: SimulatorExcuse, { since, until, reachableMs }: Episode): SimulatorExcuse | undefined {
-    if (cause === 'undecided-split-brain') return cause;
+    if (cause === 'undecided-split-brain' || cause === 'split-brain-while-primary-down') return cause;
     if (reachableMs > demotionMs) return undefined;
     if (until - since <= demotionMs) return cause;
     return this.#bench.store.spec.paused ? 'automation-off' : 'second-primary-out-of-reach';
@@ -155,18 +155,17 @@ export class Overlaps {
     );
   }
 
-  /** Status names no primary, or it was restored and names a third node that is down. */
-  #isUndecided(older: Server, newer: Server): boolean {
+  /** Status names a third node as the primary, which is down, hung or loading. */
+  #isThirdNodeDown(older: Server, newer: Server): boolean {
     const { stage, store } = this.#bench;
-    const { currentPrimary } = store.status;
-    if (currentPrimary === undefined) return true;
-    const isThird = currentPrimary !== older.name && currentPrimary !== newer.name;
-    return this.#wasRestored && isThird && !isThere(stage.server(currentPrimary));
+    const { currentPrimary: name = older.name } = store.status;
+    return name !== older.name && name !== newer.name && stage.server(name).process !== 'running';
   }
 
   /** Why there is a second primary. Undefined: the controller promoted a node over one that it had to fence. */
   #causeOf(older: Server, newer: Server): SimulatorExcuse | undefined {
-    if (this.#isUndecided(older, newer)) return 'undecided-split-brain';
+    if (this.#bench.store.status.currentPrimary === undefined) return 'undecided-split-brain';
+    if (this.#isThirdNodeDown(older, newer)) return 'split-brain-while-primary-down';
     if (newer.raisedBy !== 'controller') return originOf(newer);
     const replaced = this.#replaced.get(newer.name);
     if (replaced?.name !== older.name || replaced.incarnation !== older.incarnation) return originOf(older);
