@@ -42,6 +42,7 @@ interface Episode {
   reachableMs: number;
   /** The part in which the older server should have been fenced. */
   fencedMs: number;
+  hadPrimaryDown?: true;
 }
 
 /** The rule `overlap`: two servers never accept writes at once. */
@@ -109,6 +110,7 @@ export class Overlaps {
     episode.until = until;
     if (this.#canBeEnded(older, newer)) episode.reachableMs += ms;
     const cause = this.#causeOf(older, newer);
+    if (cause === 'split-brain-while-primary-down') episode.hadPrimaryDown = true;
     if (cause === undefined) {
       episode.fencedMs += ms;
       tally.overlapMs += ms;
@@ -128,6 +130,7 @@ export class Overlaps {
     if (cause === 'undecided-split-brain' || cause === 'split-brain-while-primary-down') return cause;
     if (reachableMs > demotionMs) return undefined;
     if (until - since <= demotionMs) return cause;
+    if (this.#episode?.hadPrimaryDown === true) return 'split-brain-while-primary-down';
     return this.#bench.store.spec.paused ? 'automation-off' : 'second-primary-out-of-reach';
   }
 
@@ -145,6 +148,7 @@ export class Overlaps {
     const { stage, store } = this.#bench;
     if (store.spec.paused || store.status.currentPrimary === undefined) return false;
     if (stage.now - store.network.lastFaultAt < lostCommandMs) return false;
+    if (this.#isThirdNodeDown(older, newer)) return false;
     const { leaders, frozen } = this.#witnesses();
     return leaders.some(
       (by) =>
