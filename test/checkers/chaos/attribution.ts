@@ -51,6 +51,18 @@ function lacksAt(
   return samples.has(sample) ? missing.has(sample) : undefined;
 }
 
+/** Whether a new primary was found to lack the write before this time (monotonic ms). */
+export const wasMissingBefore = (
+  write: WriteRecord,
+  { probes, transitions }: History,
+  time: number,
+): boolean =>
+  probes.some((probe) => {
+    const record = transitions.find(({ epoch }) => epoch === probe.epoch);
+    const isBetween = write.sent <= probe.to && probe.to < time;
+    return record !== undefined && isBetween && lacksAt(probe, write, record.to) === true;
+  });
+
 /** One of these lost it. One that may lose something goes first: see `isAmbiguous`. */
 export function blamed(records: readonly TransitionRecord[]): TransitionRecord {
   const found = records.find(({ kind }) => !isPlanned(kind)) ?? records[0];

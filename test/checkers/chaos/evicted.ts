@@ -1,4 +1,4 @@
-import { isPlanned } from './attribution.ts';
+import { isPlanned, wasMissingBefore } from './attribution.ts';
 import type { History, PastFault } from './history.ts';
 import type { WriteRecord } from './write-log.ts';
 
@@ -6,15 +6,14 @@ import type { WriteRecord } from './write-log.ts';
  * A node with too little memory drops keys as soon as it is primary. A failover may have no other choice. A planned move must
  * not go there: keys that it loses that way are a fault. Returns the fault that explains the loss of this write, if any.
  */
-export function evictedBy(
-  write: WriteRecord,
-  { faults, transitions, wallOffsetMs }: History,
-): PastFault | undefined {
+export function evictedBy(write: WriteRecord, history: History): PastFault | undefined {
+  const { faults, transitions, wallOffsetMs } = history;
   const start = (at: string): number => Date.parse(at) - wallOffsetMs;
   return faults.find(
     ({ kind, node, from, to }) =>
       kind === 'too little memory' &&
       write.sent <= to &&
+      !wasMissingBefore(write, history, from) &&
       transitions.some((record, index) => {
         const next = transitions[index + 1];
         const ceased = next === undefined ? Number.POSITIVE_INFINITY : start(next.completionTime);

@@ -37,3 +37,8 @@ test('an excuse is counted only where the loss would otherwise be a problem', ()
   assert.deepEqual(excuses({ faults: [hung], copies: [] }), { 'killed-without-aof': 1 });
   assert.deepEqual(excuses({ faults: [small, hung] }), {});
 });
+
+test('eviction does not excuse a write that was found missing before memory ran short', () => {
+  const small: PastFault = { kind: 'too little memory', node: 'b', from: 60_000, to: 65_000 };
+  assert.match(problems({}, small).join(), /in no copy of a/);
+});
