@@ -2,16 +2,23 @@ import { globSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { run } from 'node:test';
 import { inspect } from 'node:util';
-import { oneOf, optionsOf, runChecker } from '../../support/world/checker-arguments.ts';
+import {
+  oneOf,
+  optionsOf,
+  runChecker,
+  UsageError,
+  wholeNumber,
+} from '../../support/world/checker-arguments.ts';
 import { findServer, type Server, type ServerName, serverNames } from './servers.ts';
 
-const usage = `Usage: npm run test:servers -- [--only SERVER]... [--json]
+const usage = `Usage: npm run test:servers -- [--only SERVER]... [--upgrades N] [--json]
 
 Runs the Redis conformance suite and test/e2e/servers/*.test.ts on each server,
 a rolling upgrade from Redis 7.0 to each newer one, and backups and restores
 with each other server on the controller's machine.
 
   --only SERVER  ${serverNames.join(', ')}
+  --upgrades N   run only the rolling upgrades, N times each
   --json         print the results as one JSON document
 
 Exit code: 0 all passed, 1 could not run, 2 a test failed, 64 wrong usage.`;
@@ -72,6 +79,13 @@ const mixedBackupsOf = (name: ServerName): Suite[] =>
       files: [join(here, 'backup-round-trip.test.ts')],
     }));
 
+function repeatedUpgrades(suites: readonly Suite[], times: string): Suite[] {
+  const length = wholeNumber('--upgrades', times, { least: 1, most: 1_000 });
+  const upgrades = suites.filter(({ upgradeTo }) => upgradeTo !== undefined);
+  if (upgrades.length === 0) throw new UsageError(`--upgrades needs one of ${upgradeTargets.join(', ')}`);
+  return Array.from({ length }, () => upgrades).flat();
+}
+
 async function runSuite({ name, server, upgradeTo, onController, files }: Suite): Promise<Result> {
   process.env.PATH = [dirname(server.binary), PATH].join(delimiter);
   if (upgradeTo !== undefined) process.env.UNDERSTUDY_UPGRADE_TO = upgradeTo.binary;
@@ -103,10 +117,12 @@ async function runSuite({ name, server, upgradeTo, onController, files }: Suite)
 async function main(): Promise<number> {
   const {
     only = serverNames,
+    upgrades,
     json,
     help,
   } = optionsOf({
     only: { type: 'string', multiple: true },
+    upgrades: { type: 'string' },
     json: { type: 'boolean' },
     help: { type: 'boolean' },
   });
@@ -114,9 +130,10 @@ async function main(): Promise<number> {
     console.log(usage);
     return 0;
   }
-  const suites = only
+  const all = only
     .map((name) => oneOf('--only', name, serverNames))
     .flatMap((name) => [...suitesOf(name), ...mixedBackupsOf(name)]);
+  const suites = upgrades === undefined ? all : repeatedUpgrades(all, upgrades);
   const runs: Result[] = [];
   for (const suite of suites) runs.push(await runSuite(suite));
   const ok = runs.every((result) => result.ok);
