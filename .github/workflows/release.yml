@@ -11,8 +11,15 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  proof:
+    uses: ./.github/workflows/checks.yml
+    with:
+      command: .ci/proof
+      minutes: 120
+      logs: proof
+
   release:
-    needs: ci
+    needs: [ci, proof]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

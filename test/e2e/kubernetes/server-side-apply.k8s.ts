@@ -7,7 +7,7 @@ import { ApiServer } from './api-server.ts';
 import type { ClusterController } from './cluster-controller.ts';
 import { FailoverStage, type NodeName } from './failover-stage.ts';
 
-/** .ci/proof has a hundred. */
+/** .ci/soak has a hundred. */
 const times = process.env.UNDERSTUDY_PROOF === '1' ? 100 : 10;
 const flags = ['--server-side', '--force-conflicts', '--field-manager=gitops', '--validate=false'];
 let server: ApiServer;

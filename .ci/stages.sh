@@ -1,0 +1,70 @@
+# shellcheck shell=bash
+# Reads a table of stages and runs single ones, for .ci/proof and .ci/soak. A row is: NAME KIND MINUTES COMMAND.
+# MINUTES is the usual duration on two cores. A stage that takes three times as long, plus five minutes, has hung.
+
+declare -a stages=()
+declare -A kind_of=() minutes_of=() command_of=()
+# The running stages, by the pid of their `timeout`.
+declare -A running=() begun_at=()
+
+usage_error() {
+  echo "$*" >&2
+  exit 2
+}
+
+# Fills `stages` with the rows that the names or kinds select, or with all of them.
+read_stages() { # TABLE [NAME|KIND]...
+  local table=$1 name kind minutes command known=''
+  shift
+  while read -r name kind minutes command; do
+    [[ -n $name && $name != '#'* ]] || continue
+    known+=" $name"
+    kind_of[$name]=$kind minutes_of[$name]=$minutes command_of[$name]=$command
+    if [[ $# = 0 || " $* " = *" $name "* || " $* " = *" $kind "* ]]; then stages+=("$name"); fi
+  done <"$table"
+  for name in "$@"; do
+    [[ "$known ${kind_of[*]} " = *" $name "* ]] || usage_error "$table has no stage $name. Choose from:$known"
+  done
+}
+
+list_stages() {
+  local name
+  for name in "${stages[@]}"; do
+    printf '%-20s %-9s %3s min  %s\n' "$name" "${kind_of[$name]}" "${minutes_of[$name]}" "${command_of[$name]}"
+  done
+}
+
+hung_after() { echo $(((${minutes_of[$1]} * 3 + 5) * 60)); }
+
+start_stage() { # NAME LOG SECONDS
+  echo "$1: started, usually ${minutes_of[$1]} min, log in $2" >&2
+  UNDERSTUDY_LAB=ci-$1 PATH=$PWD/node_modules/.bin:$PATH:$PWD/.cache/bin \
+    timeout --kill-after 60 "$3" bash -ec "${command_of[$1]}" </dev/null >"$2" 2>&1 &
+  running[$!]=$1 begun_at[$1]=$SECONDS
+}
+
+# Waits for the next stage to exit. Sets `ended` to its name, and `code` and `took` (s).
+# shellcheck disable=SC2034
+await_stage() {
+  local pid
+  while :; do
+    # Polled, because `wait -n` does not see a job that exited before it was called.
+    for pid in "${!running[@]}"; do kill -0 "$pid" 2>/dev/null || break 2; done
+    sleep 0.2
+  done
+  code=0
+  wait "$pid" || code=$?
+  ended=${running[$pid]}
+  took=$((SECONDS - ${begun_at[$ended]}))
+  unset "running[$pid]"
+}
+
+# `timeout` passes the signal on to everything that its stage started.
+stop_stages() {
+  [ ${#running[@]} = 0 ] || kill "${!running[@]}" 2>/dev/null || :
+  wait
+  running=()
+}
+
+trap 'stop_stages; exit 130' INT
+trap 'stop_stages; exit 143' TERM

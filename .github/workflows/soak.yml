@@ -1,0 +1,21 @@
+name: Soak
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  soak:
+    strategy:
+      fail-fast: false
+      matrix:
+        kind: [simulated, real, bench]
+    uses: ./.github/workflows/checks.yml
+    with:
+      command: .ci/soak --minutes 320 ${{ matrix.kind }}
+      minutes: 350
+      logs: soak-${{ matrix.kind }}

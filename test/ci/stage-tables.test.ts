@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
+const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
+
+const rowsOf = (table: string) =>
+  read(`.ci/${table}.stages`)
+    .split('\n')
+    .filter((line) => /^[^#]/.test(line))
+    .map((line) => {
+      const [, name = '', kind = '', minutes, command = ''] =
+        /^(\S+) +(\S+) +(\d+) +(.+)$/.exec(line) ?? assert.fail(`malformed row in ${table}: ${line}`);
+      return { name, kind, minutes: Number(minutes), command };
+    });
+
+for (const [table, kinds] of [
+  ['proof', ['simulated', 'real']],
+  ['soak', /kind: \[(.*)\]/.exec(read('.github/workflows/soak.yml'))?.[1]?.split(', ') ?? []],
+] as const)
+  test(`each stage of the ${table} has a name of its own and a kind that is run`, () => {
+    const rows = rowsOf(table);
+    assert.equal(new Set(rows.map(({ name }) => name)).size, rows.length);
+    assert.deepEqual(new Set(rows.map(({ kind }) => kind)), new Set(kinds));
+  });
+
+test('the gate draws no seed', () => {
+  for (const { name, command } of rowsOf('proof')) {
+    assert.doesNotMatch(command, /SEED|random/, name);
+    if (command.includes('run chaos')) assert.match(command, /--seed \d+/, name);
+  }
+});
+
+test('the nightly soak has time for every stage of each kind', () => {
+  const allowed = Number(/--minutes (\d+)/.exec(read('.github/workflows/soak.yml'))?.[1]);
+  for (const [kind, rows] of Map.groupBy(rowsOf('soak'), (row) => row.kind))
+    assert.ok(rows.reduce((sum, { minutes }) => sum + minutes, 0) <= allowed, kind);
+});
+
+test('CI, the gate and the soak together run every checker and suite, and only scripts that exist', () => {
+  const text = ['run', 'proof.stages', 'soak.stages'].map((file) => read(`.ci/${file}`)).join('\n');
+  const called = new Set([...text.matchAll(/npm run ([\w:-]+)/g)].map(([, name = '']) => name));
+  const suites = Object.keys(scripts).filter(
+    (name) => /^(test|check):/.test(name) || scripts[name]?.includes('test/checkers/'),
+  );
+  assert.deepEqual(
+    suites.filter((name) => !called.has(name)),
+    [],
+  );
+  assert.deepEqual(
+    [...called].filter((name) => !(name in scripts)),
+    [],
+  );
+});
