@@ -1,3 +1,4 @@
+import type { Status } from '../../../crd/status.ts';
 import type { Bench } from './bench.ts';
 import type { Server } from './server.ts';
 
@@ -25,6 +26,13 @@ export class Churn {
   /** A controller whose record is gone does again what only that told. */
   restored(): void {
     this.#restoredAt = this.#bench.stage.now;
+  }
+
+  /** Nothing in this world keeps undoing an action, so the backoff would only hide a fault of the planner. */
+  recorded({ findings = [] }: Status): void {
+    for (const { reason, subject } of findings)
+      if (reason === 'ActionIneffective')
+        this.#bench.accuse('churn', `${subject} is repeated without effect`);
   }
 
   rewriting({ name, role, raisedAt, isConfigWritable }: Server): void {

@@ -63,3 +63,15 @@ test('a replica outside the spec that comes to a primary which is cut off alread
   assert.equal(ruleBrokenByStranger(10_000), undefined);
   assert.equal(ruleBrokenByStranger(-10_000), 'overlap');
 });
+
+test('an action in backoff fails the run, although the controller is quiet in between', () => {
+  const { store, judge } = judgedStage({ names: ['a', 'b'] });
+  const finding = {
+    reason: 'ActionIneffective',
+    severity: 'warning',
+    subject: 'b/preserve',
+    message: '',
+  } as const;
+  store.onRecorded({}, { findings: [finding] }, '@1');
+  assert.equal(judge.violation?.rule, 'churn');
+});

@@ -234,6 +234,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
   }
 
   #recorded(before: Status, after: Status, by: string): void {
+    this.#churn.recorded(after);
     this.tally.statusWrites += 1;
     this.lastEffectAt = this.#stage.now;
     this.#note(`${by}: records ${describeStatus(before, after)}`);
