@@ -40,6 +40,8 @@ export interface HostTerms {
 
 const lookMs = 1_400;
 const orderLimitMs = 17_500;
+/** A host that goes away before it replies misses its keepalives (controller/hosts/ssh/transport/open-session.ts). */
+const keepaliveMs = 4_000;
 /** An order that has not begun there after so long is refused by the node (controller/hosts/ssh/ssh-host.ts). */
 const orderMs = 3_000;
 /** A reading of the node's clock that is older than this is not relied on (controller/hosts/ssh/node-time.ts). */
@@ -260,6 +262,7 @@ export class SimHostPort extends HostDouble {
         if (fate === 'lost') return;
         time.after(network.wayMs(), () => {
           if (this.#reaches()) process.run(() => settle(outcome));
+          else time.after(keepaliveMs, () => process.run(() => settle(lost)));
         });
       };
       const late = fate === 'late' ? network.lateMs() : 0;
