@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { breaks } from './breaks.ts';
-import { rules } from './judge.ts';
 import { runSeeds } from './run-seeds.ts';
 import { scenarios } from './scenarios.ts';
 import type { RunResult } from './simulation.ts';
@@ -9,7 +7,7 @@ import { Simulation } from './simulation.ts';
 
 const day = 24;
 
-/** As many as are well without a break: what one of them finds is the break. */
+/** breaks.proof.ts hunts its mutants in the same seeds. */
 const mostSeeds = 20;
 
 const missing = scenarios.flatMap(({ missing: what }) => what ?? []);
@@ -53,19 +51,3 @@ test('a seed is replayed to the letter, and another one is another story', async
   assert.deepEqual(again, first);
   assert.notEqual((await run(4)).hash, first.hash);
 });
-
-for (const sabotage of breaks) {
-  test(`found within ${mostSeeds} seeds: ${sabotage.name}`, async () => {
-    let found: RunResult | undefined;
-    // What else is not held yet must not end a seed before the break is found.
-    const except = rules.filter((rule) => !sabotage.foundAs.includes(rule));
-    await runSeeds(
-      { first: 1, count: mostSeeds, hours: day, except, sabotage, placement: 'apart' },
-      (result) => {
-        if (sabotage.foundAs.includes(result.rule ?? result.verdict)) found ??= result;
-        return found === undefined ? undefined : 'enough';
-      },
-    );
-    assert.ok(found, 'no seed found it');
-  });
-}

@@ -26,12 +26,17 @@ type Row = readonly [Scenario<Way>, ...Mark[]];
 const gate = 'gate checkout';
 /** These do not depend on the store, so the short run leaves them out on two machines. */
 const short = ['short deb', 'short helm'] as const;
+/** CI has no time for a second installation, so the gate plays these. */
+const shortOnTwo = ['short two-machines', 'gate two-machines'] as const;
 
 /** Two cases on two machines: with the leading controller on the standby, and on the primary. */
-const eitherLeader = (failure: store.Failure, marks: { standby?: Mark; primary?: Mark } = {}): Row[] =>
+const eitherLeader = (
+  failure: store.Failure,
+  marks: Partial<Record<'standby' | 'primary', readonly Mark[]>> = {},
+): Row[] =>
   (['standby', 'primary'] as const).map((side) => [
     store.withLeaderOn(side, failure),
-    ...(marks[side] === undefined ? [] : [marks[side]]),
+    ...(marks[side] ?? []),
   ]);
 
 /** Every case, in the order of play. The slow ones of the checkout come first, so that no lab is left running alone. */
@@ -56,15 +61,15 @@ export const catalogue: readonly Row[] = [
   [hosts.powerLoss, ...short, gate],
   ...eitherLeader(store.primaryLosesPower),
   ...eitherLeader(store.primaryKilled),
-  ...eitherLeader(store.standbyLosesPower, { standby: 'short two-machines' }),
-  ...eitherLeader(store.partition, { standby: 'short two-machines' }),
-  ...eitherLeader(store.primaryIsolated, { primary: 'gate two-machines' }),
+  ...eitherLeader(store.standbyLosesPower, { standby: shortOnTwo }),
+  ...eitherLeader(store.partition, { standby: shortOnTwo }),
+  ...eitherLeader(store.primaryIsolated, { primary: ['gate two-machines'] }),
   ...eitherLeader(store.standbyIsolated),
   ...store.outages.flatMap((outage) => eitherLeader(outage)),
   ...eitherLeader(store.databaseRestarted),
-  ...eitherLeader(store.databaseRestored, { standby: 'gate two-machines' }),
-  ...eitherLeader(store.databaseAndLeaderDown, { primary: 'gate two-machines' }),
-  ...eitherLeader(store.leaderFrozen, { standby: 'gate two-machines' }),
+  ...eitherLeader(store.databaseRestored, { standby: ['gate two-machines'] }),
+  ...eitherLeader(store.databaseAndLeaderDown, { primary: ['gate two-machines'] }),
+  ...eitherLeader(store.leaderFrozen, { standby: ['gate two-machines'] }),
   [reboots.reboot],
   [drills.scheduledDrill],
   [heartbeats.hungProgram, 'long'],
@@ -72,7 +77,7 @@ export const catalogue: readonly Row[] = [
   [heartbeats.hangEndedBySystemd],
   [programs.brokenStandby],
   [programs.deployment],
-  [lifeCycle.passwordChange, ...short, 'short two-machines'],
+  [lifeCycle.passwordChange, ...short, ...shortOnTwo],
   [data.restore, ...short, 'variant'],
   [lifeCycle.rebuiltController, ...short],
   [store.moveToFileAndBack],
