@@ -21,7 +21,7 @@ export function scratchCheckout(t: TestContext, script: 'proof' | 'soak', rows: 
     mkdirSync(dirname(join(root, path)), { recursive: true });
     appendFileSync(join(root, path), text);
   };
-  cpSync(join(import.meta.dirname, '../../.ci'), join(root, '.ci'), { recursive: true });
+  cpSync(join(import.meta.dirname, '../../../.ci'), join(root, '.ci'), { recursive: true });
   writeFileSync(join(root, `.ci/${script}.stages`), `# NAME KIND MINUTES COMMAND\n\n${rows.join('\n')}\n`);
   append('deploy/bootstrap.sh', '');
   append('docs/guide.md', '# Guide\n');
