@@ -1,7 +1,6 @@
 /**
  * What groups at rest cost the controller, in multiples of what they cost a Sentinel. Measured with
- * `npm run bench -- scale --at-rest --groups 100`: the middle of 12 rounds in three runs, 17 December 2026, Redis
- * 7.0.15, 2 cores with a load of 20 beside it. On a quiet machine it may be less: measure there, and put that here.
+ * `npm run bench -- scale --at-rest --groups 100`: the median of 9 rounds in three runs, with Redis 7.0.15 on 2 idle cores.
  * Put a lower figure when the controller has become cheaper. A higher one needs its reason in the commit message.
  */
-export const costOnRecord = { groups: 100, probeMs: 1_000, timesSentinel: 11.9 };
+export const costOnRecord = { groups: 100, probeMs: 1_000, timesSentinel: 9.15 };
