@@ -234,6 +234,7 @@ export interface Repetition {
   readonly id: string;
   readonly kind: string;
   readonly node: string;
+  readonly purpose: string;
   /** The step, if it is one of several towards a preserved snapshot. */
   readonly step?: string;
   readonly epoch: number;

@@ -1,9 +1,10 @@
 import type { Effect, Outcome } from '../action.ts';
 import { backoffMs } from '../backoff.ts';
 import { say } from '../facts/advice.ts';
+import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory, Repetition } from '../facts/memory.ts';
-import { understudy } from '../facts/operator-command.ts';
+import { redisCommand } from '../facts/redis-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { withoutDependents } from './action-order.ts';
 import type { Plan } from './plan.ts';
@@ -31,10 +32,24 @@ const moving: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'hi
 const identityOf = (action: Effect): string =>
   JSON.stringify(action, (key, value: unknown) => (moving.includes(key) ? undefined : value));
 
-function described(action: Effect): Pick<Repetition, 'kind' | 'node' | 'step'> {
+/** What the action is for, in the manual's words. Values of settings may be secret. */
+function purposeOf(action: Effect): string {
+  if (action.kind === 'applyConfig') {
+    const login = action.replicationLogin ? ['masteruser', 'masterauth'] : [];
+    return `set ${[...Object.keys(action.settings), ...login].join(', ')}`;
+  }
+  if (action.kind === 'setGuard') return `turn the resync guard ${action.on ? 'on' : 'off'}`;
+  if (action.kind === 'admitReplicas') return "update the resync guard's ACL users";
+  if (action.kind === 'preserve') return 'preserve a snapshot';
+  if (action.kind === 'repoint') return `replicate from ${action.to}`;
+  if (action.kind === 'stopUnits' || action.kind === 'shutOut') return `stop ${action.units.join(', ')}`;
+  return `run the action ${action.kind}`;
+}
+
+function described(action: Effect): Pick<Repetition, 'kind' | 'node' | 'purpose' | 'step'> {
   const { kind } = action;
-  if (kind === 'handOver') return { kind, node: action.to };
-  return { kind, node: action.node, ...(kind === 'preserve' ? { step: action.step } : {}) };
+  const node = kind === 'handOver' ? action.to : action.node;
+  return { kind, node, purpose: purposeOf(action), ...(kind === 'preserve' ? { step: action.step } : {}) };
 }
 
 /** Counts an action that succeeded. A failure explains why the steps before it are repeated, and has the loop's backoff. */
@@ -103,8 +118,11 @@ export function withoutBackedOff({ memory, now }: GroupFacts, plan: Plan): Plan 
 export const ineffectiveActions = (group: GroupFacts): Finding[] =>
   ineffective(group.memory)
     .filter(({ doneAt, neededAt, count }) => neededAt > doneAt || count > mostRepetitions)
-    .map(({ kind, node }) => ({
-      reason: Reason.ActionIneffective,
-      subject: `${node}/${kind}`,
-      ...say`The action ${kind} keeps succeeding on ${node} and is still needed: it has no effect, or something undoes it. The controller now retries it with backoff. To look for the cause, run: ${understudy(group, 'doctor')}`,
-    }));
+    .map(({ kind, node, purpose }) => {
+      const clients = redisCommand(group.spec, nodeOf(group, node), ['CLIENT', 'LIST']);
+      return {
+        reason: Reason.ActionIneffective,
+        subject: `${node}/${kind}`,
+        ...say`The controller's command to ${purpose} on ${node} keeps succeeding, but is needed again each time, so it is now repeated with backoff. Look for a script, a timer or another tool that undoes it. To see who is connected, run on ${node}: ${clients}`,
+      };
+    });
