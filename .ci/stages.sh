@@ -23,7 +23,8 @@ read_stages() { # TABLE [NAME|KIND]...
     if [[ $# = 0 || " $* " = *" $name "* || " $* " = *" $kind "* ]]; then stages+=("$name"); fi
   done <"$table"
   for name in "$@"; do
-    [[ "$known ${kind_of[*]} " = *" $name "* ]] || usage_error "$table has no stage $name. Choose from:$known"
+    [[ "$known ${kind_of[*]} " = *" $name "* ]] ||
+      usage_error "$table has no stage $name. Choose from:$known. Or name a kind: $(printf '%s\n' "${kind_of[@]}" | sort -u | xargs)."
   done
 }
 
@@ -61,10 +62,13 @@ await_stage() {
 
 # `timeout` passes the signal on to everything that its stage started.
 stop_stages() {
-  [ ${#running[@]} = 0 ] || kill "${!running[@]}" 2>/dev/null || :
+  [ ${#running[@]} != 0 ] || return 0
+  kill "${!running[@]}" 2>/dev/null || :
+  echo "Stopping ${running[*]}." >&2 || :
   wait
   running=()
 }
 
+trap 'stop_stages; exit 129' HUP
 trap 'stop_stages; exit 130' INT
 trap 'stop_stages; exit 143' TERM

@@ -45,7 +45,7 @@ jobs:
         env:
           COMMAND: ${{ inputs.command }}
       - uses: actions/upload-artifact@v4
-        if: failure()
+        if: failure() || cancelled()
         with:
           name: ${{ inputs.logs }}
           path: |

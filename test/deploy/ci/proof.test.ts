@@ -52,3 +52,16 @@ test('stages are chosen by name or kind, and an unknown name runs nothing', (t) 
   assert.match(wrong.stderr, /no stage labs. Choose from: lab model/);
   assert.deepEqual([run('lab').ran, run('simulated').ran], [['lab'], ['model']]);
 });
+
+for (const [signal, code] of [
+  ['HUP', 129],
+  ['TERM', 143],
+] as const)
+  test(`SIG${signal} stops the running stage, and says so`, (t) => {
+    // The stage's parent is `timeout`, and the gate is the parent of that.
+    const stage = `long real 1 echo $$ >>$RAN; kill -${signal} $(cut -d ' ' -f 4 /proc/$PPID/stat); exec sleep 20`;
+    const { status, ran, stderr } = scratchCheckout(t, 'proof', [stage]).run();
+    assert.equal(status, code);
+    assert.match(stderr, /Stopping long/);
+    assert.throws(() => process.kill(Number(ran[0]), 0), { code: 'ESRCH' });
+  });
