@@ -150,7 +150,7 @@ async function manySeeds(range: Range, terms: Terms): Promise<number> {
   await runSeeds({ ...range, hours, except, placement }, (result) => {
     summary.add(result);
     if (result.verdict !== 'ok') tellFailure(result, terms);
-    if (!json && summary.seeds % 50 === 0) console.error(`${summary.seeds} seeds`);
+    if (summary.seeds % 10 === 0) console.error(`${summary.seeds} seeds`);
     return isOver() ? 'enough' : undefined;
   });
   if (summary.seeds !== range.count && !isOver())
