@@ -80,6 +80,10 @@ test('a standby that could not read a snapshot takes over only if it kept its da
   await b.call('REPLICAOF', '127.0.0.1', relay.port);
   group.startController();
   await group.untilReady();
+  // Ready is recorded before the guard sets masterauth, and Redis stalls if that changes during a handshake.
+  await group.until('the resync guard', async () =>
+    /^(master|primary)user /m.test(await readFile(b.configFile, 'utf8')),
+  );
   await a.fill(100);
 
   isRaised = true;
