@@ -78,7 +78,8 @@ describe('Two controllers', { concurrency: 6 }, () => {
       const ended = leader.stop();
       await standby.line('leading', ({ msg }) => msg === 'leading', { timeoutMs: leaseMs });
       say('leader stopped, the other leads after', performance.now() - from);
-      assert.deepEqual(await ended, { code: 0, signal: null });
+      const { code, signal } = await ended;
+      assert.deepEqual({ code, signal }, { code: 0, signal: null });
     }));
 
   test('the leader is frozen for 60 s in a steady state: it wakes up deposed, and does nothing more', () =>
