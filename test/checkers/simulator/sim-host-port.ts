@@ -113,7 +113,8 @@ export class SimHostPort extends HostDouble {
       const stubborn: string[] = [];
       for (const name of units) {
         const unit = machine.units.get(name);
-        if (unit === undefined || !isUp(unit)) continue;
+        // systemd also stops a program that waits behind its gate.
+        if (unit === undefined || unit.state === 'stopped' || unit.state === 'failed') continue;
         if (unit.stubborn) stubborn.push(name);
         else this.#end(unit);
       }
