@@ -1,16 +1,10 @@
+import type { LogFields } from '../../../controller/telemetry/log.ts';
+
 /** One line of the log, as controller/telemetry/log.ts writes it. */
-export interface LogLine {
+export interface LogLine extends LogFields {
   readonly level: number;
   readonly time: string;
   readonly msg: string;
-  readonly group?: string;
-  readonly action?: string;
-  readonly node?: string;
-  readonly epoch?: number;
-  readonly outcome?: string;
-  readonly reason?: string;
-  readonly detail?: string;
-  readonly ms?: number;
 }
 
 export type LineFilter = (line: LogLine) => boolean;
