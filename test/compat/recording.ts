@@ -72,11 +72,13 @@ export async function saveFiles(
     await writeFile(join(recording, originFile), `${JSON.stringify(origin, undefined, 2)}\n`);
 }
 
-/** Requests expire within a minute, so times move by the age of the recording. */
+/** Requests expire within a minute, so times move by the age of the recording. A revision is a time too. */
 function withTimesMoved(text: string, seconds: number): string {
-  return text.replaceAll(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/g, (time) =>
-    new Date(Date.parse(`${time}Z`) + seconds * 1000).toISOString().slice(0, time.length),
-  );
+  return text
+    .replaceAll(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/g, (time) =>
+      new Date(Date.parse(`${time}Z`) + seconds * 1000).toISOString().slice(0, time.length),
+    )
+    .replaceAll(/(?<="revision": ?)\d{13}/g, (revision) => String(Number(revision) + seconds * 1000));
 }
 
 /** Copies a recording into the group's folder, as if the release had just written it for these servers. */
