@@ -16,6 +16,8 @@ import { until } from './until.ts';
 export interface RedisServerOptions {
   /** Its name in a group. */
   readonly name?: string;
+  /** The program to run; absent: redisBinary(). */
+  readonly binary?: string;
   /** Holds its data and config file; absent: a temporary folder. */
   readonly directory?: string;
   /** requirepass and masterauth; random when absent, none when ''. */
@@ -42,6 +44,7 @@ export class RedisServer {
   /** The output of every process so far. */
   log = '';
   readonly #mode: RedisServerOptions['mode'];
+  readonly #binary: string | undefined;
   readonly #connections = new Set<Redis>();
   #child: ChildProcess | undefined;
 
@@ -51,6 +54,7 @@ export class RedisServer {
     this.directory = directory;
     this.password = options.password ?? randomBytes(16).toString('hex');
     this.#mode = options.mode;
+    this.#binary = options.binary;
   }
 
   /** Writes the folder and the config file. Nothing runs yet. */
@@ -80,6 +84,10 @@ export class RedisServer {
     return this.#child?.pid;
   }
 
+  get binary(): string {
+    return this.#binary ?? redisBinary();
+  }
+
   get configFile(): string {
     return join(this.directory, 'redis.conf');
   }
@@ -99,7 +107,7 @@ export class RedisServer {
   }
 
   /** Starts the process and returns at once. */
-  spawn(args: readonly string[] = [], binary: string = redisBinary()): ChildProcess {
+  spawn(args: readonly string[] = [], binary: string = this.binary): ChildProcess {
     if (this.#child !== undefined) throw new Error(`${this.name} is already running`);
     const source = this.#mode === 'no config file' ? '-' : this.configFile;
     const child = spawn(binary, [source, ...(this.#mode === 'sentinel' ? ['--sentinel'] : []), ...args]);

@@ -9,7 +9,6 @@ import { startUnit, stopUnit } from '../../../controller/hosts/local/unit-contro
 import type { Condition, Status } from '../../../crd/status.ts';
 import { ControllerProcess, type Ended, runCommand } from '../controller/controller-process.ts';
 import { groupManifest } from './group-manifest.ts';
-import { redisBinary } from './redis-binary.ts';
 import { RedisServer, type RedisServerOptions } from './redis-server.ts';
 import { type UntilOptions, until } from './until.ts';
 
@@ -221,7 +220,7 @@ export class RedisStage {
       : RedisServer.prepare({ ...options, settings: { 'set-proc-title': 'no', ...options.settings } }));
     this.nodes.push(node);
     if (redisUnit !== undefined) {
-      this.#writeUnit(name, redisUnit.name, `${redisBinary()} ${node.configFile}`, redisUnit.settings);
+      this.#writeUnit(name, redisUnit.name, `${node.binary} ${node.configFile}`, redisUnit.settings);
       await startUnit(this.hostDirectory(name), redisUnit.name);
     }
     return node;

@@ -25,7 +25,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test', 'properties/{convergence,steady-state,switchover}'],
   ['test', 'controller/cli/{action-text,edit-group-file,move-verdict,rendering,wrap}'],
   ['test', 'deploy/launcher'],
-  ['test', 'checkers/{excuses,mutation}/**'],
+  ['test', 'checkers/{excuses,mutation,restarts}/**'],
   ['test', '{docs/reference,support/tiers}/**'],
   ['test', 'controller/hosts/ssh/{script-reply,shell-quote,unit-show}'],
   // A switchover and a failover on real Redis.

@@ -32,8 +32,11 @@ const nonsense: readonly (readonly [checker: string, args: readonly string[], to
   ['fields', ['stray'], 'stray'],
   ['model', ['--mutant', 'NOSUCH'], 'NOSUCH'],
   ['model', ['--world', '7'], '--world'],
+  ['restarts', ['--case', 'nosuch'], 'nosuch'],
+  ['restarts', ['--persistence', 'none', '--primary-files', 'old'], 'no files'],
+  ['restarts', ['--seed', '1'], '--random'],
 ];
-const unknown = ['chaos', 'crash-points', 'fields', 'model'].map(
+const unknown = ['chaos', 'crash-points', 'fields', 'model', 'restarts'].map(
   (checker) => [checker, ['--nosuch', '3'], '--nosuch'] as const,
 );
 
