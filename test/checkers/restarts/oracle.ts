@@ -21,7 +21,7 @@ export interface Evidence {
   /** The changes of primary and the losses that status has recorded since the writes. */
   readonly records: readonly Pick<
     TransitionRecord,
-    'kind' | 'from' | 'to' | 'cause' | 'lostBytes' | 'lostKeys'
+    'kind' | 'from' | 'to' | 'cause' | 'lostBytes' | 'lostBytesExact' | 'lostKeys'
   >[];
   readonly findings: NonNullable<Status['findings']>;
   /** The node that status names in the end. */
@@ -93,7 +93,8 @@ const rules = {
     const [data, record] = [served(evidence), reportedLoss(evidence)];
     if (data === undefined || record === undefined || missingFrom(data, evidence.writes).length > 0)
       return undefined;
-    return `the primary has every write, but status reports ${record.lostBytes ?? 0} bytes and ${record.lostKeys ?? 0} keys as lost (${record.cause})`;
+    const how = [record.kind, record.cause, ...(record.lostBytesExact === false ? ['estimate'] : [])];
+    return `the primary has every write, but status reports ${record.lostBytes ?? 0} bytes and ${record.lostKeys ?? 0} keys as lost (${how.join(', ')})`;
   },
 
   'needless-snapshot': (evidence) => {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
@@ -33,12 +33,27 @@ export async function tryReading<T>(
   );
 }
 
+/** A child that is saving outlives its server and replaces its arguments, so only its working directory identifies it. */
+function killAllIn(folder: string): void {
+  killProcessesOf(folder);
+  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
+    try {
+      if (readlinkSync(`/proc/${pid}/cwd`).startsWith(`${folder}/redis-`))
+        process.kill(Number(pid), 'SIGKILL');
+    } catch {
+      // It has exited, or belongs to another user.
+    }
+}
+
 /** The group of one case: two servers, their hosts, a program and the controller. */
 export class RestartStage extends RedisStage {
   readonly case: Case;
   /** What the checker did and when, to read beside the logs. */
   readonly steps: string[] = [];
-  readonly #killAll = (): void => killProcessesOf(this.folder);
+  readonly #abandon = (): void => {
+    killAllIn(this.folder);
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+  };
 
   constructor(one: Case, binary: string) {
     super({
@@ -55,7 +70,7 @@ export class RestartStage extends RedisStage {
       },
     });
     this.case = one;
-    process.on('exit', this.#killAll);
+    process.on('exit', this.#abandon);
   }
 
   /** The original config files make a the primary. They are wrong only after a switchover to b. */
@@ -156,8 +171,8 @@ export class RestartStage extends RedisStage {
 
   override async stop(): Promise<void> {
     await Promise.all(this.controllers.map((controller) => controller.kill()));
-    this.#killAll();
+    killAllIn(this.folder);
     await super.stop();
-    process.off('exit', this.#killAll);
+    process.off('exit', this.#abandon);
   }
 }
