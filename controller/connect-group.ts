@@ -117,6 +117,10 @@ async function connectNode(
   const peers = spec.nodes.map((peer) => peer.name).filter((peer) => peer !== name);
   const redis = new RedisNode({ ...common, member: { node: name, peers }, host, port });
   const isVouchedFor = spec.redis.configRewrite === 'Always';
+  const keys: Pick<GroupNode, 'direct' | 'bulk'> = {
+    direct: (login) => directClient({ ...common, host, port }, login),
+    bulk: (login) => BulkConnection.open({ ...common, host, port }, login),
+  };
   return {
     name,
     endpoint: { host, port },
@@ -125,8 +129,11 @@ async function connectNode(
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
     // Its name is none that a controller has: those are ended when another one takes over.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
-    direct: (login) => directClient({ ...common, host, port }, login),
-    bulk: (login) => BulkConnection.open({ ...common, host, port }, login),
+    ...keys,
+    compareWith: async (primary, order) => {
+      const { compareContent } = await import('./backup/keys/compare-content.ts');
+      return compareContent(keys, primary, order);
+    },
     snapshot: () => openRdbStream({ ...common, host, port }),
     ...(machine === undefined ? {} : { host: machine }),
     ...(fence === undefined ? {} : { fence }),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
+import { lineageSchema } from './lineage-status.ts';
 import { noticesSchema } from './notice-status.ts';
 import { newPasswordStatus } from './requests/password-request.ts';
 import { restoresStatus } from './requests/restore-request.ts';
@@ -274,6 +275,7 @@ export const statusSchema = z.strictObject({
     .describe(
       'Replication position of the current primary when this status was last written. Writes lost in a power cut are counted from here',
     ),
+  lineage: lineageSchema.optional(),
   lastRequestedPrimary: z
     .string()
     .optional()

@@ -1,5 +1,5 @@
 import type { FencingProof, Status } from '../crd/status.ts';
-import type { History } from './facts/replication/replication-history.ts';
+import type { History } from './lineage/history.ts';
 
 /** A unit may start only with one of these for every other node. */
 export interface ProvedStopped {

@@ -1,5 +1,5 @@
 import type { GroupFacts, NodeFacts } from './facts/group-facts.ts';
-import { othersThan } from './facts/group-facts.ts';
+import { ledgerOf, othersThan } from './facts/group-facts.ts';
 import { roleName, withRole } from './facts/known-role.ts';
 import { sightsNow } from './facts/last-seen.ts';
 import type { Memory, NodeMemory } from './facts/memory.ts';
@@ -21,11 +21,13 @@ import { receptionNow } from './fencing/reception.ts';
 import { replicaContactNow } from './fencing/replica-contact.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastOutOfMemory } from './findings/redis-limits.ts';
+import { ledgerAfter, processAfter } from './lineage/ledger.ts';
 import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
 
 /** Updates memory after one look: since when each state has lasted, and how each node was last seen. */
-export function noteLook(group: GroupFacts): Memory {
+export function noteLook(probed: GroupFacts): Memory {
+  const group = withLedger(probed);
   const { memory, nodes } = group;
   const expected = expectedPrimary(group);
   const primary = expected.kind === 'none' ? undefined : expected.node;
@@ -37,6 +39,17 @@ export function noteLook(group: GroupFacts): Memory {
     nodes: Object.fromEntries(nodes.map((node) => [node.name, noteNode(group, node, primary)])),
     poweredOff: memory.poweredOff.filter(isStillOff),
   };
+}
+
+function withLedger(group: GroupFacts): GroupFacts {
+  const before = ledgerOf(group);
+  const nodes = group.nodes.map(({ name, data, memory }) => ({ name, data, run: memory.run }));
+  const ledger = ledgerAfter(
+    before,
+    nodes,
+    group.nodes.flatMap(({ content }) => content ?? []),
+  );
+  return ledger === before ? group : { ...group, memory: { ...group.memory, ledger } };
 }
 
 /** What is kept of each program's signs of life. Absent in a group without heartbeats. */
@@ -70,6 +83,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   return {
     ...before,
     ...sightsNow(group, node),
+    run: processAfter(before.run, data, now),
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
     redisSilentAt: silentAt(node, begunAt),

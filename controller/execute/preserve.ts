@@ -1,7 +1,7 @@
 import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
 import { closedToWrites, isClosedToWrites } from '../../reconcilers/facts/closed-to-writes.ts';
 import { holdMs } from '../../reconcilers/facts/replication/preserving.ts';
-import { isMovedByPings } from '../../reconcilers/facts/replication/replication-history.ts';
+import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import { isStill } from '../../reconcilers/plan/preserve.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';

@@ -1,7 +1,7 @@
 import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { isItsRole } from '../../reconcilers/facts/observation.ts';
-import { isMovedByPings } from '../../reconcilers/facts/replication/replication-history.ts';
+import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import {
   includedDetail,
   skippedDetail,

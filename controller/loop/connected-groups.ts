@@ -22,6 +22,7 @@ import { recordUnconnected } from './record-unconnected.ts';
 import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
 import { refuseSharedHosts } from './shared-hosts.ts';
 import { BackupWatch } from './watches/backup-watch.ts';
+import { ContentWatch } from './watches/content-watch.ts';
 import { DrillWatch } from './watches/drill-watch.ts';
 import { ProgramWatch } from './watches/program-watch.ts';
 import { RestoreWatch, storedBackups } from './watches/restore-watch.ts';
@@ -67,6 +68,7 @@ export interface ConnectedGroup {
   readonly drills: DrillWatch;
   readonly backups: BackupWatch;
   readonly restores: RestoreWatch;
+  readonly contents: ContentWatch;
   /** As of the last pass. Empty while another controller manages the servers. */
   status: Status;
   memory: Memory;
@@ -133,6 +135,7 @@ export class ConnectedGroups {
     for (const node of this.#held.get(key)?.nodes.values() ?? [])
       if (!but.includes(node.name)) closeNode(node);
     this.#held.get(key)?.restores.close();
+    this.#held.get(key)?.contents.close();
     this.#held.delete(key);
   }
 
@@ -177,6 +180,7 @@ export class ConnectedGroups {
       restores: new RestoreWatch(this.#options.restoreWork ?? storedBackups(secrets), () =>
         this.#options.onNews(key),
       ),
+      contents: new ContentWatch(() => this.#options.onNews(key)),
       status: known?.status ?? {},
       memory: known?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
       failures: 0,

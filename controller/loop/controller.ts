@@ -1,6 +1,7 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import { backoffMs } from '../../reconcilers/backoff.ts';
 import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
+import { ledgerOf } from '../../reconcilers/facts/group-facts.ts';
 import type { Observation } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
@@ -187,6 +188,8 @@ export class Controller {
     const reach = { nodes, observer, store, clock, commandTimeoutMs };
     const dependencies = {
       ...reach,
+      comparisons: (seen: Observation) =>
+        held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
       programs: () => ({
         findings: this.#options.findingSources?.flatMap((source) => source(stored)) ?? [],
         ...programs.take(group, nodes, stored.status.currentPrimary),

@@ -20,6 +20,8 @@ import type { ProgramLook } from './watches/program-watch.ts';
 export interface PassDependencies extends Reach {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly observer: Observer;
+  /** What the comparisons of content have found for the nodes as they were just seen. Absent: none is made. */
+  readonly comparisons?: (seen: Observation) => Pick<Observation, 'comparisons'>;
   /** What is known of the programs beside what systemd says. */
   readonly programs?: () => ProgramLook;
   /** Why the newest document is not in force. */
@@ -82,7 +84,8 @@ export async function reconcilePass(
 ): Promise<PassResult> {
   const { clock, observer, nodes, tell } = dependencies;
   const leases = renewals(stored.group.spec, stored.status, memory);
-  const observation = { ...(await observer.observe(nodes.values(), leases)), ...dependencies.programs?.() };
+  const seen = await observer.observe(nodes.values(), leases);
+  const observation = { ...seen, ...dependencies.comparisons?.(seen), ...dependencies.programs?.() };
   const situation: Situation = {
     spec: stored.group.spec,
     generation: stored.group.metadata.generation ?? 0,

@@ -1,3 +1,4 @@
+import type { ContentResult } from '../../reconcilers/lineage/content.ts';
 import type { LoadedConfig } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ClientPort } from './client.ts';
 import type { Clock } from './clock.ts';
@@ -7,6 +8,12 @@ import type { HostPort } from './host.ts';
 import type { PresencePort } from './presence.ts';
 import type { RdbStream } from './rdb-stream.ts';
 import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
+
+export interface ComparisonOrder {
+  readonly replicaRunId: string;
+  readonly primaryRunId: string;
+  readonly signal: AbortSignal;
+}
 
 /** The connections to a node: its Redis and, if the spec gives a way to the machine, its host. */
 export interface GroupNode {
@@ -21,6 +28,8 @@ export interface GroupNode {
   readonly bulk?: (login?: OtherLogin) => Promise<BulkClient>;
   /** A copy of all of its data, as a new replica gets it. */
   readonly snapshot?: () => Promise<RdbStream>;
+  /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
+  readonly compareWith?: (primary: GroupNode, order: ComparisonOrder) => Promise<ContentResult>;
   /** What CONFIG REWRITE would write. */
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
   readonly presence?: PresencePort;

@@ -3,7 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { drainedNodes } from './drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from './group-facts.ts';
 import type { Memory } from './memory.ts';
-import type { HostView, NodeObservation, ReplicaView, UnitView } from './observation.ts';
+import type { HostView, NodeObservation, Observation, ReplicaView, UnitView } from './observation.ts';
 import { isItsRole } from './observation.ts';
 import { proofOfPowerOff } from './power-off.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
@@ -28,7 +28,10 @@ export function derive(situation: Situation): GroupFacts {
     ({ name }) => observation.nodes.find((node) => node.name === name) ?? unseen(name),
   );
   const seen = looks.map((look, at) =>
-    withoutIdleUnit(looked(look, spec.nodes[at], { looks, spec }), situation),
+    withoutIdleUnit(
+      looked(look, spec.nodes[at], { looks, spec, comparisons: observation.comparisons }),
+      situation,
+    ),
   );
   const group: GroupFacts = {
     spec,
@@ -90,13 +93,14 @@ export function nodeOf(group: GroupFacts, name: string): NodeFacts {
 interface Surroundings {
   readonly looks: readonly NodeObservation[];
   readonly spec: FailoverGroupSpec;
+  readonly comparisons?: Observation['comparisons'];
 }
 
 /** The facts that follow from the look alone. */
 function looked(
   { name, redis, redisAt, host, hasController, startsAs, reachesPrimary }: NodeObservation,
   spec: NodeSpec | undefined,
-  { looks, spec: group }: Surroundings,
+  { looks, spec: group, comparisons }: Surroundings,
 ): NodeFacts {
   const data = redis.state === 'answers' ? redis : undefined;
   const replica = data?.role === 'replica' ? data : undefined;
@@ -125,6 +129,7 @@ function looked(
     hearsPrimary,
     reachesPrimary: reachesPrimary === true,
     inSyncWith: isSynced ? follows : undefined,
+    content: comparisons?.find((comparison) => comparison.replica === name) /* safeguard: compare-content */,
     integrity: undefined,
     hasOutsideReplica: false,
     startsInOldRole: data === undefined || startsAs === undefined ? undefined : !isItsRole(startsAs, data),

@@ -1,5 +1,7 @@
 import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
 import type { Fence, FencingProof, LastSeen, NodeStatus, Status } from '../../crd/status.ts';
+import type { ContentComparison } from '../lineage/content.ts';
+import { type Ledger, noLedger } from '../lineage/ledger.ts';
 import type { Finding } from '../reasons.ts';
 import type { DrainedNode } from './drained-nodes.ts';
 import type { Memory, NodeMemory, Progress } from './memory.ts';
@@ -46,6 +48,8 @@ export interface NodeFacts {
   readonly reachesPrimary: boolean;
   /** The primary that it hears and whose data it holds, up to the lag that is tolerated. */
   readonly inSyncWith: string | undefined;
+  /** The comparison of its keys with those of the primary that it follows, if there is one. */
+  readonly content: ContentComparison | undefined;
   /** Whether it applied every write up to its offset. */
   readonly integrity: KnownIntegrity | undefined;
   /** A replica that is no node of the group is attached to it, or was when it was last seen. */
@@ -105,6 +109,10 @@ export interface GroupFacts {
 export function othersThan(nodes: readonly NodeFacts[], { name }: Pick<NodeFacts, 'name'>): NodeFacts[] {
   return nodes.filter((node) => node.name !== name);
 }
+
+/** A new process starts from the ledger in status. */
+export const ledgerOf = ({ memory, status }: Pick<GroupFacts, 'memory' | 'status'>): Ledger =>
+  memory.ledger ?? status.lineage ?? noLedger;
 
 /**
  * The highest epoch known anywhere: a lost status file must not restart the count. A host shows its epoch at each look,

@@ -1,11 +1,14 @@
 import type { LastSeen, Status } from '../../crd/status.ts';
+import { compare } from '../lineage/compare.ts';
+import { type History, historyOf } from '../lineage/history.ts';
+import type { Ledger } from '../lineage/ledger.ts';
 import { refusesAlone } from './closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from './group-facts.ts';
+import { ledgerOf } from './group-facts.ts';
 import { isoTime } from './iso-time.ts';
 import type { NodeMemory, Pace } from './memory.ts';
 import type { PrimaryView } from './observation.ts';
 import { measured } from './pace.ts';
-import { type History, historyOf, relate } from './replication/replication-history.ts';
 
 /** The position of the recorded primary, if that is the node. It may be hours old. */
 export function sightOnRecord(status: Status, node: string): LastSeen | undefined {
@@ -43,9 +46,10 @@ const nothing = {
  * record as the primary, the memory is kept: a promotion by hand is compared with it.
  */
 export function sightsNow(
-  { status, now, nodes }: Pick<GroupFacts, 'status' | 'now' | 'nodes'>,
+  group: Pick<GroupFacts, 'status' | 'now' | 'nodes' | 'memory'>,
   node: NodeFacts,
 ): Partial<Sights> {
+  const { status, now, nodes } = group;
   const { memory: before, primary, replica, hasOutsideReplica } = node;
   if (primary === undefined)
     return replica?.link === 'up' && status.currentPrimary !== node.name ? nothing : {};
@@ -59,7 +63,9 @@ export function sightsNow(
   return {
     lastSeen,
     seenBefore: before.lastSeen,
-    emptiedAfter: cameBackWithout(before.lastSeen, primary) ? before.lastSeen : before.emptiedAfter,
+    emptiedAfter: cameBackWithout(ledgerOf(group), before.lastSeen, primary)
+      ? before.lastSeen
+      : before.emptiedAfter,
     returnedAofBytes: aofBytes ?? before.returnedAofBytes,
     wholeReturns: wholeReturns(before, aofBytes),
     pace,
@@ -83,8 +89,8 @@ export const isMostGone = ({ keys = 0 }: LastSeen, { keys: left }: Pick<PrimaryV
   2 * left < keys;
 
 /** Where its history shows that it has every write, the missing keys expired or were deleted. */
-const cameBackWithout = (seen: LastSeen, primary: PrimaryView): boolean =>
-  isMostGone(seen, primary) && relate(seen, primary).kind !== 'prefix';
+const cameBackWithout = (ledger: Ledger, seen: LastSeen, primary: PrimaryView): boolean =>
+  isMostGone(seen, primary) && compare(ledger, seen, primary).kind !== 'behind';
 
 const keptReturns = 8;
 

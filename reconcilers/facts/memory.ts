@@ -1,11 +1,12 @@
 import type { LastSeen } from '../../crd/status.ts';
+import type { History } from '../lineage/history.ts';
+import type { Ledger, Run } from '../lineage/ledger.ts';
 import type { ServerView } from './observation.ts';
 import type { HeartbeatMemory } from './programs/heartbeat.ts';
 import type { RehearsalMemory } from './programs/rehearsal.ts';
 import type { UnitRun } from './programs/unit-run.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import type { ClosedData, Preserving } from './replication/preserving.ts';
-import type { History } from './replication/replication-history.ts';
 import type { WitnessMemory } from './witness-memory.ts';
 
 /** The progress of a started change of primary. If the controller dies, this is lost, and the steps are done again. */
@@ -137,6 +138,7 @@ export interface NodeMemory extends WitnessMemory {
   readonly inSyncSince?: number | undefined;
   /** When (ms) it was last seen to have lost sync. */
   readonly lostSyncAt?: number | undefined;
+  readonly run?: Run | undefined;
   /** The node as it was last seen as a primary. */
   readonly lastSeen?: LastSeen | undefined;
   /** If the node came back with another history: the node as last seen in the previous one. */
@@ -250,6 +252,8 @@ export interface Repetition {
 export interface Memory {
   readonly nodes: Readonly<Record<string, NodeMemory>>;
   readonly progress?: Progress;
+  /** It goes into status with the next write. */
+  readonly ledger?: Ledger;
   /** What is known of the programs' signs of life, by unit. */
   readonly heartbeats?: Readonly<Record<string, HeartbeatMemory>>;
   readonly repetitions?: readonly Repetition[];

@@ -1,3 +1,4 @@
+import type { ContentComparison } from '../lineage/content.ts';
 import type { Finding } from '../reasons.ts';
 import type { RestoreJob } from './replication/restoring.ts';
 import type { GuardView } from './replication/resync-guard.ts';
@@ -95,6 +96,8 @@ export interface PrimaryView extends RedisData {
   readonly replicas: readonly AttachedReplica[];
   /** Its replication backlog: the first offset in it, and `repl-backlog-size`. Absent while it has none. */
   readonly backlog?: { readonly start: number; readonly bytes: number };
+  /** It has had no replica yet, so its writes do not move its offset. */
+  readonly hasNoBacklog?: boolean;
 }
 
 export interface ReplicaView extends RedisData {
@@ -328,6 +331,7 @@ export interface Observation {
   /** By when (ms) every host had been asked: the renewals of this look last from then at the latest. */
   readonly askedAt?: number;
   readonly nodes: readonly NodeObservation[];
+  readonly comparisons?: readonly ContentComparison[];
   /** What the controller's other parts report about this group. */
   readonly findings?: readonly Finding[];
   /** One for each unit with a heartbeat, once its source was asked. */

@@ -1,6 +1,6 @@
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { Reception } from '../facts/memory.ts';
-import type { History } from '../facts/replication/replication-history.ts';
+import type { History } from '../lineage/history.ts';
 import { isMissing } from './replica-contact.ts';
 
 type Known = Reception[string];

@@ -17,6 +17,7 @@ const expected: readonly Reason[] = [
   Reason.NodeStopping,
   Reason.CoolingDown,
   Reason.FailedOver,
+  Reason.ComparingData,
   Reason.PreservingData,
   Reason.UnitsStarting,
   Reason.UnitsStopping,

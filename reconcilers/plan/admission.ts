@@ -1,9 +1,9 @@
 import type { Effect, EffectOf } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
-import { holdsMoreThan } from '../facts/replication/replication-history.ts';
+import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
-import { appendOnlySurplus } from '../primary/append-only-proof.ts';
+import { mayLoseData } from '../lineage/compare.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import type { Keeping } from './preserve.ts';
 import { isStill, whatKeeps } from './preserve.ts';
 
@@ -12,13 +12,17 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping 
   const { data } = node;
   if (data === undefined || source.data === undefined) return undefined;
   // A server loses data only by a restart or as a replica, and neither a restart nor a failover keeps an admission.
-  const isAdmitted = data.role === 'replica' && admittedBy(source).includes(node.name);
-  if (isAdmitted || !holdsMoreThan(data, source.data)) return undefined;
-  // A larger AOF proves nothing: writes after the restart may hide a lost tail.
-  if (data.role === 'replica' && appendOnlySurplus(group, source, data) === 0) return undefined;
+  const isAdmitted = node.follows === source.name && admittedBy(source).includes(node.name);
+  if (isAdmitted || !mayLoseData(ledgerOf(group), data, source.data)) return undefined;
+  if (node.content?.state === 'running') return { finding: comparing(node, source) };
   // safeguard: preserve-before-resync
   return whatKeeps(group, node, source.name);
 }
+
+const comparing = (node: NodeFacts, source: NodeFacts): Finding => ({
+  reason: Reason.ComparingData,
+  message: `The controller compares the keys of ${node.name} with those of ${source.name}, since their histories do not show whether ${node.name} has data of its own.`,
+});
 
 /** Why the guard keeps a replica of `source` from connecting, with the next step towards a snapshot of its data. */
 export function heldBack(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping | undefined {
@@ -48,11 +52,14 @@ function revokeOthers(source: NodeFacts, allowed: readonly NodeFacts[]): EffectO
 }
 
 /** While it is open which primary stays, each may restart from a config file that makes it a replica of another. */
-export function separatePrimaries(nodes: readonly NodeFacts[]): Effect[] {
+export function separatePrimaries(group: GroupFacts): Effect[] {
+  const { nodes } = group;
   return nodes.flatMap((source) => {
     const { primary: own } = source;
     if (own === undefined) return [];
-    const allowed = nodes.filter(({ primary }) => primary === undefined || !holdsMoreThan(primary, own));
+    const allowed = nodes.filter(
+      ({ primary }) => primary === undefined || !mayLoseData(ledgerOf(group), primary, own),
+    );
     return revokeOthers(source, allowed);
   });
 }
@@ -107,11 +114,12 @@ export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeF
  * The nodes that keep their admission in a failover. The old primary and unreachable nodes may have writes that `to` lacks,
  * and a config file that points at `to` or at one of its replicas.
  */
-function admissibleInFailover({ nodes }: GroupFacts, to: NodeFacts): NodeFacts[] {
+function admissibleInFailover(group: GroupFacts, to: NodeFacts): NodeFacts[] {
   const { data } = to;
-  return nodes.filter(
+  return group.nodes.filter(
     ({ name, replica }) =>
-      name === to.name || (data !== undefined && replica !== undefined && !holdsMoreThan(replica, data)),
+      name === to.name ||
+      (data !== undefined && replica !== undefined && !mayLoseData(ledgerOf(group), replica, data)),
   );
 }
 

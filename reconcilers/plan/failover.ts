@@ -2,9 +2,10 @@ import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { addressAndPrograms, withoutActive } from '../facts/programs/part-of-units.ts';
-import { historyOf } from '../facts/replication/replication-history.ts';
 import { isWatched } from '../fencing/lease.ts';
+import { historyOf } from '../lineage/history.ts';
 import type { Analysis } from '../primary/analysis.ts';
+import { followsOlderData } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { admitForFailover, revokeForFailover } from './admission.ts';
 import { fenceOldPrimary } from './fence-old-primary.ts';
@@ -43,7 +44,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: Terms): Plan
       ...fence.actions,
       ...admitForFailover(group, to),
       ...(isBefore ? moved.map((action) => ({ ...action, beforePromotion: true })) : []),
-      promotion(from, to),
+      promotion(group, from, to),
       // Clients are led to the new primary before programs have stopped on the old one.
       ...(lead?.actions ?? []),
       ...start.actions,
@@ -86,10 +87,10 @@ function placed(group: GroupFacts, { name }: NodeFacts): UnitStart {
   return { actions: [...stops, ...actions], ...blocked };
 }
 
-const promotion = (from: NodeFacts, { name, data }: NodeFacts): Effect => ({
+const promotion = (group: GroupFacts, from: NodeFacts, { name, data }: NodeFacts): Effect => ({
   kind: 'promote',
   node: name,
-  evenWhileSyncing: from.primary !== undefined,
+  evenWhileSyncing: from.primary !== undefined || (from.name === name && followsOlderData(group, from)),
   ...(data === undefined ? {} : { expectedData: historyOf(data) }),
   onlyIfPrimaryUnreachable: from.data === undefined,
 });

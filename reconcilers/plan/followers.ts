@@ -1,9 +1,9 @@
 import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import { closedIds, copyHolding } from '../facts/replication/kept-copies.ts';
-import { holdsMoreThan } from '../facts/replication/replication-history.ts';
+import { mayLoseData } from '../lineage/compare.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -18,17 +18,15 @@ interface Takeover {
 }
 
 /** Has the replicas of the old primary follow the new one, and the old primary itself where it was demoted already. */
-export function moveFollowers(
-  { nodes, status }: Pick<GroupFacts, 'nodes' | 'status'>,
-  { from, to, how }: Takeover,
-): EffectOf<'repoint'>[] {
+export function moveFollowers(group: GroupFacts, { from, to, how }: Takeover): EffectOf<'repoint'>[] {
+  const { nodes, status } = group;
   return othersThan(nodes, to).flatMap(({ name: node, replica, follows }): EffectOf<'repoint'>[] => {
     if (replica === undefined) return [];
     const wasPrimary = node === from.name;
     const order = { kind: 'repoint', node, to: to.name, wasPrimary } as const;
     if (follows === to.name) return wasPrimary && mayHavePaused(status, node) ? [order] : [];
     // A replica with data of its own is not repointed yet. Once the new node is primary, that data is copied first.
-    if (to.data !== undefined && holdsMoreThan(replica, to.data)) return [];
+    if (to.data !== undefined && mayLoseData(ledgerOf(group), replica, to.data)) return [];
     // In a switchover the replica may get more data until then. In a failover, more data means that the old primary is back.
     return [how === 'promote' ? { ...order, expectedOffset: replica.offset } : order];
   });
@@ -77,7 +75,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
       notFollowing[name] = waitsFor;
       continue;
     }
-    const hasOwnData = holdsMoreThan(data, primary.primary);
+    const hasOwnData = mayLoseData(ledgerOf(group), data, primary.primary);
     // safeguard: preserve-diverged
     const keep = hasOwnData ? whatKeeps(group, node, primary.name) : undefined;
     // The place of the copy is recorded first: once the node is a replica, nothing else shows it.

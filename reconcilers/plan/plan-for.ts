@@ -40,7 +40,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     ...stopDuplicates(nodes, current ?? spec.primary),
     ...nodes.flatMap((node) => endUnits(node, held, group.now)),
     ...openReplicas(nodes),
-    ...(current === undefined ? separatePrimaries(nodes) : []),
+    ...(current === undefined ? separatePrimaries(group) : []),
   ];
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
   if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {

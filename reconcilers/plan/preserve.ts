@@ -2,15 +2,15 @@ import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { lastSightOf } from '../facts/last-seen.ts';
+import { ledgerOf } from '../facts/group-facts.ts';
 import type { HostView, ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
 import type { Preserving } from '../facts/replication/preserving.ts';
 import { retryAt } from '../facts/replication/preserving.ts';
-import { isAheadBy, relateFurther } from '../facts/replication/replication-history.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
+import { compare, extraBytesOf } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -118,17 +118,13 @@ function lacksRoom(host: HostView, { usedMemoryBytes }: ServerView): boolean {
  * Whether a replica of `to`, which is about to be promoted, has data that `to` lacks. Up to maxLagBytes more of the same
  * history does not count: the policy gives that up, so writers need not wait for a copy.
  */
-export function wouldBeWiped(
-  { status, spec }: Pick<GroupFacts, 'status' | 'spec'>,
-  { replica, follows }: NodeFacts,
-  to: NodeFacts,
-): boolean {
+export function wouldBeWiped(group: GroupFacts, { replica, follows }: NodeFacts, to: NodeFacts): boolean {
   const target = to.data;
   if (replica === undefined || target === undefined || target.role === 'primary') return false;
   if (replica.link !== 'down' || replica.keys === 0 || follows !== to.name) return false;
-  const relation = relateFurther(replica, target, lastSightOf(status, to));
-  if (relation.kind === 'unrelated') return true;
-  return isAheadBy(relation, spec.failover.maxLagBytes);
+  const relation = compare(ledgerOf(group), replica, target);
+  if (relation.kind === 'unknown') return true;
+  return extraBytesOf(relation) > group.spec.failover.maxLagBytes;
 }
 
 /** Whether the node's writes may still be paused, because this process or the previous one has just copied its data. */

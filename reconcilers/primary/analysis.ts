@@ -31,7 +31,7 @@ export interface Row {
   readonly host: readonly Evidence['host'][] | 'any';
   readonly links: readonly Evidence['links'][] | 'any';
   /** Further evidence that the row asks for. */
-  readonly only?: 'stale' | 'diskFailing';
+  readonly only?: 'unverified' | 'stale' | 'diskFailing';
   readonly verdict: 'alive' | 'dead' | 'wait';
   /** How long the row's evidence must last before the verdict counts, from when its last piece appeared. */
   readonly after?: keyof typeof limits;
@@ -53,6 +53,15 @@ const noHost = ['silent', 'none'] as const;
 
 /** The first row that fits is the analysis; 2 of 3 witnesses decide. docs/design/failover.md says why. */
 export const analysisTable: readonly Row[] = [
+  {
+    reason: Reason.PrimaryUnverified,
+    port: ['primary'],
+    host: 'any',
+    links: 'any',
+    only: 'unverified',
+    verdict: 'wait',
+    message: '{node} has restarted, and a replica may have newer data.',
+  },
   {
     reason: Reason.PrimaryRestartedStale,
     port: ['primary'],
@@ -290,5 +299,5 @@ function fits(row: Row, evidence: Evidence, policy: Policy): boolean {
   if (!row.port.includes(evidence.port)) return false;
   if (row.host !== 'any' && !row.host.includes(evidence.host)) return false;
   if (row.links !== 'any' && !row.links.includes(evidence.links)) return false;
-  return row.only === undefined || evidence[row.only];
+  return row.only === undefined || evidence[row.only] === true;
 }

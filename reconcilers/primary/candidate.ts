@@ -3,14 +3,15 @@ import { firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { ledgerOf } from '../facts/group-facts.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
-import { holdsMoreThan, relate } from '../facts/replication/replication-history.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isCurrentOverride } from '../facts/situation.ts';
 import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
+import { compare, mayLoseData } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { handedTo } from '../transition/handed-over.ts';
@@ -19,7 +20,7 @@ import { appliedEveryWrite, wasNotEmptied } from './complete-data.ts';
 import { heardEnough, isCloseBehind, orGiveUp } from './enough-data.ts';
 import { tooSmallFor } from './memory-limit.ts';
 import { howToStart, howToWake } from './remedy.ts';
-import { branchedOff, isStale } from './stale-primary.ts';
+import { branchedOff, followsOlderData, holdsLostData, isStale } from './stale-primary.ts';
 
 const mayBePromoted: Check<Candidacy> = ({ group, node, data }) =>
   data.priority === 0
@@ -59,18 +60,14 @@ const isReplicaOfIt: Check<Candidacy> = (candidacy) => {
  * Whether the node was promoted by hand after the primary died: its history branched off the old primary's. Or the open
  * change promoted that one, and it died at once: then what it was promoted with is all that is known of it.
  */
-function continuesFrom(
-  group: Pick<GroupFacts, 'status' | 'progress'>,
-  data: ServerView,
-  { name, lastSeen }: NodeFacts,
-): boolean {
+function continuesFrom(group: GroupFacts, data: ServerView, { name, lastSeen }: NodeFacts): boolean {
   const { status, progress } = group;
   if (branchedOff(status, data, name)) return true;
   const open = status.transition?.to === name ? status.transition : undefined;
   const promotedWith = open === undefined ? undefined : progress?.promotedWith;
   // Handed over by a primary that this node followed: it has what was handed over.
   return [lastSeen, promotedWith, handedTo(group, name)].some(
-    (held) => held !== undefined && relate(held, data).kind !== 'unrelated',
+    (held) => held !== undefined && compare(ledgerOf(group), held, data).kind !== 'unknown',
   );
 }
 
@@ -165,7 +162,9 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const answer = group.overrides.acceptDataOf;
   const accepted = answer?.node === name && isCurrentOverride(group.status, answer.epoch);
   const lost = isStale(group, from) ? from.primary : undefined;
-  const rescues = !planned && lost !== undefined && holdsMoreThan(data, lost);
+  const hasLostData =
+    lost !== undefined && (mayLoseData(ledgerOf(group), data, lost) || holdsLostData(group, node, from));
+  const rescues = !planned && (hasLostData || (name === from.name && followsOlderData(group, node)));
   const candidacy = { ...succession, data, accepted, isStale: lost !== undefined, rescues };
   // In a failover writes come first: units that cannot start there are reported, and do not keep the group down.
   return firstFinding(checks, candidacy) ?? (planned ? whyNotRunUnits(group, node) : undefined);

@@ -1,8 +1,8 @@
 import type { Status } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { relate } from '../facts/replication/replication-history.ts';
+import { compare } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
@@ -29,11 +29,10 @@ export function chooseSuccessor(
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
   const eligible = allowed.filter((node) => !stale.some((other) => isBehind(node, other.node)));
   eligible.sort((a, b) => rank(group, a, from) - rank(group, b, from) || byPreference(group, a, b));
-  const { status } = group;
-  const most = withMostData(status, eligible);
+  const most = withMostData(group, eligible);
   if (most === undefined) return { refusals };
   // safeguard: most-data
-  const equals = eligible.filter((node) => !holdsMore(status, most, node));
+  const equals = eligible.filter((node) => !holdsMore(group, most, node));
   const best =
     equals.find(({ name }) => name === asked) ??
     equals.find(({ data }) => data?.diskFailing !== true) ??
@@ -50,22 +49,23 @@ function isBehind({ data: one }: NodeFacts, { data: other }: NodeFacts): boolean
   return one.replicationId === other.replicationId && one.offset < other.offset;
 }
 
-function withMostData(status: Status, [first, ...rest]: readonly NodeFacts[]): NodeFacts | undefined {
+function withMostData(group: GroupFacts, [first, ...rest]: readonly NodeFacts[]): NodeFacts | undefined {
   if (first === undefined) return undefined;
-  return rest.reduce((most, node) => (holdsMore(status, node, most) ? node : most), first);
+  return rest.reduce((most, node) => (holdsMore(group, node, most) ? node : most), first);
 }
 
 /** Offsets of two histories cannot be compared: a restarted server may show a small offset and still have all its data. */
-function holdsMore(status: Status, node: NodeFacts, than: NodeFacts): boolean {
+function holdsMore(group: GroupFacts, node: NodeFacts, than: NodeFacts): boolean {
   const { data: one } = node;
   const { data: other } = than;
   if (one === undefined || other === undefined) return one !== undefined;
-  if (relate(one, other).kind === 'unrelated') {
+  const relation = compare(ledgerOf(group), one, other);
+  if (relation.kind === 'unknown') {
     if (other.keys === 0 || one.keys === 0) return one.keys > 0;
     // A server that still names the recorded history has its acknowledged writes. The other one began a new history.
-    return isRecorded(status, node.name, one) && !isRecorded(status, than.name, other);
+    return isRecorded(group.status, node.name, one) && !isRecorded(group.status, than.name, other);
   }
-  return one.offset > other.offset;
+  return relation.kind === 'contains' || (relation.kind === 'diverged' && one.offset > other.offset);
 }
 
 function isRecorded(status: Status, name: string, data: ServerView): boolean {

@@ -25,6 +25,7 @@ import type { Remedy } from './remedy.ts';
 import { firstStart, redisToStart, scriptToEnd, wayBack } from './remedy.ts';
 import { askedInstead, requestOf } from './request.ts';
 import { requestForRollout } from './rollout-request.ts';
+import { whyUnverified } from './unverified-primary.ts';
 
 /** Which node is primary, which should be, and what stands in the way. */
 export interface PrimaryVerdict {
@@ -123,6 +124,8 @@ function aliveThere({ name, memory }: NodeFacts, now: number): Answer | undefine
 
 function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis): Answer {
   const { reason } = analysis;
+  const unverified = whyUnverified(group, current);
+  if (unverified !== undefined) return { blocked: { reason, ...say`${analysis} ${unverified}` } };
   if (reason !== Reason.PrimaryUnreachable) return { blocked: { reason, ...say`${analysis}` } };
   const remedy = redisToStart(group, current);
   const back = wayBack(group, current, remedy);
@@ -145,9 +148,10 @@ function wayOn(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
 function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
   const asked = requestOf(group, current.name);
   // A request for a node that is drained, too, must not keep the primary on this one.
-  const isVain = asked !== undefined && isDrained(group, current) && isDrained(group, { name: asked.to });
+  const isForDrained =
+    asked !== undefined && isDrained(group, current) && isDrained(group, { name: asked.to });
   const request =
-    (isVain ? undefined : asked) ??
+    (isForDrained ? undefined : asked) ??
     requestForDrained(group, current) ??
     requestForDrill(group, current) ??
     requestForRollout(group, current) ??

@@ -2,11 +2,12 @@ import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { ledgerOf } from '../facts/group-facts.ts';
 import { lastSightOf, sightAheadOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
-import { isAheadBy, relate } from '../facts/replication/replication-history.ts';
 import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
+import { compare, extraBytesOf } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
@@ -30,12 +31,12 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const hasReturned = node.name === group.status.currentPrimary && hasOnlyItsDisk(data);
   const finding = hasReturned ? hasItsOwn(group, node, data) : undefined;
   if (finding !== undefined) return finding;
-  const alive = asItWas(group, from);
+  const alive = dataIfContinuous(group, from);
   const reference =
     alive ?? latestSight(group, from.name, from.lastSeen) ?? sightAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
-  const relation = relate(reference, data);
-  if (relation.kind === 'unrelated') {
+  const relation = compare(ledgerOf(group), reference, data);
+  if (relation.kind === 'unknown') {
     if (holdsWhatItWasPromotedFor(group, node.name, data)) return undefined;
     // The old primary was demoted by hand and follows a node whose history is not recorded.
     if (alive !== undefined && !planned) return undefined;
@@ -45,7 +46,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
     });
   }
   // safeguard: max-lag
-  if (!isAheadBy(relation, maxLagBytes)) return undefined;
+  if (extraBytesOf(relation) <= maxLagBytes) return undefined;
   return orGiveUp(candidacy, {
     reason: Reason.CandidateTooFarBehind,
     message: `${node.name} lacks more of ${from.name}'s writes than failover.maxLagBytes allows.`,
@@ -67,11 +68,13 @@ function holdsWhatItWasPromotedFor(
 }
 
 /** The old primary's present data; undefined when it came back as a replica with other data than before. */
-function asItWas({ status }: Pick<GroupFacts, 'status'>, node: NodeFacts): ServerView | undefined {
+function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | undefined {
   const { data } = node;
-  const lastSeen = lastSightOf(status, node);
+  const lastSeen = lastSightOf(group.status, node);
   if (data?.role !== 'replica' || lastSeen === undefined) return data;
-  return hasOnlyItsDisk(data) && relate(lastSeen, data).kind === 'unrelated' ? undefined : data;
+  return hasOnlyItsDisk(data) && compare(ledgerOf(group), lastSeen, data).kind === 'unknown'
+    ? undefined
+    : data;
 }
 
 /** A replica that never had a link has copied nothing from another primary. */
@@ -83,9 +86,12 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
   const { name } = node;
   const lastSeen = lastSightOf(group.status, node);
   const { maxLagBytes } = group.spec.failover;
-  const lacks = lastSeen !== undefined && isAheadBy(relate(lastSeen, data), maxLagBytes);
+  const lacks =
+    lastSeen !== undefined && extraBytesOf(compare(ledgerOf(group), lastSeen, data)) > maxLagBytes;
   const isAsBefore =
-    asItWas(group, node) !== undefined || fileIsWhole(lastSeen, data) || hasJustHandedOver(group, node, data);
+    dataIfContinuous(group, node) !== undefined ||
+    fileIsWhole(lastSeen, data) ||
+    hasJustHandedOver(group, node, data);
   if (!lacks && isAsBefore && !lostWhatItWasHanded(group, node, data)) return undefined;
   const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
   return {
@@ -134,7 +140,7 @@ function lostWhatItWasHanded(
 /** Adds the operator's choices to the finding. While the primary is alive there are none: its replica will catch up. */
 export function orGiveUp(candidacy: Candidacy, finding: Finding): Finding {
   const { group, node, from } = candidacy;
-  if (asItWas(group, from) !== undefined && !candidacy.isStale) return finding;
+  if (dataIfContinuous(group, from) !== undefined && !candidacy.isStale) return finding;
   const command = acceptDataOf(group, node.name);
   const wayOut =
     from.data === undefined

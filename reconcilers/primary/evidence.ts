@@ -8,6 +8,7 @@ import type { ProcessEvidence } from '../facts/process-evidence.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
 import { copyWaitMs } from './copy-wait.ts';
 import { branchedOff, isStale } from './stale-primary.ts';
+import { whyUnverified } from './unverified-primary.ts';
 
 /** The reports of the three witnesses (port, host, replicas) on a node that should be the primary. */
 export interface Evidence {
@@ -26,6 +27,8 @@ export interface Evidence {
   readonly links: 'up' | 'down' | 'unknown';
   /** A replica that was in sync holds data that the node, restarted, no longer has. */
   readonly stale: boolean;
+  /** It has restarted, and the controller waits to learn whether a replica has newer data. */
+  readonly unverified?: boolean;
   readonly diskFailing: boolean;
   /** How long (ms) each witness has reported the same. For the port: how long Redis has been loading, or gave no usable answer. */
   readonly heldMs: { readonly port: number; readonly host: number; readonly links: number };
@@ -44,6 +47,7 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
     host: hostEvidence(node),
     links: linksEvidence(group, node),
     stale: isStale(group, node),
+    unverified: whyUnverified(group, node) !== undefined,
     diskFailing: data?.diskFailing ?? false,
     heldMs: {
       port: now - portSince(node, now),

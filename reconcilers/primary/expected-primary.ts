@@ -3,15 +3,16 @@ import { joined, say } from '../facts/advice.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { askedEpoch, highestEpoch, othersThan } from '../facts/group-facts.ts';
+import { askedEpoch, highestEpoch, ledgerOf, othersThan } from '../facts/group-facts.ts';
 import type { ReplicaView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
-import { relate } from '../facts/replication/replication-history.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
+import { compare } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
+import { followsOlderData } from './stale-primary.ts';
 
 /**
  * The node that should be primary: the one that the record names, or, where there is no record,
@@ -74,6 +75,7 @@ function followed(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView):
   const leader = leaderOf(group.nodes, recorded, demoted);
   if (leader === undefined)
     return accepted(group) ?? { kind: 'none', finding: followsUnknownServer(group, recorded.name, demoted) };
+  if (followsOlderData(group, recorded)) return { kind: 'node', node: recorded.name };
   if (leader.primary !== undefined) return { kind: 'node', node: leader.name, adopted: 'byHand' };
   const mayLead = leader.data === undefined && !followsByOldConfig(leader, demoted);
   if (mayLead) return { kind: 'node', node: leader.name };
@@ -145,7 +147,7 @@ function firstPrimary(group: GroupFacts): Expected {
     const message = `No primary is recorded yet, and none can be chosen until every node answers: ${troubles.join('; ')}. Start Redis there, or fix its address or password in the spec.`;
     return { kind: 'none', finding: { reason: Reason.NoPrimaryKnown, message } };
   }
-  const whole = nodes.filter((node) => containsAllOthers(nodes, node));
+  const whole = nodes.filter((node) => containsAllOthers(group, node));
   const [only] = whole;
   if (only === undefined) return { kind: 'none', finding: undecided(group) };
   const primaries = whole.filter(({ primary }) => primary !== undefined);
@@ -163,12 +165,14 @@ function undecided(group: GroupFacts): Finding {
 }
 
 /** Every other node is empty, copies this one, or has a history that is a part of this one's. */
-function containsAllOthers(nodes: readonly NodeFacts[], node: NodeFacts): boolean {
+function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   const { data } = node;
   if (data === undefined) return false;
-  return othersThan(nodes, node).every(({ data: held, ...other }) => {
+  return othersThan(group.nodes, node).every(({ data: held, ...other }) => {
     if (held === undefined) return false;
-    return held.keys === 0 || isCopying(other, node) || relate(held, data).kind === 'prefix';
+    return (
+      held.keys === 0 || isCopying(other, node) || compare(ledgerOf(group), held, data).kind === 'behind'
+    );
   });
 }
 

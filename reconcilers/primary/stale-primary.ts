@@ -1,10 +1,11 @@
 import type { Status } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
-import type { History } from '../facts/replication/replication-history.ts';
-import { holdsMoreThan, relate } from '../facts/replication/replication-history.ts';
-import { appendOnlyFileIsWhole } from './append-only-proof.ts';
+import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { compare, mayLoseData } from '../lineage/compare.ts';
+import { type History, mayBeFlushed } from '../lineage/history.ts';
+import { seemsNewer } from './newer-standby.ts';
 
 /** The server was a replica of the recorded primary `name` and is a primary now: its history continues the recorded one. */
 export function branchedOff(status: Status, view: ServerView, name: string): boolean {
@@ -25,12 +26,28 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   // safeguard: stale-after-promotion
   if (primary === undefined || !(isCurrent || isPromoted)) return false;
   if (isPromoted && goesOnAs(progress?.promotedWith, primary)) return false;
-  return othersThan(group.nodes, node).some(({ data, follows }) => {
+  return othersThan(group.nodes, node).some((other) => {
+    const { data, follows } = other;
     if (data === undefined || (!isCurrent && isLeftBehind(group, data, primary))) return false;
     const own = data.role === 'replica' ? follows === name : branchedOff(status, data, name);
     // safeguard: stale-primary
-    return own && holdsLostData(group, data, node);
+    return own && holdsLostData(group, other, node);
   });
+}
+
+/**
+ * Whether the recorded primary is about to resync from a primary that lacks some of its data, as when both restart from old
+ * config files. Roles that a person swapped differ from that: the other node continues the recorded history or admits this
+ * one, and the resync guard is still on wherever it can be.
+ */
+export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
+  const { name, replica, follows } = node;
+  const source = group.nodes.find((other) => other.name === follows);
+  if (group.status.currentPrimary !== name || replica === undefined || replica.link === 'up') return false;
+  if (source?.primary === undefined || replica.linkDownSeconds !== undefined) return false;
+  const continues = branchedOff(group.status, source.primary, name) || admittedBy(source).includes(name);
+  if (continues && (isGuarded(node) || cannotAdmit(source))) return false;
+  return mayLoseData(ledgerOf(group), replica, source.primary);
 }
 
 /** The primary continues the history that this process promoted it with: it has lost nothing since. */
@@ -55,42 +72,22 @@ function isLeftBehind(
   return previousReplicationId === old && end !== undefined && view.offset < end;
 }
 
-/** Whether the server has data of the recorded primary's history that the primary `node` no longer has. */
-export function holdsLostData(group: GroupFacts, view: ServerView, node: NodeFacts): boolean {
+/** Whether the standby has data that the primary `node` had before its restart. History decides; an estimate, where it cannot. */
+export function holdsLostData(group: GroupFacts, standby: NodeFacts, node: NodeFacts): boolean {
   const { primaryReplicationId: own } = group.status;
-  const { primary, memory } = node;
-  if (own === undefined || primary === undefined || primary.replicationId === own) return false;
-  if (view.replicationId !== own && view.previousReplicationId !== own) return false;
-  // safeguard: whole-aof
-  if (appendOnlyFileIsWhole(group, node, view)) return false;
+  const { data: view } = standby;
+  const { primary } = node;
+  if (own === undefined || view === undefined || primary === undefined) return false;
+  if (primary.replicationId === own || primary.replicationId === view.replicationId) return false;
   // safeguard: continued-history
-  if (wentOnThroughSeenLife(memory.seenBefore, primary, view)) return false;
-  // safeguard: further-offset
-  if (hasComeFurther(primary, view)) return false;
+  const ledger = ledgerOf(group);
+  const relation = compare(ledger, view, primary);
+  if (relation.kind === 'unknown') return seemsNewer(group, standby, node);
+  if (view.replicationId !== own && view.previousReplicationId !== own) return false;
+  // Deletions are writes too.
+  if (view.keys === 0) return relation.kind === 'contains' && primary.keys > 0 && !mayBeFlushed(view);
   const { maxLagBytes } = group.spec.failover;
-  return holdsMoreThan(view, primary) && !isLeftBehindBy(own, view, { primary, maxLagBytes });
-}
-
-/**
- * The primary restarted twice while the store accepted no writes, and this process saw it in between. The history in between
- * contains all that the replica has, and the present history contains all of that one. So nothing is lost.
- */
-function wentOnThroughSeenLife(
-  seenBefore: History | undefined,
-  primary: PrimaryView,
-  view: ServerView,
-): boolean {
-  if (seenBefore === undefined) return false;
-  return relate(view, seenBefore).kind === 'prefix' && relate(seenBefore, primary).kind === 'prefix';
-}
-
-/**
- * The primary restarted more than once, so nothing links its history to the replica's, but their offsets still show who has
- * more. Example: the offset in primary a's snapshot was 214 MB, and replica b stopped at 121 MB. Promoting b would lose more
- * than it could save, and stop a healthy primary.
- */
-function hasComeFurther(primary: PrimaryView, view: ServerView): boolean {
-  return relate(view, primary).kind === 'unrelated' && (primary.previousEndOffset ?? 0) > view.offset;
+  return mayLoseData(ledger, view, primary) && !isLeftBehindBy(own, view, { primary, maxLagBytes });
 }
 
 /**

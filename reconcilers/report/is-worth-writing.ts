@@ -17,7 +17,12 @@ export function isWorthWriting(before: Status, after: Status): boolean {
   );
 }
 
-const notCompared: ReadonlySet<string> = new Set<keyof Status>(['nodes', 'primaryLastSeen', 'findings']);
+const notCompared: ReadonlySet<string> = new Set<keyof Status>([
+  'nodes',
+  'primaryLastSeen',
+  'lineage',
+  'findings',
+]);
 const moving: ReadonlySet<string> = new Set<keyof NodeStatus>([
   'lagBytes',
   'lastIoSecondsAgo',

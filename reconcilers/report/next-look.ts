@@ -4,6 +4,7 @@ import { isCrashLooping } from '../facts/programs/crash-loop.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { passingGuards } from '../primary/guards.ts';
+import { Reason } from '../reasons.ts';
 import { momentaryLookMs } from './momentary.ts';
 
 /** When (ms) to look again if no event comes before; undefined: at the usual probe. */
@@ -54,8 +55,9 @@ function returnOfFormer(
  */
 function unsettledLook(
   { memory, now }: Pick<GroupFacts, 'memory' | 'now'>,
-  { current = '' }: PrimaryVerdict,
+  { current = '', analysis }: PrimaryVerdict,
 ): number {
-  const since = memory.nodes[current]?.redisDownSince;
+  const { redisDownSince, run } = memory.nodes[current] ?? {};
+  const since = analysis?.reason === Reason.PrimaryUnverified ? run?.since : redisDownSince;
   return since === undefined ? 5 : Math.min(200, Math.max(5, (now - since) / 4));
 }

@@ -7,6 +7,7 @@ import { integrityOnRecord } from '../facts/replication/integrity.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
 import { holdsLostData } from '../primary/stale-primary.ts';
+import { whyUnverified } from '../primary/unverified-primary.ts';
 
 /** The nodes as status shows them. `inSync` is updated only while the primary is alive and has lost no data. */
 export function nodeStatuses(group: GroupFacts, current: string | undefined): NodeStatus[] {
@@ -34,7 +35,8 @@ function syncVerdict(group: GroupFacts, node: NodeFacts, primary: NodeFacts): bo
   if (primary.primary === undefined) return before;
   if (node.inSyncWith === primary.name) return true;
   // The primary lost data that this replica still has. It stays recorded as in sync, so that it can take over.
-  if (before === true && node.data !== undefined && holdsLostData(group, node.data, primary)) return true;
+  if (before === true && holdsLostData(group, node, primary)) return true;
+  if (whyUnverified(group, primary) !== undefined) return before;
   return before === undefined ? undefined : false;
 }
 

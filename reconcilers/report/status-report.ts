@@ -64,6 +64,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     ...pendingAttempt(group, failedAttempt),
     ...passwordRotation(group),
     ...primarySight(group, verdict.settled ? verdict.current : undefined),
+    ...(group.memory.ledger === undefined ? {} : { lineage: [...group.memory.ledger] }),
     observedGeneration: group.generation,
     epoch: askedEpoch(group),
     replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),

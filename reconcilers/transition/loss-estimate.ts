@@ -1,8 +1,11 @@
 import type { Transition } from '../../crd/status.ts';
 import { shortestMeasureMs } from '../facts/pace.ts';
-import { type History, type LostBytes, lostBytes, relate } from '../facts/replication/replication-history.ts';
 import { maxLagSeconds } from '../fencing/isolated-writes.ts';
+import { compare, extraBytesOf } from '../lineage/compare.ts';
+import type { History } from '../lineage/history.ts';
+import { noLedger } from '../lineage/ledger.ts';
 import { Reason } from '../reasons.ts';
+import { type LostBytes, lostBytes } from './lost-bytes.ts';
 
 /**
  * The losses of a change of primary, before the old primary is back. If its process is dead, this is an estimate: the data
@@ -32,7 +35,7 @@ function hidesWhatItLacks({ cause, lastSeen }: Ended, current: History): boolean
   return (
     cause === Reason.PrimaryDemoted &&
     lastSeen !== undefined &&
-    relate(lastSeen, current).kind === 'unrelated'
+    compare(noLedger, lastSeen, current).kind === 'unknown'
   );
 }
 
@@ -119,9 +122,10 @@ function savedAllThatWasHeard(last: Ended, current: History, returned: Returned)
 
 /** Bytes that the returned process accepted since it left the new primary's history or, if unrelated, since its start. */
 export function ownBytes(returned: History, current: History): number {
-  const own = relate(returned, current);
-  if (own.kind === 'diverged') return own.extraBytes;
-  return own.kind === 'unrelated' ? returned.offset - ((returned.previousEndOffset ?? 1) - 1) : 0;
+  const own = compare(noLedger, returned, current);
+  return own.kind === 'unknown'
+    ? returned.offset - ((returned.previousEndOffset ?? 1) - 1)
+    : extraBytesOf(own);
 }
 
 type Returned = History & { readonly role: 'primary' | 'replica'; readonly aofBytes?: number | undefined };

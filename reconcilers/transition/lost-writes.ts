@@ -1,17 +1,20 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
+import { ledgerOf } from '../facts/group-facts.ts';
 import type { Progress } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { copyHolding } from '../facts/replication/kept-copies.ts';
-import type { History, LostBytes } from '../facts/replication/replication-history.ts';
-import { relate } from '../facts/replication/replication-history.ts';
 import { epochOf } from '../facts/situation.ts';
 import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicated-writes.ts';
+import { compare, extraBytesOf } from '../lineage/compare.ts';
+import type { History } from '../lineage/history.ts';
+import { noLedger } from '../lineage/ledger.ts';
 import { Reason } from '../reasons.ts';
 import type { Change } from './change.ts';
 import { isPlanned } from './change.ts';
 import { estimateLoss, mayWriteOn, recountLoss } from './loss-estimate.ts';
+import type { LostBytes } from './lost-bytes.ts';
 import { lostByRestart } from './restart-loss.ts';
 
 /** How long the old primary may have accepted writes that the new one did not get; undefined when that cannot be known. */
@@ -59,11 +62,11 @@ function lostSinceHandOver(
   { to, lastSeen, startTime }: Transition,
 ): Pick<TransitionRecord, 'lostBytes' | 'lostBytesExact'> {
   const current = nodes.find(({ name }) => name === to)?.primary;
-  const relation = lastSeen && current ? relate(lastSeen, current) : undefined;
-  if (relation?.kind !== 'diverged') return { lostBytes: 0, lostBytesExact: true };
+  const missing = lastSeen && current ? extraBytesOf(compare(noLedger, lastSeen, current)) : 0;
+  if (missing === 0) return { lostBytes: 0, lostBytesExact: true };
   const seconds = (now - (progress?.promotedAt ?? Date.parse(startTime))) / 1000;
   const taken = Math.ceil((lastSeen?.bytesPerSecond ?? 0) * seconds);
-  return { lostBytes: relation.extraBytes + taken, lostBytesExact: false };
+  return { lostBytes: missing + taken, lostBytesExact: false };
 }
 
 /** The old primary had come back with less data, and the new one copied that right before it was promoted. */
@@ -72,10 +75,13 @@ function lostWithStaleData(group: GroupFacts, { cause, to, lastSeen }: Transitio
   if (cause !== Reason.PrimaryRestartedStale || lastSeen === undefined || view === undefined)
     return undefined;
   const hasTheData =
-    group.progress?.promotedWith !== undefined || relate(lastSeen, view).kind !== 'unrelated';
+    group.progress?.promotedWith !== undefined || compare(noLedger, lastSeen, view).kind !== 'unknown';
   return hasTheData
     ? undefined
-    : { bytes: lostByRestart(group.status, lastSeen, { view, memory }), exact: false };
+    : {
+        bytes: lostByRestart(group.status, lastSeen, { ledger: ledgerOf(group), view, memory }),
+        exact: false,
+      };
 }
 
 /** An exact count replaces every estimate. Of two estimates, the greater one counts. */
@@ -86,7 +92,7 @@ function better(known: LostBytes, other: LostBytes | undefined): LostBytes {
 
 /** The new primary's history when it took over. After a restart it shows another one, so the one at its promotion counts. */
 function baseOf({ lastSeen }: Lost, current: History, progress: Progress | undefined): History {
-  const isRestarted = lastSeen !== undefined && relate(lastSeen, current).kind === 'unrelated';
+  const isRestarted = lastSeen !== undefined && compare(noLedger, lastSeen, current).kind === 'unknown';
   // safeguard: history-at-promotion
   return (isRestarted ? progress?.promotedWith : undefined) ?? current;
 }

@@ -8,8 +8,10 @@ import { sightOnRecord } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { fastestPace } from '../facts/pace.ts';
-import { isMovedByPings, relate } from '../facts/replication/replication-history.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
+import { compare, extraBytesOf } from '../lineage/compare.ts';
+import { isMovedByPings } from '../lineage/history.ts';
+import { noLedger } from '../lineage/ledger.ts';
 import type { Change } from './change.ts';
 import { latestSight } from './handed-over.ts';
 import { ownBytes } from './loss-estimate.ts';
@@ -81,12 +83,12 @@ function knownLoss(
   if (kind !== 'Failover' || seen === undefined || data === undefined) return {};
   const since = takenSinceRestart(nodeOf(group, from), seen, data);
   if (since > 0) return { lostBytes: since, lostBytesExact: false };
-  const relation = relate(seen, data);
-  if (relation.kind === 'diverged' && lastSeen === undefined)
-    return { lostBytes: relation.extraBytes, lostBytesExact: false };
+  const relation = compare(noLedger, seen, data);
+  if (extraBytesOf(relation) > 0 && lastSeen === undefined)
+    return { lostBytes: extraBytesOf(relation), lostBytesExact: false };
   const answer = group.overrides.acceptDataOf;
   const isGivenUp = answer?.node === to && isCurrentOverride(group.status, answer.epoch);
-  return isGivenUp && relation.kind === 'unrelated' ? { lostBytes: seen.offset, lostBytesExact: false } : {};
+  return isGivenUp && relation.kind === 'unknown' ? { lostBytes: seen.offset, lostBytesExact: false } : {};
 }
 
 /**

@@ -3,8 +3,9 @@ import type { Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
 import type { Memory, Progress } from '../facts/memory.ts';
 import { nodeMemory } from '../facts/memory.ts';
-import type { History } from '../facts/replication/replication-history.ts';
-import { relate } from '../facts/replication/replication-history.ts';
+import { compare } from '../lineage/compare.ts';
+import type { History } from '../lineage/history.ts';
+import { noLedger } from '../lineage/ledger.ts';
 
 /** When an action ended (ms, of the same clock as `now`), and the epoch that it was done under. */
 export interface Deed {
@@ -91,7 +92,8 @@ const havePrograms = ({ units }: { readonly units: readonly string[] }): boolean
  * offsets go on through all histories. 0 says nothing, since a server counts from there after it has loaded an append-only file.
  */
 function promotedWith(first: History | undefined, held: History | undefined): Pick<Progress, 'promotedWith'> {
-  const isNextLife = first !== undefined && held !== undefined && relate(held, first).kind === 'unrelated';
+  const isNextLife =
+    first !== undefined && held !== undefined && compare(noLedger, held, first).kind === 'unknown';
   const hasLess = isNextLife && held.offset > 0 && held.offset < first.offset;
   if (isNextLife) return { promotedWith: hasLess ? { ...first, offset: held.offset } : first };
   const kept = held ?? first;

@@ -1,14 +1,17 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { ledgerOf } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { isMostGone } from '../facts/last-seen.ts';
 import type { NodeMemory } from '../facts/memory.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { isUnrecorded } from '../facts/replication/held-by-replicas.ts';
-import type { History, Relation } from '../facts/replication/replication-history.ts';
-import { historyOf, relate } from '../facts/replication/replication-history.ts';
 import { epochOf } from '../facts/situation.ts';
+import { compare, extraBytesOf, type Relation } from '../lineage/compare.ts';
+import { type History, historyOf } from '../lineage/history.ts';
+import type { Ledger } from '../lineage/ledger.ts';
+import { noLedger } from '../lineage/ledger.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 
@@ -23,16 +26,17 @@ export function lossFound(
 ): Pick<TransitionRecord, 'lastSeen' | 'lostBytes' | 'lostBytesExact' | 'lostKeys'> {
   const { primary: view, memory } = current;
   if (view === undefined) return {};
+  const ledger = ledgerOf(group);
   const losses = formerSights(group, current).map((lastSeen): Loss => {
     const isItself = isOnRecord(group, current) || memory.heldByReplicas?.includes(lastSeen) === true;
-    return { lastSeen, lostBytes: missing(group.status, lastSeen, { view, memory, isItself }) };
+    return { lastSeen, lostBytes: missing(group.status, lastSeen, { ledger, view, memory, isItself }) };
   });
   const { cause, lastSeen } = dropped ?? {};
   if (lastSeen !== undefined && isBackFrom(current, dropped)) {
     const lostBytes =
       cause === Reason.PrimaryRestartedStale
-        ? lostByRestart(group.status, lastSeen, { view, memory })
-        : missing(group.status, lastSeen, { view, memory, isItself: true });
+        ? lostByRestart(group.status, lastSeen, { ledger, view, memory })
+        : missing(group.status, lastSeen, { ledger, view, memory, isItself: true });
     losses.push({ lastSeen, lostBytes });
   }
   if (dropped !== undefined) losses.push(...takenInVain(group, view, dropped));
@@ -67,7 +71,7 @@ function takenInVain(group: GroupFacts, view: PrimaryView, { to }: Transition): 
   const held = group.progress?.promotedWith;
   const { data } = nodeOf(group, to);
   if (held === undefined || data === undefined || data.offset <= held.offset) return [];
-  if (relate(data, view).kind !== 'unrelated') return [];
+  if (compare(noLedger, data, view).kind !== 'unknown') return [];
   const lastSeen = { ...historyOf(data), keys: data.keys, time: isoTime(group.now) };
   return [{ lastSeen, lostBytes: data.offset - held.offset }];
 }
@@ -112,6 +116,7 @@ function formerSights(group: GroupFacts, current: NodeFacts): LastSeen[] {
 
 /** The node that is primary now. */
 interface Current {
+  readonly ledger: Ledger;
   readonly view: PrimaryView;
   readonly memory: NodeMemory;
 }
@@ -125,15 +130,12 @@ function seenLives({ memory: { seenBefore }, view }: Current): readonly History[
   return continues ? [historyOf(view), seenBefore] : [historyOf(view)];
 }
 
-function relationTo(seen: LastSeen, current: Current): Relation {
-  const relations = seenLives(current).map((life) => relate(seen, life));
-  return relations.find(({ kind }) => kind !== 'unrelated') ?? { kind: 'unrelated' };
-}
+const relationTo = (seen: LastSeen, { ledger, view }: Current): Relation => compare(ledger, seen, view);
 
 function missing(status: Status, seen: LastSeen, by: Current & { readonly isItself: boolean }): number {
   const relation = relationTo(seen, by);
-  if (relation.kind === 'unrelated') return lostWithHistory(status, seen, by);
-  return relation.kind === 'diverged' ? relation.extraBytes : 0;
+  if (relation.kind === 'unknown') return lostWithHistory(status, seen, by);
+  return extraBytesOf(relation);
 }
 
 /**
@@ -169,7 +171,7 @@ export function lostByRestart(status: Status, seen: LastSeen, current: Current):
   const found = missing(status, seen, { ...current, isItself: true });
   const { view } = current;
   if (found > 0 || seen.aofBytes === undefined || view.aofBytes === undefined) return found;
-  if (relationTo(seen, current).kind !== 'unrelated') return found;
+  if (relationTo(seen, current).kind !== 'unknown') return found;
   return Math.max(0, seen.aofBytes - Math.max(0, view.aofBytes - view.offset));
 }
 
@@ -191,16 +193,17 @@ export function lossByRestart(
   const isReplaced =
     dropped === undefined && open !== undefined && open.to !== current.name && !isPlanned(open);
   if (!isOnRecord(group, current) || isReplaced) return undefined;
-  return restarted || isFoundLater(status, current) ? restartRecord(group, current, dropped) : undefined;
+  return restarted || isFoundLater(group, current) ? restartRecord(group, current, dropped) : undefined;
 }
 
 /**
  * Whether a loss shows only later. Example: primary b restarts with less data while its replica a is down, or a was promoted
  * and died before b was primary again. What b lost shows only when a is back and copies b's data.
  */
-function isFoundLater(status: Status, { memory, primary }: NodeFacts): boolean {
+function isFoundLater(group: GroupFacts, { memory, primary }: NodeFacts): boolean {
+  const { status } = group;
   if (status.transition !== undefined || primary === undefined) return false;
-  const current = { memory, view: primary };
+  const current = { ledger: ledgerOf(group), memory, view: primary };
   return memory.heldByReplicas?.some((held) => isUncounted(status, held, current)) === true;
 }
 

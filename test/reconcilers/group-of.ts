@@ -12,6 +12,7 @@ import type {
   UnitState,
 } from '../../reconcilers/facts/observation.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
+import type { ContentResult } from '../../reconcilers/lineage/content.ts';
 import { plainUnit } from '../support/world/plain-unit.ts';
 import { serverView } from '../support/world/server-view.ts';
 import { simSpec, units } from '../support/world/sim-group.ts';
@@ -62,6 +63,8 @@ export interface NodeTerms {
   readonly redis?: RedisView;
   readonly host?: HostView;
   readonly reachesPrimary?: boolean;
+  /** What its comparison with ct100 has found. */
+  readonly content?: ContentResult;
   readonly memory?: NodeMemory;
   readonly recorded?: Partial<NodeStatus>;
 }
@@ -140,6 +143,9 @@ export function groupOf(terms: GroupTerms = {}): GroupFacts {
         host: nodes[name]?.host ?? machine(isFirst(name) ? 'running' : 'stopped'),
         reachesPrimary: nodes[name]?.reachesPrimary === true,
       })),
+      comparisons: Object.entries(nodes).flatMap(([replica, { content }]) =>
+        content === undefined ? [] : [{ ...content, replica, primary: 'ct100' }],
+      ),
     },
     memory: {
       nodes: Object.fromEntries(names.map((name) => [name, nodes[name]?.memory ?? {}])),

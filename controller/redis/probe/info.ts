@@ -185,7 +185,8 @@ function backlog(info: InfoFields): { backlogStart?: number; resyncFailed?: true
   return backlogStart === undefined ? {} : { backlogStart };
 }
 
-function ownBacklog(info: InfoFields): Pick<PrimaryView, 'backlog'> {
+function ownBacklog(info: InfoFields): Pick<PrimaryView, 'backlog' | 'hasNoBacklog'> {
+  if (info.get('repl_backlog_active') === '0') return { hasNoBacklog: true };
   const [start, bytes] = [
     natural(info, 'repl_backlog_first_byte_offset'),
     natural(info, 'repl_backlog_size'),

@@ -1638,6 +1638,61 @@ spec:
                     time:
                       description: Timestamp (RFC 3339, UTC)
                       type: string
+                lineage:
+                  description: Where the latest replication IDs came from, newest first. Redis itself remembers only two
+                  type: array
+                  items:
+                    description: A replication ID and its origin
+                    type: object
+                    required:
+                      - replicationId
+                      - node
+                    properties:
+                      replicationId:
+                        description: The replication ID
+                        type: string
+                      node:
+                        description: The node on which it was first seen
+                        type: string
+                      parent:
+                        description: Where it branched off by a promotion or a restart. Its offsets continue from there
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                        properties:
+                          replicationId:
+                            description: The previous replication ID
+                            type: string
+                          offset:
+                            description: The last offset that both share
+                            type: integer
+                            format: int64
+                            minimum: 0
+                      includes:
+                        description: Data that it was proved to have, although Redis names no shared history
+                        type: array
+                        items:
+                          description: Data of another replication ID
+                          type: object
+                          required:
+                            - replicationId
+                            - offset
+                            - since
+                          properties:
+                            replicationId:
+                              description: The other replication ID
+                              type: string
+                            offset:
+                              description: Up to which offset its data is included
+                              type: integer
+                              format: int64
+                              minimum: 0
+                            since:
+                              description: From which offset of this ID on
+                              type: integer
+                              format: int64
+                              minimum: 0
                 lastRequestedPrimary:
                   description: The last value of spec.primary that was carried out, or overruled by a failover. A different value in spec.primary asks for a switchover
                   type: string

@@ -1,8 +1,10 @@
 import type { LastSeen, Status } from '../../../crd/status.ts';
+import { compare, mayLoseData } from '../../lineage/compare.ts';
+import { historyOf } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import { ledgerOf } from '../group-facts.ts';
 import { isoTime } from '../iso-time.ts';
 import { copyHolding } from './kept-copies.ts';
-import { historyOf, holdsMoreThan, relate } from './replication-history.ts';
 
 const mostHistories = 3;
 
@@ -16,7 +18,7 @@ export function heldByReplicas(group: GroupFacts, node: NodeFacts): readonly Las
   const before = (node.memory.heldByReplicas ?? []).filter((one) => isUnrecorded(group.status, one));
   if (held === undefined) return before.length === 0 ? undefined : before;
   // More of the same history takes its place.
-  const others = before.filter((one) => relate(one, held).kind !== 'prefix');
+  const others = before.filter((one) => compare(ledgerOf(group), one, held).kind !== 'behind');
   return [...others.slice(1 - mostHistories), held];
 }
 
@@ -28,7 +30,10 @@ export function isUnrecorded(status: Status, { time }: LastSeen): boolean {
 function heldNow(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
   const [most] = group.nodes
     .flatMap(({ replica, follows }) => (replica !== undefined && follows === name ? [replica] : []))
-    .filter((replica) => replica.keys > 0 && (primary === undefined || holdsMoreThan(replica, primary)))
+    .filter(
+      (replica) =>
+        replica.keys > 0 && (primary === undefined || mayLoseData(ledgerOf(group), replica, primary)),
+    )
     .filter((replica) => copyHolding(group, replica) === undefined)
     .sort((one, other) => other.offset - one.offset);
   if (most === undefined) return undefined;

@@ -1,9 +1,9 @@
 import type { Status } from '../../../crd/status.ts';
+import { isMovedByPings } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView } from '../observation.ts';
 import { epochOf } from '../situation.ts';
 import type { ClosedData } from './preserving.ts';
-import { isMovedByPings } from './replication-history.ts';
 
 /** A copy of diverged data, and the node on whose host it is. */
 interface KeptCopy extends HostCopy {

@@ -1,7 +1,7 @@
 import { backoffMs } from '../../backoff.ts';
+import { isMovedByPings } from '../../lineage/history.ts';
 import { isClosedToWrites } from '../closed-to-writes.ts';
 import type { HostView, RedisView } from '../observation.ts';
-import { isMovedByPings } from './replication-history.ts';
 
 /** The progress of copying data that only one node has. If the controller ends, the copy begins again. */
 export interface Preserving {

@@ -9,6 +9,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
+import { comparedContent } from '../../support/world/compared-content.ts';
 import {
   judgeAdmission,
   judgeAdoption,
@@ -109,11 +110,13 @@ class Pass {
     let result: PassTrace['result'] = 'killed';
     const begunAt = world.now;
     const decided = this.#decided;
+    const nodes = this.#nodes();
     state.meddled = [];
     try {
       const passed = await reconcilePass(
         {
-          nodes: this.#nodes(),
+          nodes,
+          comparisons: (seen) => comparedContent(world, nodes, seen),
           observer: new Observer(clock),
           clock,
           commandTimeoutMs: 500,

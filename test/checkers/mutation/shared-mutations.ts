@@ -10,7 +10,7 @@ export const onlyPortEvidenceCounts: Mutation = {
   'newest-evidence': 'Math.min($port, $host, $links) -> $port',
 };
 export const busyCountsAsHung: Mutation = { 'busy-not-hung': 'false' };
-export const wholeAofCountsAsLost: Mutation = { 'whole-aof': remove };
+export const wholeAofCountsAsLost: Mutation = { 'whole-aof': remove, 'compare-content': 'undefined' };
 export const redisIsNotStarted: Mutation = { 'start-redis': 'undefined' };
 export const waitsForEndlessLoad: Mutation = { 'endless-load': "'wait'" };
 export const waitsForEndlessScript: Mutation = { 'endless-script': "'wait'" };

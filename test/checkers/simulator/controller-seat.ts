@@ -6,6 +6,7 @@ import { Controller } from '../../../controller/loop/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RestoreWork } from '../../../controller/restore/restore-work.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { compareContent } from './content.ts';
 import type { Term } from './election.ts';
 import type { Network } from './network.ts';
 import type { RedisCommands } from './redis-commands.ts';
@@ -174,6 +175,7 @@ export class ControllerSeat {
         name,
         endpoint: { host: name, port: redisPort },
         redis,
+        compareWith: (primary, order) => compareContent({ network, process }, [name, primary.name], order),
         ...(hasHosts ? { host: new SimHostPort(terms) } : {}),
         ...(fencedNodes.has(name) ? { fence: new SimFencePort(terms) } : {}),
       };

@@ -8,9 +8,10 @@ import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
-import { holdsMoreThan } from '../../../reconcilers/facts/replication/replication-history.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { isCurrentOverride } from '../../../reconcilers/facts/situation.ts';
+import { mayLoseData } from '../../../reconcilers/lineage/compare.ts';
+import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import { isUnderWay, openTransition } from '../../../reconcilers/transition/open-transition.ts';
@@ -149,8 +150,8 @@ test('a replica never holds more of a history than the primary that writes it, w
   const view = { replicationId: 'x', previousReplicationId: 'w', previousEndOffset: 50, keys: 1 };
   const primary = { ...view, role: 'primary', offset: 100 } as PrimaryView;
   const replica = { ...view, role: 'replica', previousEndOffset: 40, offset: 140 } as ReplicaView;
-  assert.equal(holdsMoreThan(replica, primary), false);
-  assert.equal(holdsMoreThan({ ...replica, replicationId: 'w' }, primary), true);
+  assert.equal(mayLoseData(noLedger, replica, primary), false);
+  assert.equal(mayLoseData(noLedger, { ...replica, replicationId: 'w' }, primary), true);
 });
 
 test('a failover that is paused right after the promotion is not closed for the old primary (seed 124)', async () => {

@@ -13,10 +13,6 @@ export class OperatorActs {
     this.#acts.push({ act, at });
   }
 
-  hasAnsweredSince(time: number): boolean {
-    return this.#acts.some(({ act, at }) => act === 'answer' && at >= time);
-  }
-
   firstActSince(time: number): Act | undefined {
     return this.#acts.find(({ at }) => at >= time)?.act;
   }

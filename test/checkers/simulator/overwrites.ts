@@ -79,10 +79,6 @@ export class Overwrites {
     const { segment } = before;
     const written = segment.id.startsWith(`${server.name}-aof`) ? segment.parent : segment;
     if (stage.unseenPromotions.has(written?.id ?? '')) return 'unseen-promotion-resync';
-    // The second primary that it followed lost its data and rejoined, and the chosen primary had admitted this replica earlier.
-    const hasRejoined = stage.log.whole(segment.id)?.by === source && stage.server(source).role === 'replica';
-    const divergedAt = stage.log.writtenAt({ segment, offset: commonEnd(before, server.data) + 1 });
-    if (hasRejoined && operator.hasAnsweredSince(divergedAt)) return 'resync-through-second-primary';
     const act = operator.firstActSince(stage.log.writtenAt(before));
     return act === undefined ? undefined : afterAct[act];
   }

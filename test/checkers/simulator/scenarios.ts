@@ -425,7 +425,7 @@ export const scenarios: readonly Scenario[] = [
     name: 'confirmed writes survive an append-only file that lost its tail a minute ago',
     setting: { ...two, mode: 'Manual', appendOnly: ['a', 'b'], writesPerSecond: 2 },
     minutes: 8,
-    foundAs: 'wiped',
+    foundAs: 'confirmed',
     events: [{ at: 10.9, fault: 'loseTail', node: 'a', lasts: 60.1 }],
   },
   {

@@ -39,6 +39,7 @@ export const undone: readonly Undone[] = [
   {
     scenario: 'confirmed writes survive an append-only file that lost its tail a minute ago',
     mutation: {
+      'compare-content': 'undefined',
       'aof-tail':
         '$isPings($bytes, $seconds($before, $replica, $now)) -> $bytes <= 14 * $seconds($before, {}, $now)',
     },
@@ -111,7 +112,7 @@ export const undone: readonly Undone[] = [
   {
     scenario:
       'a primary is restarted cleanly twice while the store takes no records and its replica is cut off',
-    mutation: { 'continued-history': remove, 'further-offset': remove },
+    mutation: { 'continued-history': '[]', 'further-offset': remove, 'compare-content': 'undefined' },
   },
   {
     scenario: 'Ansible puts an old redis.conf back on both nodes',

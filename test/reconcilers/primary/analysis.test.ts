@@ -233,6 +233,7 @@ const everyEvidence: fc.Arbitrary<Evidence> = fc.record({
   host: fc.constantFrom(...hosts),
   links: fc.constantFrom('up', 'down', 'unknown'),
   stale: fc.boolean(),
+  unverified: fc.boolean(),
   diskFailing: fc.boolean(),
   heldMs: fc.record({
     port: fc.nat({ max: 40_000 }),
@@ -267,10 +268,12 @@ test('every row of the table can be reached', () => {
   for (const port of ports)
     for (const host of hosts)
       for (const links of ['up', 'down', 'unknown'] as const)
-        for (const stale of [false, true])
+        for (const restart of [{ stale: false }, { stale: true }, { stale: false, unverified: true }])
           for (const diskFailing of [false, true])
             for (const ms of [0, 1e9])
-              reached.add(analyse({ port, host, links, stale, diskFailing, ...held(ms) }, policy).message);
+              reached.add(
+                analyse({ port, host, links, ...restart, diskFailing, ...held(ms) }, policy).message,
+              );
   assert.deepEqual(new Set(analysisTable.map((row) => row.message)), reached);
 });
 

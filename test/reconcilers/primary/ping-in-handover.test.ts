@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pingBytes } from '../../../reconcilers/facts/replication/replication-history.ts';
+import { pingBytes } from '../../../reconcilers/lineage/history.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { seconds } from '../alone.ts';
 

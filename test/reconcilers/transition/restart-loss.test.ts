@@ -350,7 +350,7 @@ test('what a new primary took before it died and the old one led again is told w
   assert.deepEqual([last?.cause, last?.to, last?.lostBytes], ['PrimaryRestartedStale', 'a', 50]);
 });
 
-test('what only a replica still has in its append-only file, and the primary came back without, is told by the size of that file (seed 30316)', async () => {
+test('nothing is lost when the primary comes back empty from a power cut, and its replica has everything in its append-only file', async () => {
   const group = new SimGroup(['a', 'b']);
   const { world } = group;
   const [a, b] = [world.get('a'), world.get('b')];
@@ -365,7 +365,8 @@ test('what only a replica still has in its append-only file, and the primary cam
   for (const node of [a, b]) startProcess(node, world.now);
   await seconds(group, 5);
   const { lastTransition: last } = group.status;
-  assert.deepEqual([last?.cause, last?.to, last?.lostBytes], ['PrimaryRestartedStale', 'a', 500]);
+  assert.deepEqual([last?.cause, last?.to, last?.lostBytes], ['PrimaryRestartedStale', 'b', 0]);
+  assert.deepEqual([a.data.log.length, b.data.log.length], [50, 50]);
 });
 
 test('what a node took that was promoted, and died before the old primary led again, is told when it is back (seed 120328)', () => {

@@ -9,6 +9,7 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { comparedContent } from './compared-content.ts';
 import { simAddress, simAddressUnit } from './held-address.ts';
 import type { Meddling } from './sim-ports.ts';
 import { ControllerKilled, calm, simClock, simNodes } from './sim-ports.ts';
@@ -100,10 +101,12 @@ export class SimGroup {
   async pass(): Promise<PassResult['result'] | 'killed'> {
     this.events.length = 0;
     const { world, meddling } = this;
+    const nodes = simNodes(world, meddling, this.preserved);
     try {
       const { memory, result } = await reconcilePass(
         {
-          nodes: simNodes(world, meddling, this.preserved),
+          nodes,
+          comparisons: (seen) => comparedContent(world, nodes, seen),
           observer: this.#observer,
           programs: () => this.programs(),
           clock: simClock(world),

@@ -64,6 +64,11 @@ export const blocked: Section = {
       meaning: 'The primary has moved away from the node in `spec.primary`, usually in a failover.',
       remedy: 'Run `understudy failback`, or set `spec.primary` to the current primary.',
     },
+    ComparingData: {
+      meaning:
+        "After a restart, the controller compares a replica's keys with the primary's. If they differ, the replica's data is preserved before it resyncs.",
+      remedy: 'Wait.',
+    },
     PreservingData: {
       meaning:
         'A node has writes that the primary lacks. Its snapshot is being preserved before it becomes a replica.',

@@ -46,6 +46,11 @@ export const primary: Section = {
       meaning: 'The primary is unreachable, and no replica is available to confirm that or take over.',
       remedy: "Check the controller's network, then the nodes.",
     },
+    PrimaryUnverified: {
+      meaning:
+        'The primary has restarted, and a replica may have newer data. The controller compares their keys for up to 2 s, or waits up to 90 s for a replica that was in sync.',
+      remedy: 'Wait, or start the replica. `understudy accept-data-of PRIMARY` ends the wait.',
+    },
     PrimaryRestartedStale: {
       meaning:
         'The primary restarted with older data. A replica that still has the newer data takes over; without one, the loss is recorded.',

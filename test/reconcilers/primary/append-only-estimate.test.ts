@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReplicaView } from '../../../reconcilers/facts/observation.ts';
-import { appendOnlyFileIsWhole } from '../../../reconcilers/primary/append-only-proof.ts';
+import { appendOnlySurplus } from '../../../reconcilers/primary/append-only-estimate.ts';
 import { serverView } from '../../support/world/server-view.ts';
+
+const appendOnlyFileIsWhole = (...terms: Parameters<typeof appendOnlySurplus>): boolean =>
+  (appendOnlySurplus(...terms) ?? -1) >= 0;
 
 /** `a` was seen with a file of 5,000 bytes at offset 1,000; 2 s later it is back with `returned` bytes, and `b` holds `held`. */
 function whole(

@@ -1,26 +1,18 @@
 import type { LastSeen } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { pingBytes } from '../facts/replication/replication-history.ts';
+import { pingBytes } from '../lineage/history.ts';
 
 /** Size of a command that a clean stop sends to the replicas. Like the PING every second, it is in the stream but not in the file. */
 const getAckBytes = 37;
-
-/**
- * Whether a primary that restarted from its append-only file still has all its data. Redis stores no replication id in that
- * file, so the primary begins a history without a former one, as if it had lost everything. The file's size shows that it
- * has not: between two looks the file grows by as much as the replicas receive.
- */
-export function appendOnlyFileIsWhole(group: Group, primary: Returned, replica: ServerView): boolean {
-  return (appendOnlySurplus(group, primary, replica) ?? -1) >= 0;
-}
 
 type Group = Pick<GroupFacts, 'status' | 'now'>;
 type Returned = Pick<NodeFacts, 'name' | 'memory' | 'data'>;
 
 /**
  * Bytes in the primary's file beyond the writes that the replica received: negative if its tail is lost, undefined if the two
- * cannot be compared. Only 0 is a proof, since writes after the restart may hide a lost tail.
+ * cannot be compared. Between two probes the file grows by as much as the replicas receive. This proves nothing, since a file
+ * of the expected size may lack data.
  */
 export function appendOnlySurplus(
   { status, now }: Group,

@@ -1,0 +1,102 @@
+import type { NodeObservation, Observation } from '../../../reconcilers/facts/observation.ts';
+import { compare } from '../../../reconcilers/lineage/compare.ts';
+import type { ContentComparison, ContentResult } from '../../../reconcilers/lineage/content.ts';
+import type { Ledger } from '../../../reconcilers/lineage/ledger.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+
+/** A disconnected replica and its primary, whose histories do not show how their data relates. */
+export interface Pair {
+  readonly replica: string;
+  readonly primary: string;
+  readonly replicaRunId: string;
+  readonly primaryRunId: string;
+  /** The replica's replication ID and offset. */
+  readonly position: string;
+}
+
+interface Job {
+  readonly pair: Pair;
+  readonly abort: AbortController;
+  result: ContentResult;
+}
+
+/** Compares the content of such pairs in the background. No pass waits for it. */
+export class ContentWatch {
+  readonly #onResult: () => void;
+  readonly #jobs = new Map<string, Job>();
+
+  constructor(onResult: () => void) {
+    this.#onResult = onResult;
+  }
+
+  /** A result outlasts a probe that one of the two has missed, but is reported only for the pair that it was made for. */
+  take(
+    nodes: ReadonlyMap<string, GroupNode>,
+    seen: Observation,
+    ledger: Ledger,
+  ): Pick<Observation, 'comparisons'> {
+    const comparisons: ContentComparison[] = [];
+    for (const node of seen.nodes) {
+      const pair = pairOf(node, { seen, nodes, ledger });
+      const known = this.#jobs.get(node.name);
+      const isSame = known !== undefined && JSON.stringify(known.pair) === JSON.stringify(pair);
+      // A comparison may have failed because one of the two was away.
+      if (!isSame && (pair !== undefined || known?.result.state !== 'different')) this.#end(node.name);
+      const job = isSame ? known : pair && this.#begin(pair, nodes);
+      if (job !== undefined)
+        comparisons.push({ ...job.result, replica: node.name, primary: job.pair.primary });
+    }
+    return comparisons.length === 0 ? {} : { comparisons };
+  }
+
+  close(): void {
+    for (const replica of [...this.#jobs.keys()]) this.#end(replica);
+  }
+
+  #end(replica: string): void {
+    this.#jobs.get(replica)?.abort.abort();
+    this.#jobs.delete(replica);
+  }
+
+  #begin(pair: Pair, nodes: ReadonlyMap<string, GroupNode>): Job | undefined {
+    const [compareWith, primary] = [nodes.get(pair.replica)?.compareWith, nodes.get(pair.primary)];
+    if (compareWith === undefined || primary === undefined) return undefined;
+    const job: Job = { pair, abort: new AbortController(), result: { state: 'running' } };
+    const { signal } = job.abort;
+    const finish = (result: ContentResult): void => {
+      job.result = result;
+      if (!signal.aborted) this.#onResult();
+    };
+    compareWith(primary, { ...pair, signal }).then(finish, () => finish({ state: 'failed' }));
+    this.#jobs.set(pair.replica, job);
+    return job;
+  }
+}
+
+interface Surroundings {
+  readonly seen: Observation;
+  readonly nodes: ReadonlyMap<string, Pick<GroupNode, 'endpoint'>>;
+  readonly ledger: Ledger;
+}
+
+export function pairOf(
+  { name, redis }: NodeObservation,
+  { seen, nodes, ledger }: Surroundings,
+): Pair | undefined {
+  if (redis.state !== 'answers' || redis.role !== 'replica' || redis.link !== 'down') return undefined;
+  const source = seen.nodes.find((other) => {
+    const endpoint = nodes.get(other.name)?.endpoint;
+    return endpoint?.host === redis.of.host && endpoint.port === redis.of.port;
+  });
+  if (source?.redis.state !== 'answers' || source.redis.role !== 'primary') return undefined;
+  // A new, empty replica has nothing to compare. One that was emptied by its primary has.
+  if (redis.keys === 0 && redis.linkDownSeconds === undefined) return undefined;
+  if (compare(ledger, redis, source.redis).kind !== 'unknown') return undefined;
+  return {
+    replica: name,
+    primary: source.name,
+    replicaRunId: redis.runId,
+    primaryRunId: source.redis.runId,
+    position: `${redis.replicationId}@${redis.offset}`,
+  };
+}

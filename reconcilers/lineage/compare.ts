@@ -1,0 +1,90 @@
+import { type History, pingBytes, type Server } from './history.ts';
+import type { Ledger } from './ledger.ts';
+
+/** How the data of a node relates to that of a reference. `extraBytes`: what only the node has. */
+export type Relation =
+  /** The reference has every write of the node, and perhaps no more. */
+  | { readonly kind: 'behind' }
+  /** The node has every write of the reference, and more. */
+  | { readonly kind: 'contains'; readonly extraBytes: number }
+  /** Each has writes that the other lacks, after a shared past. */
+  | { readonly kind: 'diverged'; readonly extraBytes: number }
+  /** No shared past can be shown. */
+  | { readonly kind: 'unknown' };
+
+/** The writes of one replication ID up to an offset. */
+type Prefix = Pick<History, 'replicationId' | 'offset'>;
+
+/** Compares two data sets by their histories. It is a proof: `unknown` is the answer to everything that it cannot show. */
+export function compare(ledger: Ledger, node: History, reference: History): Relation {
+  const extraBytes = bytesBeyond(ledger, node, reference);
+  if (extraBytes === undefined) return { kind: 'unknown' };
+  if (extraBytes === 0) return { kind: 'behind' };
+  return { kind: bytesBeyond(ledger, reference, node) === 0 ? 'contains' : 'diverged', extraBytes };
+}
+
+/** The bytes that only the node is known to have. */
+export const extraBytesOf = (relation: Relation): number =>
+  'extraBytes' in relation ? relation.extraBytes : 0;
+
+/**
+ * Whether a resync from `source` may destroy data that only `node` has. Every admission and REPLICAOF asks this, and only a
+ * proof answers no: a history that is not ahead, equal content, or no keys to preserve.
+ */
+export function mayLoseData(ledger: Ledger, node: Server, source: Server): boolean {
+  if (node.keys === 0) return false;
+  // The primary of a history always has all of it. A greater offset elsewhere was only read a moment later.
+  if (source.role === 'primary' && node.replicationId === source.replicationId) return false;
+  if (node.hasNoBacklog === true) return true;
+  const relation = compare(ledger, node, source);
+  if (relation.kind === 'behind') return false;
+  // A paused primary may send one more PING between the last check of a handover and its demotion. No write is that short.
+  return node.role === 'primary' || extraBytesOf(relation) !== pingBytes;
+}
+
+function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
+  const held = everythingIn(ledger, reference);
+  for (const { replicationId, offset } of ancestry(ledger, node)) {
+    const end = held.get(replicationId);
+    if (end !== undefined) return node.offset - Math.min(offset, end);
+  }
+  return undefined;
+}
+
+/** The history itself, then its ancestors. Offsets continue through all of them. */
+function ancestry(ledger: Ledger, history: History): Prefix[] {
+  const chain: Prefix[] = [history];
+  let { offset } = history;
+  for (let parent = firstParent(ledger, history); parent !== undefined; ) {
+    const { replicationId } = parent;
+    if (chain.some((known) => known.replicationId === replicationId)) break;
+    offset = Math.min(offset, parent.offset);
+    chain.push({ replicationId, offset });
+    parent = entryOf(ledger, replicationId)?.parent;
+  }
+  return chain;
+}
+
+function firstParent(ledger: Ledger, history: History): Prefix | undefined {
+  const { previousReplicationId: replicationId, previousEndOffset: end } = history;
+  const known = entryOf(ledger, history.replicationId)?.parent;
+  if (replicationId === undefined || end === undefined) return known;
+  const isKnown = known?.replicationId === replicationId && known.offset >= end;
+  return isKnown ? known : { replicationId, offset: end - 1 };
+}
+
+/** By replication ID, the offset up to which the data set has its writes. */
+function everythingIn(ledger: Ledger, history: History): ReadonlyMap<string, number> {
+  const held = new Map<string, number>();
+  const open = ancestry(ledger, history);
+  for (const { replicationId, offset } of open) {
+    if (offset <= (held.get(replicationId) ?? -1)) continue;
+    held.set(replicationId, offset);
+    for (const included of entryOf(ledger, replicationId)?.includes ?? [])
+      if (included.since <= offset) open.push(...ancestry(ledger, included));
+  }
+  return held;
+}
+
+const entryOf = (ledger: Ledger, id: string): Ledger[number] | undefined =>
+  ledger.find(({ replicationId }) => replicationId === id);

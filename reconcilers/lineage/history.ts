@@ -1,0 +1,50 @@
+/**
+ * A position in a replication history: one ID and an offset, and the ID that it continued from up to `previousEndOffset`
+ * (exclusive). Offsets compare only within one ID and its ancestors.
+ * Source: redis.io/docs/latest/operate/oss_and_stack/management/replication ("Replication ID explained").
+ */
+export interface History {
+  readonly replicationId: string;
+  readonly offset: number;
+  readonly previousReplicationId?: string | undefined;
+  readonly previousEndOffset?: number | undefined;
+}
+
+/** What lineage needs to know of a running server. */
+export interface Server extends History {
+  readonly runId: string;
+  readonly role: 'primary' | 'replica';
+  readonly keys: number;
+  readonly link?: 'up' | 'down' | 'syncing';
+  readonly resyncFailed?: boolean;
+  readonly hasNoBacklog?: boolean;
+}
+
+/** The history of a server, without the rest of its view. */
+export const historyOf = ({
+  replicationId,
+  offset,
+  previousReplicationId,
+  previousEndOffset,
+}: History): History => ({
+  replicationId,
+  offset,
+  ...(previousReplicationId === undefined ? {} : { previousReplicationId }),
+  ...(previousEndOffset === undefined ? {} : { previousEndOffset }),
+});
+
+/** A replica keeps its replication ID while it flushes its data for a full resync. */
+export const mayBeFlushed = ({ link, resyncFailed }: Server): boolean =>
+  link === 'syncing' || resyncFailed === true;
+
+/** A PING as a primary writes it into its stream: `*1 $4 PING`, each with its end of line. */
+export const pingBytes = 14;
+
+/**
+ * Whether PINGs alone explain that the offset of a primary that refuses writes has grown from `from` to `to`. It sends at
+ * most one PING a second to its replicas, and PINGs are not data.
+ */
+export function isMovedByPings(from: number, to: number, withinMs: number): boolean {
+  const grown = to - from;
+  return grown <= 0 || (grown % pingBytes === 0 && grown / pingBytes <= Math.ceil(withinMs / 1000) + 1);
+}

@@ -1,0 +1,61 @@
+import { say } from '../facts/advice.ts';
+import { isDrained } from '../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { ledgerOf, othersThan } from '../facts/group-facts.ts';
+import { isMostGone, sightOnRecord } from '../facts/last-seen.ts';
+import type { PrimaryView } from '../facts/observation.ts';
+import { acceptDataOf } from '../facts/operator-command.ts';
+import { isGuarded } from '../facts/replication/resync-guard.ts';
+import { isCurrentOverride } from '../facts/situation.ts';
+import { compare, extraBytesOf } from '../lineage/compare.ts';
+import type { Advice } from '../reasons.ts';
+import { isStale } from './stale-primary.ts';
+
+/** How long (ms) the choice of primary waits for a comparison. After that an estimate chooses, and the comparison goes on. */
+const comparisonWaitMs = 2_000;
+/** How long (s) it waits for a standby that was in sync: if the primary evidently has less than before, or only may have. */
+const standbyWaitSeconds = { evident: 90, possible: 15, none: 0 } as const;
+
+/** Why a primary that has just restarted is not used yet. Both waits count from the first answer of its new process. */
+export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
+  const { status, overrides, now } = group;
+  const { name, primary, memory } = node;
+  if (primary === undefined || memory.run === undefined || status.currentPrimary !== name) return undefined;
+  const { primaryReplicationId: own = primary.replicationId } = status;
+  if (own === primary.replicationId || status.transition !== undefined) return undefined;
+  const answer = overrides.acceptDataOf;
+  if (answer?.node === name && isCurrentOverride(status, answer.epoch)) return undefined;
+  const waitedMs = now - memory.run.since;
+  const others = othersThan(group.nodes, node);
+  // Without the guard, a replica that waits would resync.
+  const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
+  if (compared !== undefined && waitedMs < comparisonWaitMs)
+    return { message: `The controller compares its keys with those of ${compared.name}.` };
+  const away = others.find((other) => isAwaited(group, other));
+  // A replica that has the data takes over, whoever else is away.
+  if (away === undefined || isStale(group, node)) return undefined;
+  const seconds = standbyWaitSeconds[lossAtRestart(group, node, primary)];
+  if (waitedMs >= seconds * 1000) return undefined;
+  return say`No program starts for up to ${String(seconds)} s while ${away.name}, which was in sync, does not answer. To continue with the data of ${name} now, run: ${acceptDataOf(group, name)}`;
+}
+
+const isAwaited = (group: GroupFacts, node: NodeFacts): boolean =>
+  node.data === undefined &&
+  node.recorded?.inSync === true &&
+  node.off === undefined &&
+  !isDrained(group, node);
+
+/** The record may be hours old, so only a probe by this process can show that nothing is missing. */
+function lossAtRestart(
+  group: GroupFacts,
+  { name, memory: { seenBefore } }: NodeFacts,
+  primary: PrimaryView,
+): keyof typeof standbyWaitSeconds {
+  const seen = seenBefore ?? sightOnRecord(group.status, name);
+  if (seen === undefined) return 'possible';
+  const relation = compare(ledgerOf(group), seen, primary);
+  if (extraBytesOf(relation) > 0) return 'evident';
+  if (relation.kind === 'behind') return seenBefore === undefined ? 'possible' : 'none';
+  const isEmptied = isMostGone(seen, primary) || (primary.keys === 0 && seenBefore === undefined);
+  return isEmptied ? 'evident' : 'possible';
+}

@@ -1,0 +1,23 @@
+import { pairOf } from '../../../controller/loop/watches/content-watch.ts';
+import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
+import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import type { ContentComparison } from '../../../reconcilers/lineage/content.ts';
+import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
+import type { SimData } from './sim-redis.ts';
+
+/** The comparisons of a world whose data sets are so small that each is done within the probe. */
+export function comparedContent(
+  world: { get(name: string): { readonly data: SimData } },
+  nodes: ReadonlyMap<string, GroupNode>,
+  seen: Observation,
+): Pick<Observation, 'comparisons'> {
+  const comparisons = seen.nodes.flatMap((node): ContentComparison[] => {
+    const pair = pairOf(node, { seen, nodes, ledger: noLedger });
+    if (pair === undefined) return [];
+    const { replica, primary } = pair;
+    const [own, theirs] = [world.get(replica).data, world.get(primary).data];
+    if (own.log.join() === theirs.log.join()) return [{ replica, primary, state: 'equal' }];
+    return [{ replica, primary, state: 'different', isPrimaryUnchanged: theirs.offset === 0 }];
+  });
+  return comparisons.length === 0 ? {} : { comparisons };
+}
