@@ -1952,7 +1952,7 @@ spec:
                       description: Set when every node uses the new password. Until this time the previous one works too
                       type: string
                 preserved:
-                  description: Preserved snapshots of diverged data, newest first; the last 20
+                  description: Preserved snapshots of diverged data, newest first; at most 50 for each node
                   type: array
                   items:
                     description: A preserved snapshot of diverged data
@@ -1979,6 +1979,9 @@ spec:
                         type: integer
                         format: int64
                         minimum: 0
+                      pruning:
+                        description: The disk is short, so the host deletes this snapshot once it has preserved a new one
+                        type: boolean
                 expiredOverrides:
                   description: Annotations that have had their effect and are ignored from now on
                   type: array

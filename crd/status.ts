@@ -165,6 +165,10 @@ const preservedSchema = z
     path: z.string().describe('Path of the snapshot on its host'),
     bytes: bytes.describe('Size of the preserved snapshot'),
     epoch: epoch.describe('The epoch in which the snapshot was preserved'),
+    pruning: z
+      .boolean()
+      .optional()
+      .describe('The disk is short, so the host deletes this snapshot once it has preserved a new one'),
   })
   .describe('A preserved snapshot of diverged data');
 
@@ -310,7 +314,7 @@ export const statusSchema = z.strictObject({
   preserved: z
     .array(preservedSchema)
     .optional()
-    .describe('Preserved snapshots of diverged data, newest first; the last 20'),
+    .describe('Preserved snapshots of diverged data, newest first; at most 50 for each node'),
   expiredOverrides: z
     .array(z.string().describe('annotation=value'))
     .optional()
@@ -399,4 +403,5 @@ export type Fence = z.infer<typeof fenceSchema>;
 export type FencingProof = (typeof fencingProofs)[number];
 export type FailedAttempt = z.infer<typeof attemptSchema>;
 export type HungUnit = z.infer<typeof hungUnitSchema>;
+export type PreservedSnapshot = z.infer<typeof preservedSchema>;
 export type LastSeen = z.infer<typeof lastSeenSchema>;

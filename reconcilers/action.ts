@@ -24,6 +24,12 @@ export const hostOrders = {
 
 export type HostOrder = keyof typeof hostOrders;
 
+/** The host keeps its newest `keep` snapshots, the new one included, and so deletes those at `paths`. */
+export interface Pruning {
+  readonly keep: number;
+  readonly paths: readonly string[];
+}
+
 /** Writes status before anything irreversible happens: after a crash, the record is all that the next controller knows. */
 interface Recording {
   readonly kind: 'record';
@@ -145,6 +151,8 @@ export type Effect =
       readonly step: 'hold' | 'save' | 'copy';
       /** The data of the node when it was looked at. */
       readonly data: { readonly runId: string; readonly replicationId: string; readonly offset: number };
+      /** Only for `copy`, and only if the disk is short. */
+      readonly prune?: Pruning;
     }
   | {
       readonly kind: 'applyConfig';

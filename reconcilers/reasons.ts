@@ -183,6 +183,7 @@ export const Reason = {
   NodeFenced: 'NodeFenced',
   LossRecounted: 'LossRecounted',
   DataPreserved: 'DataPreserved',
+  SnapshotsDeleted: 'SnapshotsDeleted',
   LeasesLeftBehind: 'LeasesLeftBehind',
   StoppedByWatch: 'StoppedByWatch',
   // Services that clients in the cluster follow

@@ -1,6 +1,6 @@
-import { posix } from 'node:path';
 import { didYouMean } from '../../crd/nearest-name.ts';
 import type { Status } from '../../crd/status.ts';
+import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../reconcilers/report/quantities.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -31,8 +31,6 @@ type Preserved = NonNullable<Status['preserved']>[number];
 
 /** Assumed ratio of memory to file size, where no manifest has the figure. */
 const expansion = 5;
-
-export const keptId = ({ node, path }: Preserved): string => `${node}/${posix.basename(path, '.rdb')}`;
 
 /** The group's backups; none if no store is configured. */
 export async function knownBackups(

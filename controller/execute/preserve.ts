@@ -5,14 +5,11 @@ import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import { isStill } from '../../reconcilers/plan/preserve.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import type { HostPort } from '../ports/host.ts';
+import { type HostPort, keepAll } from '../ports/host.ts';
 import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import { refused } from './outcomes.ts';
 
 type Preserve = EffectOf<'preserve'>;
-
-/** A host keeps copies of this many histories, the newest ones. */
-const keptHistories = 3;
 
 /** An action is carried out at most this long (ms) after the look that it is based on. */
 export const lookAgeMs = 5_000;
@@ -30,7 +27,7 @@ export async function preserve(node: GroupNode, action: Preserve, epoch: number)
   const position = await closeToWrites(node);
   if (position.kind !== 'done') return position;
   const { offset } = position.value;
-  if (action.step === 'copy') return copy({ node, host, at: position.value }, action.data, epoch);
+  if (action.step === 'copy') return copy({ node, host, at: position.value }, action, epoch);
   const begun: Outcome = action.step === 'save' ? await redis.startSave() : { kind: 'done' };
   return begun.kind === 'done' ? { kind: 'done', detail: { offset } } : begun;
 }
@@ -49,7 +46,7 @@ async function closeToWrites({ redis }: GroupNode): Promise<Reply<ReplicationPos
 
 async function copy(
   { node, host, at }: { node: GroupNode; host: HostPort; at: ReplicationPosition },
-  data: Preserve['data'],
+  { data, prune }: Preserve,
   epoch: number,
 ): Promise<Outcome> {
   const { replicationId, offset } = at;
@@ -62,7 +59,7 @@ async function copy(
     epoch,
     replicationId,
     offset,
-    keep: keptHistories,
+    keep: prune?.keep ?? keepAll,
   });
   if (copied.kind !== 'done') return copied;
   return {

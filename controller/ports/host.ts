@@ -41,9 +41,15 @@ export interface CopyOrder {
   /** The replication history of the file's data, and its offset there. The host records both beside the copy. */
   readonly replicationId: string;
   readonly offset: number;
-  /** The host keeps one copy, the newest, of each of the newest `keep` histories. */
+  /**
+   * The host deletes the snapshots that the new one contains: those of its replication ID up to its offset. Of the rest it
+   * keeps the newest `keep`, the new one included.
+   */
   readonly keep: number;
 }
+
+/** A `keep` that deletes nothing. Released node scripts require a number. */
+export const keepAll = 1_000_000;
 
 export interface CopiedFile {
   readonly path: string;

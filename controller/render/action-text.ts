@@ -78,14 +78,14 @@ export function actionText(action: Action): string {
   }
 }
 
-function preserveText({ node, step }: Extract<Action, { kind: 'preserve' }>): string {
+function preserveText({ node, step, prune }: Extract<Action, { kind: 'preserve' }>): string {
   switch (step) {
     case 'hold':
       return `Keep writes on ${node} paused while its data is copied.`;
     case 'save':
       return `Pause writes on ${node} and save its data, so that a copy can be kept.`;
     case 'copy':
-      return `Keep a copy of ${node}'s saved data on its host.`;
+      return `Keep a copy of ${node}'s saved data on its host.${prune === undefined ? '' : ` The disk is short, so delete ${prune.paths.join(', ')}.`}`;
   }
 }
 

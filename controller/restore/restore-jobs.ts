@@ -1,9 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto';
+import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { jobKey } from '../../reconcilers/facts/replication/restoring.ts';
 import { formatBytes } from '../../reconcilers/report/quantities.ts';
 import { noteRestored } from '../backup/backups.ts';
 import { oneChunk, watched } from '../backup/chunks.ts';
-import { findCopy, keptId } from '../backup/find-copy.ts';
+import { findCopy } from '../backup/find-copy.ts';
 import { inStore } from '../backup/in-store.ts';
 import { whyNotLoadable } from '../backup/loadable.ts';
 import { isRestorable } from '../backup/manifest.ts';

@@ -46,8 +46,8 @@ await_copy() { # TRIES
 # The index of the copies, the newest first; "-" stands for a value that was unknown when the copy was made.
 # BYTES EPOCH HISTORY OFFSET TIME NAME
 index_copies() { # KEEP BYTES EPOCH HISTORY OFFSET TIME NAME: the last is new; $folder/surplus: what it replaces
-  local most seen n entry epoch old
-  most=$1 seen=" $4 " n=1
+  local most history offset n entry epoch old
+  most=$1 history=$4 offset=$5 n=1
   shift
   printf '%s\n' "$*" >"$folder/index.new"
   : >"$folder/surplus"
@@ -58,9 +58,12 @@ index_copies() { # KEEP BYTES EPOCH HISTORY OFFSET TIME NAME: the last is new; $
       entry="$(stat -c %s "$folder/$old") ${epoch%%[!0-9]*} - 0 - $old"
     }
     set -- $entry
-    case $seen in *" $3 "*) [ "$3" = - ] || { echo "$old" >>"$folder/surplus"; continue; } ;; esac
-    [ $n -lt "$most" ] || { echo "$old" >>"$folder/surplus"; continue; }
-    n=$((n + 1)) seen="$seen$3 "
+    # The new snapshot contains those of its replication ID up to its offset.
+    if [ $n -ge "$most" ] || { [ "$3" != - ] && [ "$3" = "$history" ] && [ "$4" -le "$offset" ]; }; then
+      echo "$old" >>"$folder/surplus"
+      continue
+    fi
+    n=$((n + 1))
     printf '%s\n' "$entry" >>"$folder/index.new"
   done
   durable "$folder/index.new" && mv "$folder/index.new" "$folder/index"
@@ -108,16 +111,31 @@ copy_aside() { # EPOCH KEEP PATH HISTORY OFFSET
   printf 'copy %s %s\n' "$size" "${target#"$root"}"
 }
 
+list_copy() { # BYTES EPOCH HISTORY OFFSET TIME NAME: adds it to $copies, and fails if the file is gone
+  [ $# = 6 ] && [ -e "$folder/$6" ] && copies="${copies}copy $1 $2 $3 $4 $5 ${folder#"$root"}/$6$newline"
+}
+# A probe lists the 40 newest snapshots and the 10 oldest, and counts those in between, so its cost is bounded.
+list_index() { # reads the index from stdin
+  local n entry oldest
+  n=0
+  while [ $n -lt 40 ]; do
+    read -r entry || return 0
+    ! list_copy $entry || n=$((n + 1))
+  done
+  oldest=$(grep -n '' | tail -n 10)
+  n=${oldest%%:*}
+  [ "${n:-1}" = 1 ] || copies="${copies}unlisted-copies $((n - 1))$newline"
+  while read -r entry; do list_copy ${entry#*:}; done <<END
+$oldest
+END
+}
 list_copies() { # $copies: lines for a look
-  local folder size epoch history offset time name copying
+  local folder copying
   copies=''
   folder=$lib/preserved
   if [ -r "$folder/index" ]; then
     copies="copies$newline"
-    while read -r size epoch history offset time name; do
-      [ ! -e "$folder/$name" ] ||
-        copies="${copies}copy $size $epoch $history $offset $time ${folder#"$root"}/$name$newline"
-    done <"$folder/index"
+    list_index <"$folder/index"
   fi
   copy_state
   case $copying in

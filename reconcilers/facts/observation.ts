@@ -220,6 +220,8 @@ export type HostView =
       readonly freeDiskBytes?: number;
       /** The copies on its disk, the newest first; undefined: it keeps no index of them (yet). */
       readonly copies?: readonly HostCopy[];
+      /** How many more there are: of many snapshots, `copies` has only the newest and the oldest. */
+      readonly unlistedCopies?: number;
       /** The copy that is being made there, or why the last one failed. */
       readonly copying?: { readonly state: 'running' | 'failed'; readonly message?: string };
       /** The dead-man watch of the node; undefined when this kind of host has none. */

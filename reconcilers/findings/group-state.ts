@@ -44,7 +44,7 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
         reason: Reason.DataPreserved,
         severity: isReported ? 'info' : 'warning',
         subject: node,
-        ...say`${node} had data that the primary may lack. It is in the preserved snapshot ${path} there; delete that file once you no longer need it. A node keeps only its newest ones. To find its ID for diff and restore, run: ${understudy(group, 'backups')}`,
+        ...say`${node} had data that the primary may lack. It is in the preserved snapshot ${path} there; delete that file once you no longer need it. To find its ID for diff and restore, run: ${understudy(group, 'backups')}`,
       };
     });
 }

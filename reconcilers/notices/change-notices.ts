@@ -6,6 +6,7 @@ import { shellWord } from '../facts/shell-word.ts';
 import type { Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { lossTexts } from '../report/change-lines.ts';
+import { prunedSnapshots } from '../report/pruned-snapshots.ts';
 import { formatSeconds, formatTime } from '../report/quantities.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
@@ -35,6 +36,7 @@ export function changeNotices(before: Status, after: Status, target: Target): re
     ...drilled(before, after, target),
     ...rolloutNotices(before, after, target),
     ...recounted(before, after),
+    ...pruned(before, after),
     ...restarted(before, after),
     ...exited(before, after),
     ...rolledBack(before, after, target),
@@ -167,6 +169,15 @@ function recounted({ lastTransition: known }: Status, { lastTransition: last }: 
   const text = `${from} is back, so they could be counted. ${sentence(texts)}`;
   return [{ ...common, severity: isLost ? 'warning' : 'info', title, text }];
 }
+
+const pruned = (before: Status, after: Status): readonly News[] =>
+  prunedSnapshots(before, after).map(({ node, message }) => ({
+    kind: 'ActionNeeded',
+    subject: `snapshots-deleted-${node}`,
+    severity: 'warning',
+    title: `Preserved snapshots were deleted on ${node}`,
+    text: `${message} Free space there, or the next snapshot deletes more.`,
+  }));
 
 /** A program that hung and works again after a restart: it may hang again, and stood still until now. */
 function restarted({ hungUnits: known = [] }: Status, { hungUnits = [] }: Status): readonly News[] {

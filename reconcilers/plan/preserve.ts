@@ -13,6 +13,7 @@ import { hostTrouble } from '../facts/why-silent.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
+import { mostCompressed, pruningFor } from './snapshot-retention.ts';
 
 type Preserve = EffectOf<'preserve'>;
 
@@ -44,7 +45,9 @@ export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): 
   if (step === undefined) return { finding, retryInMs: lookAgainInMs(group.now, under) };
   // Extending the pause of writes does not change which data is being copied.
   const { runId, replicationId, offset } = step === 'hold' ? (under ?? view) : view;
-  return { finding, action: { kind: 'preserve', node: name, step, data: { runId, replicationId, offset } } };
+  const action: Preserve = { kind: 'preserve', node: name, step, data: { runId, replicationId, offset } };
+  const prune = step === 'copy' ? pruningFor({ name, host, view }, group.status) : undefined;
+  return { finding, action: prune === undefined ? action : { ...action, prune } };
 }
 
 /** The copy in progress, if it is of the data that the node has now. */
@@ -105,9 +108,6 @@ function whyNoCopy(
     ? undefined
     : `copying it aside failed: ${under.message}`;
 }
-
-/** A snapshot may be much smaller than the data is in memory, but hardly ever by more than this. */
-const mostCompressed = 10;
 
 function lacksRoom(host: HostView, { usedMemoryBytes }: ServerView): boolean {
   if (host.state !== 'answers' || host.freeDiskBytes === undefined) return false;

@@ -5,6 +5,7 @@ import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { watchStopText } from '../transition/watch-stops.ts';
+import { prunedSnapshots } from './pruned-snapshots.ts';
 
 /** One thing that an operator wants to read in `kubectl describe fg`. */
 export interface GroupEvent {
@@ -36,6 +37,7 @@ export function eventsOf(before: Status, after: Status): readonly GroupEvent[] {
     ...recounts(before, after),
     ...watchStops(before, after),
     ...copies(before, after),
+    ...prunedSnapshots(before, after).map(({ message }) => warning(Reason.SnapshotsDeleted, message)),
     ...changed.filter(({ type, reason }) => type === 'Normal' && !echoed.includes(reason)),
   ];
 }
@@ -160,8 +162,10 @@ const watchStops = (before: Status, after: Status): GroupEvent[] =>
 
 function copies(before: Status, { preserved = [], lastTransition }: Status): GroupEvent[] {
   const known = new Set((before.preserved ?? []).map(({ node, path: at }) => `${node}:${at}`));
-  return preserved.flatMap(({ node, path: at, bytes }) => {
+  return preserved.flatMap(({ node, path: at, bytes }, index) => {
     const place = `${node}:${at}`;
+    // An old snapshot is listed again when its host has fewer.
+    if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
     // The event of its change of primary has already reported this copy.
     if (known.has(place) || lastTransition?.preserved === place) return [];
     return [

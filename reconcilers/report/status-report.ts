@@ -14,6 +14,7 @@ import { demotionsUnderWay, stoppedRedis } from '../plan/pending-work.ts';
 import type { Plan } from '../plan/plan.ts';
 import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
+import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchStops } from '../transition/watch-stops.ts';
@@ -52,7 +53,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
   const demoting = demotionsUnderWay(group, plan.actions);
   const stopped = stoppedRedis(group, plan.actions);
   const unsaved = unsavedNodes(group, plan.actions);
-  const preserved = preservedCopies(group);
+  const preserved = withPruningMarks(preservedCopies(group), plan.actions);
   const known = { ...status, conditions, expiredOverrides: before };
   const isAtWork = mayNeedAnswer(group, plan);
   const expired = expiredOverrides(asked, group.nodes, known, { asksForData, isAtWork });

@@ -8,6 +8,7 @@ import { inspect } from 'node:util';
 import { installNode } from '../../controller/hosts/ssh/node-installation.ts';
 import { NodeScript } from '../../controller/hosts/ssh/node-script.ts';
 import type { SshHost } from '../../controller/hosts/ssh/ssh-host.ts';
+import { keepAll } from '../../controller/ports/host.ts';
 import { Secret } from '../../controller/ports/secret.ts';
 import type { HostView } from '../../reconcilers/facts/observation.ts';
 import { hostAt } from '../controller/hosts/ssh/ssh-stage.ts';
@@ -110,6 +111,28 @@ for (const release of releases)
               async () => (await observe(host)).copies?.find(({ epoch }) => epoch === 5) ?? false,
             );
       assert.equal(await machine.stage.get(`root${path}`), 'newer data');
+    });
+
+    test('keeps more than three snapshots, and deletes the oldest when it is told to keep fewer', async (context) => {
+      await using machine = await Machine.create();
+      machine.unpack(archive);
+      const host = await connect(context, machine);
+      const path = '/var/lib/redis/dump.rdb';
+      await machine.stage.put(`root${path}`, 'newer data');
+      const folder = join(machine.stage.root, 'var/lib/understudy', installation.group, 'preserved');
+      const epochsAfter = async (epoch: number, keep: number): Promise<number[]> => {
+        const copy = await host.copyAside({ path, epoch, replicationId: `id${epoch}`, offset: 20, keep });
+        assert.ok(copy.kind === 'done', inspect(copy));
+        await until('the end of the copy', async () => (await observe(host)).copying === undefined);
+        const names = await readdir(folder);
+        return names
+          .flatMap((name) => /epoch(\d)/.exec(name)?.[1] ?? [])
+          .map(Number)
+          .sort();
+      };
+      for (const epoch of [5, 6]) await epochsAfter(epoch, keepAll);
+      assert.deepEqual(await epochsAfter(7, keepAll), [4, 5, 6, 7]);
+      assert.deepEqual(await epochsAfter(8, 3), [6, 7, 8]);
     });
 
     test('keeps its files, epoch, running program and snapshot when node install upgrades it', async (context) => {

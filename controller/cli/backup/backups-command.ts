@@ -1,8 +1,9 @@
 import Table from 'cli-table3';
 import type { Status } from '../../../crd/status.ts';
+import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../../reconcilers/report/quantities.ts';
 import { withGroup } from '../../access/open-group.ts';
-import { keptId, knownBackups } from '../../backup/find-copy.ts';
+import { knownBackups } from '../../backup/find-copy.ts';
 import type { Backup } from '../../backup/manifest.ts';
 import { isGood, isRestorable } from '../../backup/manifest.ts';
 import { storeCommand } from '../../backup/store-command.ts';

@@ -3,7 +3,7 @@ import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } f
 import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HostCopy, HostView } from '../../../reconcilers/facts/observation.ts';
-import { copyOfLine } from '../../ports/copy-index.ts';
+import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import type { CopiedFile, CopyOrder } from '../../ports/host.ts';
 import { HostFault, wordsOf } from './host-fault.ts';
 
@@ -39,10 +39,12 @@ export class KeptCopies {
     return Promise.race([running, late]);
   }
 
-  view(folder: string): Pick<Extract<HostView, { state: 'answers' }>, 'copies' | 'copying'> {
-    const copies = indexed(folder)?.filter(({ path }) => existsSync(path));
+  view(
+    folder: string,
+  ): Pick<Extract<HostView, { state: 'answers' }>, 'copies' | 'unlistedCopies' | 'copying'> {
+    const index = indexed(folder);
     return {
-      ...(copies === undefined ? {} : { copies }),
+      ...(index === undefined ? {} : listedCopies(index, ({ path }) => existsSync(path))),
       ...(this.#running === undefined ? {} : { copying: { state: 'running' } }),
       ...(this.#failure === undefined ? {} : { copying: { state: 'failed', message: this.#failure } }),
     };
@@ -67,7 +69,7 @@ async function copyInto(folder: string, order: CopyOrder): Promise<CopiedFile> {
     await copyWhole(source, partial);
     const bytes = await flushed(partial);
     const made = { path, bytes, epoch, replicationId, offset, time };
-    const { kept, surplus } = divide([made, ...(await copiesIn(folder))], keep);
+    const { kept, surplus } = divide(made, await copiesIn(folder), keep);
     // The index comes first: a look ignores entries whose file does not exist yet.
     await writeIndex(folder, kept);
     await rename(partial, path);
@@ -123,16 +125,14 @@ async function copiesIn(folder: string): Promise<HostCopy[]> {
 
 const sizeOf = async (path: string): Promise<number> => (await stat(path)).size;
 
-/** Keeps the newest copy of each history, for the newest `keep` histories. */
-function divide(copies: readonly HostCopy[], keep: number): { kept: HostCopy[]; surplus: HostCopy[] } {
-  const kept: HostCopy[] = [];
-  for (const copy of copies) {
-    const isOlder = kept.some(
-      ({ replicationId }) => replicationId !== undefined && replicationId === copy.replicationId,
-    );
-    if (!isOlder && kept.length < Math.max(keep, 1)) kept.push(copy);
-  }
-  return { kept, surplus: copies.filter((copy) => !kept.includes(copy)) };
+function divide(
+  made: HostCopy,
+  older: readonly HostCopy[],
+  keep: number,
+): { kept: HostCopy[]; surplus: HostCopy[] } {
+  const others = older.filter((old) => old.replicationId !== made.replicationId || old.offset > made.offset);
+  const kept = [made, ...others].slice(0, Math.max(keep, 1));
+  return { kept, surplus: older.filter((old) => !kept.includes(old)) };
 }
 
 async function writeIndex(folder: string, copies: readonly HostCopy[]): Promise<void> {

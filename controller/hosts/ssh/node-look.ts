@@ -1,5 +1,5 @@
 import type { HostCopy, LeaseView, UnitView } from '../../../reconcilers/facts/observation.ts';
-import { copyOfLine } from '../../ports/copy-index.ts';
+import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import { remoteText } from './remote-text.ts';
 import { unitView } from './unit-show.ts';
 
@@ -11,6 +11,7 @@ export interface NodeLook {
   readonly epoch: number;
   readonly freeDiskBytes?: number;
   readonly copies?: readonly HostCopy[];
+  readonly unlistedCopies?: number;
   readonly copying?: { readonly state: 'running' | 'failed'; readonly message?: string };
   /** undefined: the host does not know it. */
   readonly redisUnit?: UnitView;
@@ -99,13 +100,16 @@ const withCpu = (unit: UnitView, cpu: number | undefined): UnitView =>
 function copiesOf(
   lines: readonly string[],
   facts: ReadonlyMap<string, string>,
-): Pick<NodeLook, 'copies' | 'copying'> {
+): Pick<NodeLook, 'copies' | 'unlistedCopies' | 'copying'> {
   const copies = lines.flatMap((line) =>
     line.startsWith('copy ') ? (copyOfLine(line.slice('copy '.length)) ?? []) : [],
   );
   const [state, ...why] = (facts.get('copying') ?? '').split(' ');
+  const unlistedCopies = number(facts.get('unlisted-copies'), /^\d+$/);
   return {
-    ...(facts.has('copies') ? { copies } : {}),
+    // An older script lists every snapshot.
+    ...(facts.has('copies') ? listedCopies(copies) : {}),
+    ...(unlistedCopies === undefined ? {} : { unlistedCopies }),
     ...(state === 'running' ? { copying: { state } } : {}),
     ...(state === 'failed' ? { copying: { state, message: remoteText(why.join(' ')) } } : {}),
   };

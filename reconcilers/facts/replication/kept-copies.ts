@@ -1,5 +1,5 @@
-import type { Status } from '../../../crd/status.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
+import type { PreservedSnapshot } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView } from '../observation.ts';
 import { epochOf } from '../situation.ts';
@@ -40,12 +40,16 @@ export function isWithin(
   { replicationId, offset, at }: Pick<KeptCopy, 'replicationId' | 'offset' | 'at'>,
 ): boolean {
   const closed = closedData(nodes, view);
-  if (closed === undefined)
-    return view.role === 'replica' && replicationId === view.replicationId && view.offset <= offset;
+  if (closed === undefined) return isReplicaWithin(view, { replicationId, offset });
   if (replicationId === undefined || !closed.ids.includes(replicationId)) return false;
   // A copy from before it refused writes lacks more than the PINGs of that moment.
   return isMovedByPings(offset, closed.offset, closingMs) && isMovedByPings(offset, view.offset, now - at);
 }
+
+const isReplicaWithin = (
+  view: ServerView,
+  { replicationId, offset }: { readonly replicationId?: string | undefined; readonly offset: number },
+): boolean => view.role === 'replica' && replicationId === view.replicationId && view.offset <= offset;
 
 /** So long (ms) after its data was saved a primary may first be seen to refuse writes. */
 const closingMs = 5_000;
@@ -62,27 +66,79 @@ function closedData(nodes: readonly NodeFacts[], { replicationId }: ServerView):
 /** The copy, on whatever node, that has everything that this server holds. */
 export function copyHolding(look: Look & Pick<GroupFacts, 'status'>, view: ServerView): KeptCopy | undefined {
   const epoch = epochOf(look.status);
-  return look.nodes.flatMap((node) => copiesAt(node, epoch)).find((copy) => isWithin(look, view, copy));
+  // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
+  return look.nodes
+    .flatMap((node) => copiesAt(node, epoch))
+    .find((copy) => isReplicaWithin(view, copy) || isWithin(look, view, copy));
 }
 
-const mostCopies = 20;
+/**
+ * A probe lists this many of a host's newest and oldest snapshots, and counts those in between. The oldest are the ones
+ * that a short disk costs. deploy/node/snapshots.sh has the same numbers.
+ */
+export const newestListed = 40;
+export const oldestListed = 10;
 
-/** Every copy of diverged data, the newest first, so that nobody has to search a disk for it. */
+type Place = Pick<PreservedSnapshot, 'node' | 'path'>;
+
+/** The name by which commands refer to a snapshot. */
+export const keptId = ({ node, path }: Place): string =>
+  `${node}/${path.slice(path.lastIndexOf('/') + 1).replace(/\.rdb$/, '')}`;
+
+export const isSameSnapshot = (one: Place, other: Place): boolean =>
+  one.node === other.node && one.path === other.path;
+
+/** The preserved snapshots of all nodes, newest first. Those of an unreachable host stay as they were recorded. */
 export function preservedCopies({
   nodes,
   status,
-}: Pick<GroupFacts, 'nodes' | 'status'>): NonNullable<Status['preserved']> {
-  const known = (status.preserved ?? []).filter((copy) => !isGone(nodes, copy));
-  const found = nodes.flatMap((node) =>
-    copiesAt(node, epochOf(status))
-      .filter(({ path }) => !known.some((copy) => copy.node === node.name && copy.path === path))
-      .map(({ node: name, path, bytes, epoch }) => ({ node: name, path, bytes, epoch })),
+}: Pick<GroupFacts, 'nodes' | 'status'>): PreservedSnapshot[] {
+  return nodes.reduceRight(
+    (known, node) => withSnapshotsOf(node, known, epochOf(status)),
+    status.preserved ?? [],
   );
-  return [...found, ...known].slice(0, mostCopies);
 }
 
-/** A newer copy of the same history took its place, or somebody removed it. */
-function isGone(nodes: readonly NodeFacts[], { node, path }: { node: string; path: string }): boolean {
-  const host = nodes.find(({ name }) => name === node)?.host;
-  return host?.state === 'answers' && host.copies?.every((copy) => copy.path !== path) === true;
+function withSnapshotsOf(
+  node: NodeFacts,
+  known: readonly PreservedSnapshot[],
+  now: number,
+): PreservedSnapshot[] {
+  const { name, host } = node;
+  const found = copiesAt(node, now).map(({ path, bytes, epoch }) => ({ node: name, path, bytes, epoch }));
+  const all = merged(known, found);
+  const own = all.filter((snapshot) => snapshot.node === name);
+  // Without an index, a finished copy is the only sign that the host has pruned.
+  const left =
+    host.state === 'answers' && host.copies !== undefined
+      ? own.filter((snapshot) => found.some(({ path }) => path === snapshot.path))
+      : own
+          .filter(({ pruning }) => pruning !== true || all.length === known.length)
+          .slice(0, newestListed + oldestListed);
+  return all
+    .filter((snapshot) => snapshot.node !== name || left.includes(snapshot))
+    .map((snapshot) => (snapshot.node === name && !mayPrune(node) ? unmarked(snapshot) : snapshot));
+}
+
+/** Whether a copy that was planned for this node may still finish. */
+function mayPrune({ host, memory }: NodeFacts): boolean {
+  if (host.state !== 'answers' || host.copies === undefined) return true;
+  return host.copying === undefined ? memory.preserving !== undefined : host.copying.state === 'running';
+}
+
+const unmarked = ({ pruning: _planned, ...snapshot }: PreservedSnapshot): PreservedSnapshot => snapshot;
+
+/** A snapshot that status lacks goes behind the next newer one of its host, or first if there is none. */
+function merged(
+  known: readonly PreservedSnapshot[],
+  found: readonly PreservedSnapshot[],
+): PreservedSnapshot[] {
+  const all = [...known];
+  let newer = -1;
+  for (const snapshot of found) {
+    const at = all.findIndex((other) => isSameSnapshot(other, snapshot));
+    newer = at < 0 ? newer + 1 : at;
+    if (at < 0) all.splice(newer, 0, snapshot);
+  }
+  return all;
 }

@@ -34,7 +34,6 @@ export const excuses = {
   'unguarded-resync': { subject: 'data loss', simulator: 1 },
   'unseen-promotion-resync': { subject: 'data loss', simulator: 0.1 },
   'resync-after-status-loss': { subject: 'data loss', simulator: 0.1 },
-  'snapshot-expired': { subject: 'data loss', simulator: 5 },
   'setting-changed-mid-switchover': { subject: 'data loss', simulator: 0.1 },
   'unobserved-lag': { subject: 'data loss', simulator: 0.5 },
   'slow-link': { subject: 'data loss', simulator: 0.1 },

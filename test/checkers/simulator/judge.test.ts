@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { plainUnit } from '../../support/world/plain-unit.ts';
+import { emptyData } from './history.ts';
 import { judgedStage } from './judged-stage.ts';
 
 /** a hands over to b, and takes writes as a replica, too: somebody has set that so long (ms) after the last look. */
@@ -62,6 +63,19 @@ function ruleBrokenByStranger(afterLook: number): string | undefined {
 test('a replica outside the spec that comes to a primary which is cut off already is nobody’s fault (seed 40181)', () => {
   assert.equal(ruleBrokenByStranger(10_000), undefined);
   assert.equal(ruleBrokenByStranger(-10_000), 'overlap');
+});
+
+test('a host that is told to keep too few snapshots fails the run when it deletes an only copy', () => {
+  const ruleBroken = (keep: number): string | undefined => {
+    const { judge } = judgedStage({ names: ['a', 'b'] });
+    for (const replicationId of ['one', 'two']) {
+      const data = { ...emptyData(replicationId), offset: 500 };
+      judge.preserved('b', data, { path: '/dump.rdb', epoch: 1, replicationId, offset: 500, keep });
+    }
+    return judge.violation?.rule;
+  };
+  assert.equal(ruleBroken(2), undefined);
+  assert.equal(ruleBroken(1), 'S3');
 });
 
 test('an action in backoff fails the run, although the controller is quiet in between', () => {

@@ -1,3 +1,4 @@
+import type { CopyOrder } from '../../../controller/ports/host.ts';
 import type { Status } from '../../../crd/status.ts';
 import { answersClients, mayShare } from '../../support/world/held-address.ts';
 import { Ledger } from '../excuses/ledger.ts';
@@ -227,8 +228,8 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     this.#note(`${server.name} took ${source}'s data: ${lost} bytes of its own are gone`);
   }
 
-  preserved(node: string, data: Data): void {
-    this.#overwrites.preserved(node, data);
+  preserved(node: string, data: Data, order: CopyOrder): void {
+    this.#overwrites.preserved(node, data, order);
     this.tally.copies += 1;
     this.#note(`${node}: its data is copied aside`);
   }

@@ -1,3 +1,4 @@
+import type { CopyOrder } from '../../../controller/ports/host.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
 import { commonEnd, type Data, positionOf } from './history.ts';
@@ -91,9 +92,8 @@ export class Overwrites {
         unseenPromotions.add(server.data.segment.id);
   }
 
-  preserved(node: string, data: Data): void {
-    const deleted = this.#snapshots.add(node, data);
-    if (deleted !== undefined)
+  preserved(node: string, data: Data, order: CopyOrder): void {
+    for (const deleted of this.#snapshots.add(node, data, order))
       this.#checkDeleted(deleted, this.#heldByOthers(), `${node} deletes a snapshot`);
   }
 
@@ -102,7 +102,7 @@ export class Overwrites {
     const bytes = this.#unkept(data, held, this.#snapshots.onDisk);
     if (bytes === 0) return;
     const words = `${event}, and no snapshot has ${bytes} preserved bytes any more`;
-    this.#bench.breach({ rule: 'S3', words, excuse: 'snapshot-expired', incident: data.segment.id });
+    this.#bench.breach({ rule: 'S3', words, excuse: undefined });
   }
 
   #heldByOthers(server?: Server): Data[] {

@@ -19,7 +19,7 @@ export interface MachineWatcher {
   /** A node's Redis is about to be stopped, or its machine to be switched off. */
   ending(node: string, by: string): void;
   /** A copy of a node's data set was made. */
-  preserved(node: string, data: Data): void;
+  preserved(node: string, data: Data, order: CopyOrder): void;
   froze(by: string, thawsAt: number): void;
   began(by: string): void;
   died(by: string): void;
@@ -203,10 +203,11 @@ export class SimHostPort extends HostDouble {
     });
   }
 
-  override async copyAside({ path, epoch }: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+  override async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+    const { path, epoch } = order;
     const { watcher, network, nextCopy } = this.#terms;
     const outcome = await this.#order('copy', epoch, ({ name }) => {
-      watcher.preserved(name, network.stage.server(name).snapshot);
+      watcher.preserved(name, network.stage.server(name).snapshot, order);
       return done;
     });
     if (outcome.kind !== 'done') return outcome;

@@ -397,6 +397,21 @@ function preserving(suite: Suite): void {
     assert.deepEqual(listed, [copies[3], copies[0]]);
   });
 
+  suite('a snapshot stays beside a newer one of its replication ID that has a lower offset', async (stage) => {
+    const host = stage.host();
+    const copies: string[] = [];
+    for (const [replicationId, offset] of [
+      ['a1', 100],
+      ['a1', 20],
+      ['b2', 500],
+    ] as const) {
+      const path = await stage.write(`${replicationId}@${offset}`);
+      copies.push((await kept(host, orderFor(path, { replicationId, offset, keep: 9 }))).path);
+    }
+    const left = await Promise.all(copies.map((copy) => stage.read(copy)));
+    assert.deepEqual(left, ['a1@100', 'a1@20', 'b2@500']);
+  });
+
   suite('of several histories the newest copies stay', async (stage) => {
     const host = stage.host();
     const copies: string[] = [];

@@ -142,6 +142,20 @@ onShells('copy', (stage) => {
     assert.deepEqual(await copies(), [made[0], made[3]].toSorted());
   });
 
+  it('is listed among the 40 newest or the 10 oldest, and otherwise only counted', async () => {
+    const epochs = Array.from({ length: 70 }, (_, at) => 70 - at);
+    const nameOf = (epoch: number) => `20260101T000000Z-epoch${epoch}.rdb`;
+    for (const epoch of epochs.slice(1)) await stage().put(`${folder}/${nameOf(epoch)}`, 'data');
+    const lines = epochs.map((epoch) => `4 ${epoch} id${epoch} 0 2026-01-01T00:00:00Z ${nameOf(epoch)}\n`);
+    await stage().put(`${folder}/index`, lines.join(''));
+    const seen = await look(stage());
+    assert.deepEqual(
+      [...seen.matchAll(/^copy 4 (\d+) /gm)].map(([, epoch]) => Number(epoch)),
+      [...epochs.slice(1, 41), ...epochs.slice(-10)],
+    );
+    assert.match(seen, /^unlisted-copies 19$/m);
+  });
+
   const skip = process.getuid?.() !== 0 && 'only root can give files away';
   it('is made of nothing that the owner of the data folder does not own', { skip }, async () => {
     await stage().put('root/etc/secret', 'of root');

@@ -156,7 +156,9 @@ export class FakeHost extends HostDouble {
       this.#machine.copied += 1;
       files.set(copy, content);
       const made = { path: copy, bytes: Buffer.byteLength(content), epoch, replicationId, offset };
-      const others = this.#machine.copies.filter((old) => old.replicationId !== replicationId);
+      const others = this.#machine.copies.filter(
+        (old) => old.replicationId !== replicationId || old.offset > offset,
+      );
       const kept = [made, ...others].slice(0, keep);
       for (const old of this.#machine.copies) if (!kept.includes(old)) files.delete(old.path);
       this.#machine.copies = kept;

@@ -470,7 +470,10 @@ class SimHostPort extends HostDouble {
     host.copying = undefined;
     host.copies = [
       copying.copy,
-      ...host.copies.filter(({ replicationId }) => replicationId !== copying.copy.replicationId),
+      ...host.copies.filter(
+        ({ replicationId, offset }) =>
+          replicationId !== copying.copy.replicationId || offset > copying.copy.offset,
+      ),
     ];
     this.preserved.push(copying.log);
   }

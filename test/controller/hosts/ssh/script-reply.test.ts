@@ -51,6 +51,17 @@ const facts = [`boot ${bootId}`, 'uptime 12.34', 'epoch 7', 'disk 99', 'lease ca
 const names = ['redis.service', 'bot.service'];
 const units = names.flatMap((name, index) => [`unit ${index}`, ...shown(name)]);
 
+test('a probe reports at most 50 snapshots and counts the rest, whether or not the script has done so', () => {
+  const seen = (count: number, ...more: string[]) => {
+    const lines = Array.from({ length: count }, (_, at) => `copy 9 ${count - at} id 0 - /kept/${at}.rdb`);
+    const look = nodeLook([...facts, 'copies', ...lines, ...more, ...units], names);
+    return [look?.copies?.length, look?.copies?.at(-1)?.epoch, look?.unlistedCopies];
+  };
+  assert.deepEqual(seen(50), [50, 1, undefined]);
+  assert.deepEqual(seen(70), [50, 1, 20]);
+  assert.deepEqual(seen(50, 'unlisted-copies 7'), [50, 1, 7]);
+});
+
 test('a look is read whole', () => {
   const look = nodeLook([...facts, ...units], names);
   assert.deepEqual(

@@ -58,10 +58,16 @@ const limits: readonly Limit[] = [
   ['Undelivered notification', 'dropped after # ms', 'reconcilers/notices/deliveries.ts', 'longestTryMs'],
   ['Changes in `status.history`', 'the last #', 'reconcilers/transition/history.ts', 'historyLength'],
   [
-    'Preserved snapshots on a node',
-    'one for each of the last # replication IDs',
-    'controller/execute/preserve.ts',
-    'keptHistories',
+    'Newest preserved snapshots that status lists for a node',
+    '#',
+    'reconcilers/facts/replication/kept-copies.ts',
+    'newestListed',
+  ],
+  [
+    'Oldest preserved snapshots that status lists for a node',
+    '#; those in between stay on its disk',
+    'reconcilers/facts/replication/kept-copies.ts',
+    'oldestListed',
   ],
 ];
 

@@ -70,6 +70,11 @@ export const changes: Section = {
       remedy:
         'Inspect it with `understudy diff kept`; recover keys with `understudy restore kept --keys PATTERN`.',
     },
+    SnapshotsDeleted: {
+      meaning:
+        "A node's disk ran short, so its oldest preserved snapshots were deleted. The message names them.",
+      remedy: 'Free disk space there, or the next snapshot deletes more.',
+    },
     StoppedByWatch: {
       meaning:
         "A node's watchdog stopped its programs after losing contact with the controller and every replica.",

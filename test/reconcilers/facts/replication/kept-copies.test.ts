@@ -25,6 +25,15 @@ const cases: readonly (readonly [string, ServerView, GroupTerms['nodes'], boolea
   ['there is no copy', replica(5_000), {}, false],
   ['a copy reaches as far', replica(5_000), { ct101: onDisk() }, true],
   ['the copy is on another node', replica(5_000), { ct100: onDisk() }, true],
+  [
+    'it is a replica far behind the copy, and its primary has refused writes only since later',
+    replica(1_000),
+    {
+      ct100: { redis: primary(9_000), memory: { closed: { ...closed.closed, offset: 9_000 } } },
+      ct101: onDisk(),
+    },
+    true,
+  ],
   ['the copy ends one byte before', replica(5_001), { ct101: onDisk() }, false],
   ['the copy is of another history', replica(5_000), { ct101: onDisk({ replicationId: 'id-1' }) }, false],
   [
@@ -75,4 +84,27 @@ test('status lists every copy while it is on a disk, and those of a silent host 
   assert.deepEqual(paths({ ct101: silentFor(5) }), ['/copies/2']);
   assert.deepEqual(paths({ ct101: onDisk() }), ['/copies/3']);
   assert.deepEqual(paths({ ct100: onDisk() }), ['/copies/3', '/copies/2']);
+});
+
+test('a snapshot that a host lists again keeps its place behind the newer ones', () => {
+  const copies = ['/copies/9', '/copies/5', '/copies/1'].map((path) => ({ ...copy, path }));
+  const preserved = ['/copies/9', '/copies/1'].map((path) => ({ node: 'ct101', path, bytes: 9, epoch: 3 }));
+  const group = groupOf({
+    nodes: { ct101: { host: machine('stopped', { copies }) } },
+    status: { preserved },
+  });
+  assert.deepEqual(
+    preservedCopies(group).map(({ path }) => path),
+    ['/copies/9', '/copies/5', '/copies/1'],
+  );
+});
+
+test('the snapshots of one node push none of another out of status', () => {
+  const copies = Array.from({ length: 50 }, (_, at) => ({ ...copy, path: `/copies/${at}` }));
+  const preserved = [{ node: 'ct100', path: '/only-copy', bytes: 9, epoch: 1 }];
+  const group = groupOf({
+    nodes: { ct101: { host: machine('stopped', { copies }) } },
+    status: { preserved },
+  });
+  assert.equal(preservedCopies(group).length, 51);
 });
