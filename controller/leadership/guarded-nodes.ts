@@ -232,6 +232,10 @@ class GuardedHost implements HostPort {
     return this.#inner.readCopy(path);
   }
 
+  async removeCopy(path: string): Promise<Outcome> {
+    return this.#barred() ?? this.#inner.removeCopy?.(path) ?? notAsked;
+  }
+
   async reaches(peer: Endpoint): Promise<boolean> {
     return this.#inner.reaches?.(peer) ?? false;
   }

@@ -20,16 +20,12 @@ export function copyOfLine(line: string, folder = ''): HostCopy | undefined {
   };
 }
 
-/** The snapshots that a probe reports, of all in an index. Only those are checked with `exists`. */
-export function listedCopies(
-  index: readonly HostCopy[],
-  exists: (copy: HostCopy) => boolean = () => true,
-): { readonly copies: readonly HostCopy[]; readonly unlistedCopies?: number } {
-  const newest: HostCopy[] = [];
-  const rest: HostCopy[] = [];
-  for (const copy of index)
-    if (newest.length === newestListed) rest.push(copy);
-    else if (exists(copy)) newest.push(copy);
-  const copies = [...newest, ...rest.slice(-oldestListed).filter(exists)];
-  return rest.length > oldestListed ? { copies, unlistedCopies: rest.length - oldestListed } : { copies };
+/** The snapshots that a probe reports, of all in an index. */
+export function listedCopies(index: readonly HostCopy[]): {
+  readonly copies: readonly HostCopy[];
+  readonly unlistedCopies?: number;
+} {
+  const unlistedCopies = index.length - newestListed - oldestListed;
+  if (unlistedCopies <= 0) return { copies: index };
+  return { copies: index.toSpliced(newestListed, unlistedCopies), unlistedCopies };
 }

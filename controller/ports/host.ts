@@ -105,6 +105,11 @@ export interface HostPort {
   /** The content of a copy of diverged data on its disk. Throws UnderstudyError. Hosts of older versions lack this call. */
   readCopy?(path: string): Promise<AsyncIterable<Buffer>>;
   /**
+   * Deletes a preserved snapshot; done also if it is gone already. It carries no epoch, because only an operator asks for it.
+   * An older node script refuses with NotSupported.
+   */
+  removeCopy?(path: string): Promise<Outcome>;
+  /**
    * The last `replicaof` that Redis would read when it starts with this config file, and the file that contains it; 'no one'
    * when there is none. undefined: the host cannot say. Hosts of older versions lack this call, or cannot say 'no one'.
    */

@@ -1,16 +1,18 @@
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
-import type { Status } from '../../crd/status.ts';
+import type { Status, TransitionRecord } from '../../crd/status.ts';
+import { say } from '../../reconcilers/facts/advice.ts';
+import { understudy } from '../../reconcilers/facts/operator-command.ts';
+import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import type { Advice } from '../../reconcilers/reasons.ts';
 import {
   attemptLines,
-  copyLines,
   historyLine,
   inProgressLine,
   lastChangeLines,
   passwordLine,
 } from '../../reconcilers/report/change-lines.ts';
-import { formatAge, formatSeconds, formatTime } from '../../reconcilers/report/quantities.ts';
+import { formatAge, formatBytes, formatSeconds, formatTime } from '../../reconcilers/report/quantities.ts';
 import { isWatchStop, watchStopText } from '../../reconcilers/transition/watch-stops.ts';
 import { rolloutLines } from './rollout-text.ts';
 
@@ -57,6 +59,28 @@ function clientText({ clientGapSeconds: gap, lostWrites }: DrillRecord): string 
   return ` Client downtime: ${formatSeconds(gap)}${lost}.`;
 }
 
+const shownSnapshots = 5;
+
+function snapshotLines(
+  { preserved = [] }: Status,
+  target: Pick<Situation, 'commandOptions'>,
+): Section['lines'] {
+  const more = preserved.length - shownSnapshots;
+  return [
+    ...preserved
+      .slice(0, shownSnapshots)
+      .map(
+        (snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)}), from epoch ${snapshot.epoch}`,
+      ),
+    ...(more > 0 ? [say`To list the older ones too, run: ${understudy(target, 'backups')}`] : []),
+  ];
+}
+
+function withoutDeletedSnapshot(record: TransitionRecord, { preserved = [] }: Status): TransitionRecord {
+  const { preserved: place, ...rest } = record;
+  return preserved.some(({ node, path }) => `${node}:${path}` === place) ? record : rest;
+}
+
 /** The change of primary in progress, the last ones, and the copies that they left. */
 export function changeSections(
   recorded: Status,
@@ -74,12 +98,17 @@ export function changeSections(
     ),
     titled('Rollout', rolloutLines(recorded, now)),
     titled('Drills', drillLines(recorded, now)),
-    titled('Last change', lastTransition === undefined ? [] : lastChangeLines(lastTransition, now)),
+    titled(
+      'Last change',
+      lastTransition === undefined
+        ? []
+        : lastChangeLines(withoutDeletedSnapshot(lastTransition, recorded), now),
+    ),
     titled('Earlier changes', changes.slice(1, 1 + shownHistory).map(historyLine)),
     titled(
       'Programs stopped by the watchdog (lease expired)',
       history.filter(isWatchStop).slice(0, shownHistory).map(watchStopText),
     ),
-    titled('Preserved snapshots', copyLines(recorded)),
+    titled('Preserved snapshots', snapshotLines(recorded, situation)),
   ].flat();
 }

@@ -7,11 +7,13 @@ export const taskAnnotationPrefix = 'task.understudy.dev/';
 export const taskRequestMs = 300_000;
 
 const requestSchema = z.object({
-  kind: z.enum(['backup', 'doctor', 'notifyTest']),
+  kind: z.enum(['backup', 'doctor', 'notifyTest', 'dismiss']),
   /** The node to back up. */
   from: z.string().optional(),
   /** The only sink to test. */
   sink: z.string().optional(),
+  /** The IDs of the preserved snapshots to dismiss. */
+  snapshots: z.array(z.string()).optional(),
   time: z.iso.datetime(),
   /** The X25519 public key to encrypt the result with. */
   replyKey: z.base64url().length(43),
@@ -42,7 +44,7 @@ export const isExpired = ({ time }: TaskRequest, now: number): boolean =>
 const taskStatus = z
   .strictObject({
     id: z.string().describe('ID of the request in the annotation task.understudy.dev/ID'),
-    kind: z.string().describe('backup, doctor or notifyTest'),
+    kind: z.string().describe('backup, dismiss, doctor or notifyTest'),
     progress: z.string().optional().describe('The current step'),
     endTime: z.string().optional().describe('When it ended; absent while it runs'),
     result: z.string().optional().describe('The result, encrypted for the command that asked'),
@@ -53,4 +55,4 @@ export type TaskStatus = z.infer<typeof taskStatus>;
 
 export const tasksStatus = z
   .array(taskStatus)
-  .describe('Work that the controller does for a waiting backup, doctor or notify test command');
+  .describe('Work that the controller does for a waiting backup, dismiss, doctor or notify test command');

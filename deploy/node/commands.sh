@@ -104,6 +104,11 @@ main() {
       printf 'size %s\n' "$(stat -c %s "$root$1")"
       exec cat "$root$1"
       ;;
+    remove-copy)
+      [ $# = 1 ] || bad 'remove-copy needs a path'
+      need path "$1" 'the path'
+      remove_copy "$1"
+      ;;
     role-at-start)
       [ $# = 1 ] || bad 'role-at-start needs the path of redis.conf'
       need path "$1" 'the path'

@@ -110,6 +110,19 @@ copy_aside() { # EPOCH KEEP PATH HISTORY OFFSET
   rm -f "$folder/surplus"
   printf 'copy %s %s\n' "$size" "${target#"$root"}"
 }
+remove_copy() { # PATH
+  local folder name
+  folder=$lib/preserved name=${1##*/}
+  [ "$root$1" = "$folder/${name%.rdb}.rdb" ] || refuse NoSuchCopy "$1 is not a preserved snapshot"
+  { mkdir -p "$run" && exec 8>"$run/copy.lock"; } || unknown "cannot lock $run"
+  # A probe holds the lock for a moment.
+  flock -w 1 8 || refuse HostBusy 'a snapshot is being preserved; try again when that has finished'
+  rm -f "$folder/$name" || unknown "cannot delete $1"
+  [ -r "$folder/index" ] || return 0
+  # A stale entry does no harm, so a full disk does not fail the command.
+  grep -v -F -- " $name" "$folder/index" >"$folder/index.new"
+  [ $? -gt 1 ] || { durable "$folder/index.new" && mv "$folder/index.new" "$folder/index"; }
+}
 
 list_copy() { # BYTES EPOCH HISTORY OFFSET TIME NAME: adds it to $copies, and fails if the file is gone
   [ $# = 6 ] && [ -e "$folder/$6" ] && copies="${copies}copy $1 $2 $3 $4 $5 ${folder#"$root"}/$6$newline"

@@ -4,7 +4,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { preservedCopies } from '../facts/replication/kept-copies.ts';
+import { keptId, preservedCopies } from '../facts/replication/kept-copies.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -40,11 +40,12 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
       // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
       const isReported =
         transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
+      const id = keptId({ node, path });
       return {
         reason: Reason.DataPreserved,
         severity: isReported ? 'info' : 'warning',
         subject: node,
-        ...say`${node} had data that the primary may lack. It is in the preserved snapshot ${path} there; delete that file once you no longer need it. To find its ID for diff and restore, run: ${understudy(group, 'backups')}`,
+        ...say`${node} had data that the primary may lack. The preserved snapshot ${path} stays there until you dismiss it. To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nTo delete it, run: ${understudy(group, 'dismiss', id)}`,
       };
     });
 }

@@ -103,7 +103,8 @@ function whyNoCopy(
     return `${hostTrouble(node, host)}, so its data cannot be copied there. Save it yourself with redis-cli --rdb.`;
   if (host.state !== 'answers')
     return `${hostTrouble(node, host)}, so its data cannot be copied there. Bring that host back.`;
-  if (lacksRoom(host, view)) return "its host's disk has no room for a copy. Free space there (df -h).";
+  if (lacksRoom(host, view))
+    return "its host's disk has no room for a copy. Free space there (df -h), or dismiss its older snapshots.";
   return under === undefined || under.failures === 0
     ? undefined
     : `copying it aside failed: ${under.message}`;

@@ -1,6 +1,7 @@
 import type { FailedAttempt, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
 import type { Situation } from '../facts/situation.ts';
 import type { Advice } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
@@ -83,13 +84,6 @@ export function lossTexts(record: TransitionRecord): string[] {
   return [...lines, `the data that only the old primary had is kept at ${record.preserved}${size}`];
 }
 
-/** Copies of diverged data that the last change does not name already. */
-export function copyLines({ preserved = [], lastTransition }: Status): string[] {
-  return preserved
-    .filter(({ node, path }) => lastTransition?.preserved !== `${node}:${path}`)
-    .map(({ node, path, bytes, epoch }) => `${node}:${path} (${formatBytes(bytes)}), from epoch ${epoch}`);
-}
-
 function lostText({ kind, lostBytes = 0, lostBytesExact, lostKeys }: TransitionRecord): string {
   if (lostBytes === 0) return lostBytesExact === false ? 'nothing known to be lost' : 'nothing lost';
   const bytes = `${formatCount(lostBytes)} bytes of writes`;
@@ -99,4 +93,19 @@ function lostText({ kind, lostBytes = 0, lostBytesExact, lostKeys }: TransitionR
       ? `at least ${bytes} lost`
       : `about ${formatCount(lostKeys)} keys lost (at least ${bytes})`;
   return lostBytesExact === false ? `up to about ${bytes} may be lost (estimate)` : `${bytes} lost`;
+}
+
+/** The snapshots that hosts have deleted for lack of disk space between two records of status, with a message per node. */
+export function prunedSnapshots(
+  { preserved: before = [] }: Status,
+  { preserved: after = [] }: Status,
+): readonly { readonly node: string; readonly message: string }[] {
+  const gone = before.filter((old) => old.pruning === true && !after.some((one) => isSameSnapshot(one, old)));
+  return [...new Set(gone.map(({ node }) => node))].map((node) => {
+    const names = gone
+      .filter((snapshot) => snapshot.node === node)
+      .map((snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)})`);
+    const message = `The disk of ${node} ran short. To leave Redis room, its oldest preserved snapshots were deleted, with any writes that only they had: ${names.join(', ')}.`;
+    return { node, message };
+  });
 }

@@ -5,7 +5,7 @@ import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { watchStopText } from '../transition/watch-stops.ts';
-import { prunedSnapshots } from './pruned-snapshots.ts';
+import { prunedSnapshots } from './change-lines.ts';
 
 /** One thing that an operator wants to read in `kubectl describe fg`. */
 export interface GroupEvent {

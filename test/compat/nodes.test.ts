@@ -5,12 +5,14 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { describe, type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
+import { dismissSnapshots } from '../../controller/backup/dismiss-snapshots.ts';
 import { installNode } from '../../controller/hosts/ssh/node-installation.ts';
 import { NodeScript } from '../../controller/hosts/ssh/node-script.ts';
 import type { SshHost } from '../../controller/hosts/ssh/ssh-host.ts';
 import { keepAll } from '../../controller/ports/host.ts';
 import { Secret } from '../../controller/ports/secret.ts';
 import type { HostView } from '../../reconcilers/facts/observation.ts';
+import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { hostAt } from '../controller/hosts/ssh/ssh-stage.ts';
 import { until } from '../support/redis/until.ts';
 import { installation, Machine } from './machine.ts';
@@ -133,6 +135,24 @@ for (const release of releases)
       for (const epoch of [5, 6]) await epochsAfter(epoch, keepAll);
       assert.deepEqual(await epochsAfter(7, keepAll), [4, 5, 6, 7]);
       assert.deepEqual(await epochsAfter(8, 3), [6, 7, 8]);
+    });
+
+    test('cannot dismiss a snapshot until node install upgrades it, and says so', async (context) => {
+      await using machine = await Machine.create();
+      const path = `/${machine.unpack(archive).find((file) => /epoch.*\.rdb$/.test(file))}`;
+      const snapshot = { node: 'a', path, bytes: 13, epoch: 4 };
+      const dismiss = async () => {
+        const nodes = [{ name: 'a', host: await connect(context, machine) }];
+        return dismissSnapshots({ status: { preserved: [snapshot] }, connect: async () => nodes }, [
+          keptId(snapshot),
+        ]);
+      };
+      const { failed } = await dismiss();
+      assert.match(failed[0]?.message ?? '', /too old .* run: understudy node install --node a$/);
+      assert.ok(existsSync(join(machine.stage.root, path)));
+      await installThisVersion(machine);
+      assert.deepEqual(await dismiss(), { dismissed: [keptId(snapshot)], failed: [] });
+      assert.ok(!existsSync(join(machine.stage.root, path)));
     });
 
     test('keeps its files, epoch, running program and snapshot when node install upgrades it', async (context) => {

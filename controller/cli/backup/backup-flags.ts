@@ -15,7 +15,7 @@ export const ofKeys = (command: Command): Command =>
       'Redis ACL user with read and write access to the keys; password in $REDISCLI_AUTH',
     );
 
-export function addBackupCommands(program: Command, { terminal, ended, choice }: Frame): void {
+export function addBackupCommands(program: Command, { terminal, ended, choice, runOnGroup }: Frame): void {
   withStore(program, 'backup', 'back up all data from a standby, and verify the backup')
     .option('--from <node>', 'the node to back up')
     .action(async (flags: GroupFlags & { to?: string; from?: string }) => {
@@ -36,5 +36,13 @@ export function addBackupCommands(program: Command, { terminal, ended, choice }:
     .action(async (id: string, flags: GroupFlags) => {
       const { diffCommand } = await import('./diff-command.ts');
       ended(await diffCommand(terminal, { ...choice(), ...flags, id }));
+    });
+  onGroup(program.command('dismiss').description('delete preserved snapshots that you no longer need'))
+    .argument('[ids...]', 'IDs of preserved snapshots, from understudy backups')
+    .option('--all', 'every preserved snapshot that status lists')
+    .option('--yes', 'skip the confirmation prompt')
+    .action(async (ids: string[], flags: GroupFlags) => {
+      const { dismissCommand } = await import('./dismiss-command.ts');
+      await runOnGroup(flags, (access) => dismissCommand(terminal, access, { ...flags, ids }));
     });
 }

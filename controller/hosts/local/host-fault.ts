@@ -12,6 +12,7 @@ export type HostFaultCode =
   | 'UnitDoesNotStop'
   | 'RedisAnswers'
   | 'PreserveImpossible'
+  | 'NoSuchCopy'
   /** It may have happened or not. */
   | 'OutcomeUnknown';
 

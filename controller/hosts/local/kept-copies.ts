@@ -1,6 +1,6 @@
-import { constants, existsSync, readFileSync } from 'node:fs';
+import { constants, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HostCopy, HostView } from '../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
@@ -39,17 +39,26 @@ export class KeptCopies {
     return Promise.race([running, late]);
   }
 
+  /** The index is left to the next copy, which may be running in another process; a probe skips entries without a file. */
+  async remove(folder: string, path: string): Promise<void> {
+    if (dirname(path) !== folder || !snapshotName.test(basename(path)))
+      throw new HostFault('NoSuchCopy', `${path} is not a preserved snapshot.`);
+    await rm(path, { force: true });
+  }
+
   view(
     folder: string,
   ): Pick<Extract<HostView, { state: 'answers' }>, 'copies' | 'unlistedCopies' | 'copying'> {
     const index = indexed(folder);
     return {
-      ...(index === undefined ? {} : listedCopies(index, ({ path }) => existsSync(path))),
+      ...(index === undefined ? {} : listedCopies(existing(index, folder))),
       ...(this.#running === undefined ? {} : { copying: { state: 'running' } }),
       ...(this.#failure === undefined ? {} : { copying: { state: 'failed', message: this.#failure } }),
     };
   }
 }
+
+const snapshotName = /^\d{4}-[\dT.-]+Z-epoch\d+-/;
 
 const indexIn = (folder: string): string => join(folder, 'index');
 
@@ -57,6 +66,11 @@ function indexed(folder: string): HostCopy[] | undefined {
   if (!existsSync(indexIn(folder))) return undefined;
   const lines = readFileSync(indexIn(folder), 'utf8').split('\n');
   return lines.map((line) => copyOfLine(line, folder)).filter((copy) => copy !== undefined);
+}
+
+function existing(index: readonly HostCopy[], folder: string): HostCopy[] {
+  const names = new Set(readdirSync(folder));
+  return index.filter(({ path }) => names.has(basename(path)));
 }
 
 async function copyInto(folder: string, order: CopyOrder): Promise<CopiedFile> {
@@ -110,7 +124,7 @@ async function flushed(path: string): Promise<number> {
 /** The copies on the disk, the newest first. Older versions wrote no index, so some copies may not be in it. */
 async function copiesIn(folder: string): Promise<HostCopy[]> {
   const known = indexed(folder) ?? [];
-  const names = (await readdir(folder)).filter((name) => /^\d{4}-[\dT.-]+Z-epoch\d+-/.test(name));
+  const names = (await readdir(folder)).filter((name) => snapshotName.test(name));
   const found = names.toSorted().reverse();
   return Promise.all(
     found.map(async (name) => {

@@ -200,6 +200,15 @@ export class LocalHost implements HostPort {
     return createReadStream(path);
   }
 
+  async removeCopy(path: string): Promise<Outcome> {
+    try {
+      await this.#copies.remove(this.#open().preserved, path);
+      return { kind: 'done' };
+    } catch (cause) {
+      return failureOf(cause);
+    }
+  }
+
   async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
     // The lock is released before the copy begins, so that units can start and stop meanwhile.
     const accepted = await this.#under(order.epoch, async () => undefined);

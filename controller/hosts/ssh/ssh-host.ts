@@ -153,6 +153,14 @@ export class SshHost implements HostPort {
     throw new UnderstudyError('BackupFailed', `${this.#connection.name} does not give ${path}: ${why}.`);
   }
 
+  async removeCopy(path: string): Promise<Outcome> {
+    if (!isPlainPath(path)) return refused('NoSuchCopy', `${path} is not a preserved snapshot.`);
+    const asked = await this.#ask('remove-copy', [path], limits.order);
+    if (asked.kind === 'done') return { kind: 'done' };
+    // The path is valid, so it is the verb that the script does not know.
+    return asked.reason === 'InvalidArgument' ? refused('NotSupported', asked.message) : asked;
+  }
+
   /** An installed script of an older version refuses the verb: then it is not known. */
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
     if (!isPlainPath(configFile)) return undefined;

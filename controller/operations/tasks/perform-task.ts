@@ -1,5 +1,6 @@
 import type { Task } from '../../../crd/requests/task-request.ts';
 import type { Examination } from '../../../reconcilers/doctor/examine.ts';
+import type { Dismissal } from '../../backup/dismiss-snapshots.ts';
 import type { BackupResult } from '../../backup/manual-backup.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { SinkTest } from '../../notify/test-sinks.ts';
@@ -10,6 +11,7 @@ import { closeNodes, connectNodes } from '../connect-nodes.ts';
 
 export interface TaskResults {
   readonly backup: BackupResult;
+  readonly dismiss: Dismissal;
   readonly doctor: Examination;
   readonly notifyTest: readonly SinkTest[];
 }
@@ -50,13 +52,15 @@ export async function performTask(
 
 /** Each kind is loaded on demand, to keep the controller small. */
 async function dispatch(
-  { kind, from, sink }: Task,
+  { kind, from, sink, snapshots = [] }: Task,
   context: TaskContext,
   { to, isControllerRunning, controllerAdvice }: LocalOptions,
 ): Promise<TaskResults[Task['kind']]> {
   switch (kind) {
     case 'backup':
       return (await import('../../backup/manual-backup.ts')).manualBackup(context, { from, to });
+    case 'dismiss':
+      return (await import('../../backup/dismiss-snapshots.ts')).dismissSnapshots(context, snapshots);
     case 'doctor':
       return (await import('../doctor/examine-group.ts')).examineGroup(
         context,

@@ -2684,7 +2684,7 @@ spec:
                   description: "In Kubernetes: the last valid spec as JSON, which stays in force while the spec is invalid"
                   type: string
                 tasks:
-                  description: Work that the controller does for a waiting backup, doctor or notify test command
+                  description: Work that the controller does for a waiting backup, dismiss, doctor or notify test command
                   type: array
                   items:
                     description: A task that the controller has accepted
@@ -2697,7 +2697,7 @@ spec:
                         description: ID of the request in the annotation task.understudy.dev/ID
                         type: string
                       kind:
-                        description: backup, doctor or notifyTest
+                        description: backup, dismiss, doctor or notifyTest
                         type: string
                       progress:
                         description: The current step

@@ -1,5 +1,5 @@
-import { isMovedByPings } from '../../lineage/history.ts';
 import type { PreservedSnapshot } from '../../../crd/status.ts';
+import { isMovedByPings } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView } from '../observation.ts';
 import { epochOf } from '../situation.ts';

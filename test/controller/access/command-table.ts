@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Redis } from 'ioredis';
@@ -127,6 +129,22 @@ export const commandTable: Readonly<Record<string, Row>> = {
   diff: async (group) => {
     await redis(group, 'RENAME', 'order:1', 'order:2');
     assert.match(JSON.stringify(await onBackups(group, 'diff latest')), /order:1/);
+  },
+  dismiss: async (group) => {
+    const folder = join(
+      group.access.group.spec.nodes[0]?.local?.directory ?? assert.fail('no host'),
+      'preserved',
+    );
+    const name = '2026-01-01T00-00-00.000Z-epoch1-dump';
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, `${name}.rdb`), 'data');
+    await writeFile(join(folder, 'index'), `4 1 a1b2 17 - ${name}.rdb\n`);
+    await group.until(({ preserved = [] }) => preserved.some(({ path }) => path.includes(name)));
+    assert.partialDeepStrictEqual(await run(group, `dismiss a/${name} --yes`), {
+      runBy: 'controller',
+      dismissed: [`a/${name}`],
+    });
+    assert.equal(existsSync(join(folder, `${name}.rdb`)), false);
   },
   drill: async (group) => {
     await ready(group);

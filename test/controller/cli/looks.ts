@@ -40,6 +40,9 @@ const failedOverStatus: Status = {
   currentPrimary: 'ct101',
   lastTransition: failover,
   history: [failover, earlier],
+  preserved: [
+    { node: 'ct100', path: '/var/lib/redis/preserved/2026-11-22-dump.rdb', bytes: 48_000, epoch: 8 },
+  ],
 };
 
 const swapped = [

@@ -423,6 +423,22 @@ function preserving(suite: Suite): void {
     assert.deepEqual(left, [undefined, 'b2', 'c3']);
   });
 
+  suite('a snapshot can be removed, also twice, and no other file can', async (stage) => {
+    const host = stage.host();
+    const path = await stage.write('data');
+    const first = await kept(host, orderFor(path, { replicationId: 'a1', keep: 9 }));
+    const second = await kept(host, orderFor(path, { replicationId: 'b2', keep: 9 }));
+    for (const _time of [1, 2]) assert.deepEqual(await host.removeCopy?.(first.path), { kind: 'done' });
+    for (const other of [path, second.path.replace(/[^/]+$/, 'index')])
+      refusedWith((await host.removeCopy?.(other)) ?? { kind: 'absent' }, 'NoSuchCopy');
+    const left = await Promise.all([first.path, second.path, path].map((file) => stage.read(file)));
+    assert.deepEqual(left, [undefined, 'data', 'data']);
+    assert.deepEqual(
+      (await answer(host)).copies?.map((copy) => copy.path),
+      [second.path],
+    );
+  });
+
   suite('a file that is not there cannot be kept', async (stage) => {
     const path = await stage.write('data');
     refusedWith(await stage.host().copyAside(orderFor(`${path}.not`)), 'PreserveImpossible');

@@ -156,6 +156,29 @@ onShells('copy', (stage) => {
     assert.match(seen, /^unlisted-copies 19$/m);
   });
 
+  it('is removed with its index entry, but not during a copy, and nothing else is', async () => {
+    await stage().put('root/var/lib/redis/dump.rdb', 'some data');
+    const [first, second] = [await copy(stage(), 7), await copy(stage(), 8)];
+    const remove = async (path: string) => verdict(await stage().run(['remove-copy', group, path]));
+    for (const other of ['/var/lib/redis/dump.rdb', `${folder.slice('root'.length)}/index`])
+      assert.match(await remove(other), /^refused NoSuchCopy /);
+    await until('the end of the copy', async () => (await remove(first)) === 'done');
+    assert.deepEqual(await copies(), [second.split('/').at(-1)]);
+    assert.match((await stage().get(`${folder}/index`)) ?? '', /^9 8 .*-epoch8\.rdb\n$/);
+    assert.equal(await remove(second), 'done');
+    assert.match(await look(stage()), /^copies$/m);
+
+    const gate = join(stage().folder, 'gate');
+    await stage().command(
+      'cp',
+      `#!/bin/sh\nwhile [ ! -e ${gate} ]; do sleep 0.02; done\nexec /bin/cp "$@"\n`,
+    );
+    await stage().run(['copy', group, '8', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17']);
+    assert.match(await remove(first), /^refused HostBusy /);
+    await stage().put('gate', '');
+    await until('the end of the copy', async () => !(await look(stage())).includes('copying'));
+  });
+
   const skip = process.getuid?.() !== 0 && 'only root can give files away';
   it('is made of nothing that the owner of the data folder does not own', { skip }, async () => {
     await stage().put('root/etc/secret', 'of root');

@@ -169,6 +169,14 @@ export class FakeHost extends HostDouble {
       : outcome;
   }
 
+  async removeCopy(path: string): Promise<Outcome> {
+    if (!/^\/preserved\/\d+-epoch/.test(path))
+      return refused('NoSuchCopy', `${path} is not a preserved snapshot.`);
+    this.#machine.files.delete(path);
+    this.#machine.copies = this.#machine.copies.filter((copy) => copy.path !== path);
+    return { kind: 'done' };
+  }
+
   override onChange(listener: () => void): void {
     this.#machine.listeners.add(listener);
     this.#listeners.push(listener);

@@ -68,12 +68,12 @@ export const changes: Section = {
     DataPreserved: {
       meaning: 'A snapshot of data that only one node had was preserved on its host.',
       remedy:
-        'Inspect it with `understudy diff kept`; recover keys with `understudy restore kept --keys PATTERN`.',
+        'Inspect it with `understudy diff kept`; recover keys with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.',
     },
     SnapshotsDeleted: {
       meaning:
         "A node's disk ran short, so its oldest preserved snapshots were deleted. The message names them.",
-      remedy: 'Free disk space there, or the next snapshot deletes more.',
+      remedy: 'Free disk space there or `understudy dismiss` other snapshots, or the next one deletes more.',
     },
     StoppedByWatch: {
       meaning:

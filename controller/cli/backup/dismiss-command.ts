@@ -1,0 +1,74 @@
+import { didYouMean } from '../../../crd/nearest-name.ts';
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
+import { terminalText } from '../../ports/terminal-text.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { confirmed } from '../confirmed.ts';
+import { ExitCode } from '../exit-code.ts';
+import { type OutputOptions, printOutcome } from '../outcome.ts';
+import { runTask } from '../run-task.ts';
+import type { Terminal } from '../terminal.ts';
+
+interface DismissOptions extends OutputOptions {
+  readonly ids: readonly string[];
+  readonly all?: boolean | undefined;
+  readonly yes?: boolean | undefined;
+}
+
+/** Status drops a deleted snapshot at the next probe. The command waits this long (s) for that. */
+const probeSeconds = 5;
+
+/** Deletes preserved snapshots that the operator no longer needs. */
+export async function dismissCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  options: DismissOptions,
+): Promise<ExitCode> {
+  const snapshots = await selected(access, options);
+  if (snapshots.length === 0)
+    return printOutcome(terminal, options, {
+      code: ExitCode.done,
+      text: 'There is no preserved snapshot.',
+      document: { outcome: 'done', runBy: 'command', dismissed: [], failed: [] },
+    });
+  if (options.yes !== true) await confirm(terminal, snapshots);
+  const { result, runBy } = await runTask(terminal, access, { kind: 'dismiss', snapshots });
+  const { dismissed, failed } = result;
+  if (runBy === 'controller')
+    await untilTrue(access, probeSeconds, ({ preserved = [] }) =>
+      preserved.every((snapshot) => !dismissed.includes(keptId(snapshot))),
+    );
+  const lines = [
+    ...dismissed.map((id) => `Deleted ${id}.`),
+    ...failed.map(({ id, message }) => `Could not delete ${id}. ${message}`),
+  ];
+  return printOutcome(terminal, options, {
+    code: failed.length === 0 ? ExitCode.done : ExitCode.failed,
+    text: lines.map(terminalText).join('\n'),
+    document: { outcome: failed.length === 0 ? 'done' : 'failed', runBy, dismissed, failed },
+  });
+}
+
+/** The request names each snapshot, so one that is preserved meanwhile is never deleted unseen. */
+async function selected(access: GroupAccess, { ids, all = false }: DismissOptions): Promise<string[]> {
+  const list = `To list them, run: ${operatorCommand(access, 'backups')}`;
+  if (all === ids.length > 0)
+    throw new UnderstudyError('BadUsage', `Give either the IDs of preserved snapshots or --all. ${list}`);
+  const known = ((await access.record()).status.preserved ?? []).map(keptId);
+  const unknown = ids.find((id) => !known.includes(id));
+  if (unknown !== undefined)
+    throw new UnderstudyError(
+      'BadUsage',
+      `There is no preserved snapshot ${unknown}.${didYouMean(unknown, known)} Nothing was deleted. ${list}`,
+    );
+  return all ? known : [...new Set(ids)];
+}
+
+async function confirm(terminal: Terminal, ids: readonly string[]): Promise<void> {
+  const plan = `This deletes ${terminalText(ids.join(', '))}. Writes that exist nowhere else are then lost for good.`;
+  if (!terminal.isInteractive)
+    throw new UnderstudyError('BadUsage', `${plan}\nTo do it without a question, add --yes.`);
+  if (!(await confirmed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was deleted.');
+}
