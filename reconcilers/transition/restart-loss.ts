@@ -145,10 +145,13 @@ function missing(status: Status, seen: LastSeen, by: Current & { readonly isItse
 function lostWithHistory(
   status: Status,
   seen: LastSeen,
-  { view, isItself }: Current & { readonly isItself: boolean },
+  { view, memory, isItself }: Current & { readonly isItself: boolean },
 ): number {
   if (isMostGone(seen, view)) return allOf(seen);
   if (!isItself) return Math.max(0, seen.offset - heldElsewhere(seen));
+  // Offsets start again with an append-only file. Its size may have shrunk by a rewrite since an older sight.
+  if (seen.aofBytes !== undefined && view.aofBytes !== undefined)
+    return seen === memory.seenBefore ? Math.max(0, seen.aofBytes - view.aofBytes) : 0;
   // Offsets continue from the snapshot. A snapshot from before the recorded history lacks that history completely.
   if (view.previousEndOffset !== undefined) return Math.max(0, seen.offset + 1 - view.previousEndOffset);
   // A primary with a replica writes its history into every snapshot. Without a history it had no snapshot, and started empty.

@@ -523,3 +523,15 @@ test('another node that leads after a power cut lacks all that no replica of the
   };
   assert.deepEqual([lossOf(), lossOf(7_000)], [3_000, 1_000]);
 });
+
+test('after a restart from an append-only file, the loss is what the file lacks, whatever the offset says', () => {
+  const lossWith = (aofBytes: number) => {
+    const seenBefore = { replicationId: 'id-1', offset: 5_000, keys: 10, aofBytes: 900, time: ago(1) };
+    // It restarted as a replica, and was promoted again.
+    const history = { replicationId: 'id-3', offset: 1, previousReplicationId: 'id-2', previousEndOffset: 2 };
+    const redis = primaryView({ ...history, keys: 10, aofBytes });
+    const group = groupOf({ nodes: { ct100: { redis, memory: { seenBefore } } } });
+    return lossFound(group, nodeOf(group, 'ct100')).lostBytes;
+  };
+  assert.deepEqual([lossWith(900), lossWith(600)], [undefined, 300]);
+});
