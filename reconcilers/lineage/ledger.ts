@@ -16,6 +16,9 @@ export interface Run {
   readonly runId: string;
   /** When (ms) it first answered. */
   readonly since: number;
+  readonly keys: number;
+  /** Its offset or key count has changed since then. */
+  readonly hasChanged?: boolean;
   /** Absent while its data may not match its position. */
   readonly position?: Pick<History, 'replicationId' | 'offset'>;
 }
@@ -26,8 +29,12 @@ export function processAfter(
   now: number,
 ): Run | undefined {
   if (server === undefined) return before;
-  const { runId, replicationId, offset } = server;
-  const run = { runId, since: before?.runId === runId ? before.since : now };
+  const { runId, replicationId, offset, keys } = server;
+  const same = before?.runId === runId ? before : undefined;
+  const hasChanged =
+    same !== undefined &&
+    (same.hasChanged === true || same.keys !== keys || same.position?.offset !== offset);
+  const run = { runId, since: same?.since ?? now, keys, hasChanged };
   return mayBeFlushed(server) ? run : { ...run, position: { replicationId, offset } };
 }
 

@@ -1,4 +1,5 @@
 import { say } from '../facts/advice.ts';
+import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
@@ -34,6 +35,8 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const away = others.find((other) => isAwaited(group, other));
   // A replica that has the data takes over, whoever else is away.
   if (away === undefined || isStale(group, node)) return undefined;
+  // Once clients write, waiting only puts more of their writes at risk.
+  if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
   const seconds = standbyWaitSeconds[lossAtRestart(group, node, primary)];
   if (waitedMs >= seconds * 1000) return undefined;
   return say`No program starts for up to ${String(seconds)} s while ${away.name}, which was in sync, does not answer. To continue with the data of ${name} now, run: ${acceptDataOf(group, name)}`;

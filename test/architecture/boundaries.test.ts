@@ -161,8 +161,8 @@ test('the top level holds the fixed folders and nothing else', () => {
 });
 
 test('what admits or repoints a replica compares no offsets, key counts or file sizes, but asks the lineage', () => {
-  const deciding = sourcesOf('reconcilers').filter(({ code }) =>
-    /kind: '(?:admitReplicas|repoint)',/.test(code),
+  const deciding = sourcesOf('reconcilers').filter(({ text }) =>
+    /kind: '(?:admitReplicas|repoint)',/.test(text),
   );
   assert.ok(deciding.length >= 2);
   const figure = String.raw`\b(?:offset|keys|persistentKeys|aofBytes)\b`;

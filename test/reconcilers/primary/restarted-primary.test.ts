@@ -13,7 +13,7 @@ const seenBefore = { replicationId: 'id-1', offset: 5_000, keys: 1_000, aofBytes
 /** ct100 is back, since so many seconds, from an append-only file of the size that it had before. */
 const restarted = (change: Partial<PrimaryView> = {}, seconds = 0): NodeTerms => ({
   redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 1_000, aofBytes: 100, guard, ...change }),
-  memory: { seenBefore, run: { runId: 'next', since: now - seconds * 1000 } },
+  memory: { seenBefore, run: { runId: 'next', keys: 0, since: now - seconds * 1000 } },
 });
 const standby = (content?: ContentResult, change: Partial<ReplicaView> = {}): NodeTerms => ({
   redis: replicaOf('ct100', { link: 'down', keys: 1_000, guard, ...change }),
@@ -109,6 +109,19 @@ for (const [what, ct100, ct101, expected] of cases)
   test(`after a restart of the primary, when ${what}: ${expected}`, () => {
     assert.equal(outcome({ nodes: { ct100, ct101 } }), expected);
   });
+
+test('the wait for a standby ends once clients write, but not by expiring keys while writes are fenced', () => {
+  const changed = (change: Partial<PrimaryView>) => {
+    const run = { runId: 'next', since: now, keys: 5, hasChanged: true };
+    const ct100 = { ...restarted({ keys: 5, ...change }), memory: { seenBefore, run } };
+    return outcome({ nodes: { ct100, ct101: away } });
+  };
+  assert.equal(changed({ config: { 'min-replicas-to-write': '0' } }), 'stays');
+  assert.equal(
+    changed({ config: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': '3' } }),
+    'PrimaryUnverified',
+  );
+});
 
 test('accept-data-of ends the wait for a standby', () => {
   const overrides = { acceptDataOf: { node: 'ct100', epoch: 3 } };
