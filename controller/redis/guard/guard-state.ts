@@ -2,7 +2,7 @@ import type { GuardView } from '../../../reconcilers/facts/replication/resync-gu
 import { list } from '../answers.ts';
 import { formatStamp, parseStamp, type SaveStamp, stampOfInfo, unsafeCount } from '../save-stamp.ts';
 import { type Answer, type Command, textOf } from '../transport/connection.ts';
-import { type AclUser, admittedIn, defineUser, guardUser, isGuardUser, parseUsers } from './guard-users.ts';
+import { type ListedUser, admittedIn, defineUser, guardUser, isGuardUser, parseUsers } from './guard-users.ts';
 
 export interface GuardOptions {
   /** The node of this server, and the other nodes of its group. */
@@ -30,7 +30,7 @@ export class GuardState {
   /** The counts up to which the files are known to admit no replica. */
   readonly safe: SaveStamp;
   readonly #options: GuardOptions;
-  readonly #users: ReadonlyMap<string, AclUser>;
+  readonly #users: ReadonlyMap<string, ListedUser>;
   readonly #passwords: readonly string[];
   readonly #isRenamed: boolean;
 
@@ -51,11 +51,18 @@ export class GuardState {
 
   get view(): GuardView {
     const { isOn, admitted } = this;
-    const isOutdated = this.#options.peers.some(
-      (peer) => this.#users.get(guardUser(peer))?.passwords.join() !== this.#passwords.join(),
-    );
+    const isOutdated = this.#isOutdated;
     const needsSave = this.#isRenamed || formatStamp(this.safe) !== formatStamp(this.current);
     return { isOn, admitted, ...(isOutdated && { isOutdated }), ...(needsSave && { needsSave }) };
+  }
+
+  get #isOutdated(): boolean {
+    const { node, peers } = this.#options;
+    if (this.#users.get(guardUser(node))?.hasGuardRules === false) return true;
+    return peers.some((peer) => {
+      const user = this.#users.get(guardUser(peer));
+      return user?.hasGuardRules !== true || user.passwords.join() !== this.#passwords.join();
+    });
   }
 
   /** The controller has created its users on this server. */

@@ -7,8 +7,11 @@ export const guardUser = (node: string): string => `${prefix}${node}`;
 
 export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;
 
-/** Valkey's dual-channel replication sends SYNC. */
-const permissions = ['+psync', '+sync', '+replconf', '+ping'];
+/** Valkey's dual-channel replication sends SYNC. `reset` alone leaves the channels to `acl-pubsub-default`. */
+const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '+ping'];
+
+/** Rules that `reset` implies, and that only some servers list. */
+const implied = ['sanitize-payload', 'alldbs'];
 
 export interface AclUser {
   readonly isEnabled: boolean;
@@ -16,13 +19,23 @@ export interface AclUser {
   readonly passwords: readonly string[];
 }
 
-/** Parses the lines of ACL LIST, such as `user NAME on #HASH ~* +@all`. */
-export function parseUsers(lines: readonly string[]): ReadonlyMap<string, AclUser> {
+export interface ListedUser extends AclUser {
+  /** It has the permissions of a guard user, and no other rule. */
+  readonly hasGuardRules: boolean;
+}
+
+const isPassword = (rule: string): boolean => rule === 'nopass' || rule.startsWith('#');
+
+/** Parses the lines of ACL LIST, such as `user NAME on #HASH ~* +@all`. Before Redis 7.2, rules come in no fixed order. */
+export function parseUsers(lines: readonly string[]): ReadonlyMap<string, ListedUser> {
   return new Map(
-    lines.map((line): [string, AclUser] => {
+    lines.map((line): [string, ListedUser] => {
       const [, name = '', ...rules] = line.split(' ');
-      const passwords = rules.filter((rule) => rule === 'nopass' || rule.startsWith('#')).sort();
-      return [name, { isEnabled: rules.includes('on'), passwords }];
+      const others = rules.filter((rule) => !isPassword(rule) && !['on', 'off', ...implied].includes(rule));
+      const hasGuardRules =
+        others.length === permissions.length && permissions.every((rule) => others.includes(rule));
+      const passwords = rules.filter(isPassword).sort();
+      return [name, { isEnabled: rules.includes('on'), passwords, hasGuardRules }];
     }),
   );
 }

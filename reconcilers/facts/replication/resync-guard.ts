@@ -8,7 +8,7 @@ export interface GuardView {
   readonly isOn: boolean;
   /** The nodes that may replicate from this server. Absent: the controller is not allowed to manage ACL users here. */
   readonly admitted?: readonly string[];
-  /** A guard user is missing, or its passwords are not the group's. */
+  /** A guard user is missing, or its passwords or permissions differ from what the controller sets. */
   readonly isOutdated?: boolean;
   /** The files on disk may admit replicas after a restart, since somebody else ran CONFIG REWRITE or ACL SAVE. */
   readonly needsSave?: boolean;

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
@@ -35,6 +36,14 @@ export class RealGroup extends RedisStage {
     await group.startServers();
     group.writeGroup(spec);
     return group;
+  }
+
+  /** Waits until every config file has the resync guard on, or off. */
+  async untilGuard(on: boolean): Promise<void> {
+    await this.until(`the guard to be ${on ? 'on' : 'off'}`, async () => {
+      const files = await Promise.all(this.nodes.map(({ configFile }) => readFile(configFile, 'utf8')));
+      return files.every((text) => /^(master|primary)user "?understudy-replica-/m.test(text) === on);
+    });
   }
 
   get c(): RedisServer {

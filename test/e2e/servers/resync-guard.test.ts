@@ -13,16 +13,9 @@ const enabledUser = /^user understudy-replica-\S+ on /m;
 const skip =
   / v=6\./.test(String(execFileSync(redisBinary(), ['--version']))) && 'Redis 6.2 does not count subcommands';
 
-const untilGuard = (group: RealGroup, on: boolean) =>
-  group.until(`the guard to be ${on ? 'on' : 'off'}`, async () =>
-    (await Promise.all(group.nodes.map(configOf))).every(
-      (text) => /^(master|primary)user "?understudy-replica-/m.test(text) === on,
-    ),
-  );
-
 async function guardedGroup(t: TestContext, options: GroupOptions = {}) {
   const group = await RealGroup.start(t, options);
-  await untilGuard(group, true);
+  await group.untilGuard(true);
   await group.a.fill(200, { replicas: group.nodes.length - 1 });
   return group;
 }
@@ -119,7 +112,7 @@ describe('the resync guard', { concurrency: 3 }, () => {
     await writeFile(file, users);
     await restartEmpty(group.a, ['--aclfile', file]);
     group.startController();
-    await untilGuard(group, true);
+    await group.untilGuard(true);
     await group.a.call('ACL', 'LOAD').catch(() => undefined);
     await group.a.call('CLIENT', 'KILL', 'TYPE', 'replica');
     await group.a.fill(200);
@@ -148,7 +141,7 @@ describe('the resync guard', { concurrency: 3 }, () => {
   test('a deleted group replicates without a controller', async (t) => {
     const group = await guardedGroup(t);
     await rm(group.file);
-    await untilGuard(group, false);
+    await group.untilGuard(false);
     await assertOrdinaryReplication(group);
   });
 
