@@ -182,6 +182,11 @@ const integritySchema = z
       .describe('Why the replica lacks data despite its offset. A full resync clears it'),
     runId,
     errorReplies: z.int().min(0).describe('Its unexpected_error_replies that are accounted for'),
+    evictedKeys: z.int().min(0).optional().describe('Its evicted_keys that are accounted for'),
+    evictedAs: z
+      .enum(['primary', 'replica'])
+      .optional()
+      .describe('The role in which it evicted keys. Only the evictions of a replica are a fault'),
     link: z
       .strictObject({
         runId,

@@ -51,6 +51,8 @@ export type Effect =
       readonly history?: string;
       /** The new primary's `errorReplies` that a full resync has made up for. */
       readonly knownErrorReplies?: number;
+      /** Its `evictedKeys` at the last probe. */
+      readonly knownEvictedKeys?: number;
       /** How long writes may be paused, which also limits the whole handover: catchUpTimeoutSeconds. */
       readonly budgetMs: number;
     }

@@ -17,7 +17,13 @@ export async function handOver(
   reach: Reach,
   from: GroupNode,
   to: GroupNode,
-  terms: { epoch: number; budgetMs: number; history?: string; knownErrorReplies?: number },
+  terms: {
+    epoch: number;
+    budgetMs: number;
+    history?: string;
+    knownErrorReplies?: number;
+    knownEvictedKeys?: number;
+  },
 ): Promise<Outcome> {
   const claimed = await inOrder([
     () => from.redis.claim(terms.epoch),
@@ -29,7 +35,8 @@ export async function handOver(
   if (claimed.kind !== 'done') return claimed;
   // The demotion takes effect at most one command timeout after the last look at the clock.
   let step = beginHandOver(reach.clock.now(), terms.budgetMs, reach.commandTimeoutMs, terms.history);
-  step = { ...step, state: { ...step.state, knownErrorReplies: terms.knownErrorReplies } };
+  const { knownErrorReplies, knownEvictedKeys } = terms;
+  step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
   while (!isEnd(step.next)) {
     if (step.state.stage === 'poll' && step.state.polls > busyPolls) await reach.clock.sleep(1);
     if (step.next.run === 'follow') reach.demoting?.(from.name);

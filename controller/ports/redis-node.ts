@@ -17,6 +17,7 @@ export interface ReplicationPosition {
   readonly offset: number;
   readonly persistentKeys?: number;
   readonly errorReplies?: number;
+  readonly evictedKeys?: number;
 }
 
 /**

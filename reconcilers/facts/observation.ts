@@ -40,6 +40,10 @@ export interface RedisData {
   readonly persistentKeys?: number;
   /** Commands from its primary that failed (`unexpected_error_replies`); undefined in a brief probe. */
   readonly errorReplies?: number;
+  /** Keys that it has evicted since its start (`evicted_keys`). */
+  readonly evictedKeys?: number;
+  /** It applies `maxmemory` as a replica too (`replica-ignore-maxmemory no`). */
+  readonly evictsAsReplica?: boolean;
   /** Full resyncs that it has served (`sync_full`); undefined in a brief probe. */
   readonly fullResyncs?: number;
   /** Names of its loaded modules; undefined when there is none. */

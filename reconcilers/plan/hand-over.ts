@@ -20,6 +20,7 @@ interface Position {
   readonly offset: number;
   readonly persistentKeys?: number;
   readonly errorReplies?: number;
+  readonly evictedKeys?: number;
 }
 
 /** The reply to a command; `position` is there when the command asked for one. */
@@ -60,6 +61,8 @@ export interface HandOverState {
   readonly history?: string | undefined;
   /** A replica with more `errorReplies` has rejected a write since the last probe. */
   readonly knownErrorReplies?: number | undefined;
+  /** Likewise for evictions. */
+  readonly knownEvictedKeys?: number | undefined;
   readonly target?: Position;
   readonly promotedAt?: number;
   readonly polls: number;
@@ -142,7 +145,7 @@ const unknown = (message: string): HandOverEnd => ({
 
 const incomplete = refusal(
   Reason.CandidateDataIncomplete,
-  'The replica rejected writes or has fewer keys than the primary, so it needs a full resync. Check the log of its Redis.',
+  'The replica rejected writes, evicted keys or has fewer keys than the primary, so it needs a full resync. Check the log of its Redis.',
 );
 
 /** Feeds the reply to the last command; `now` in ms of the clock that beginHandOver got. */
@@ -175,6 +178,8 @@ const afterPoll: Advance = (state, reply, now) => {
   const reached = position.replicationId === target.replicationId && position.offset >= target.offset;
   // safeguard: rejected-last-write
   const hasRejected = (position.errorReplies ?? 0) > (state.knownErrorReplies ?? 0);
+  if ((position.evictedKeys ?? 0) > (state.knownEvictedKeys ?? Number.POSITIVE_INFINITY))
+    return rollBack(state, incomplete);
   if (hasRejected || (reached && lacksKeys(position, target))) return rollBack(state, incomplete);
   const polls = state.polls + 1;
   const waiting = polls % pollsPerWatch === 0 ? 'watch' : 'poll';

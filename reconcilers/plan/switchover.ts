@@ -38,6 +38,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
         budgetMs: group.spec.switchover.catchUpTimeoutSeconds * 1000,
         ...(from.primary === undefined ? {} : { history: from.primary.replicationId }),
         ...(to.integrity === undefined ? {} : { knownErrorReplies: to.integrity.errorReplies }),
+        ...(to.data?.evictedKeys === undefined ? {} : { knownEvictedKeys: to.data.evictedKeys }),
       },
       ...(address === undefined ? [] : [moveOf(address, from, to)]),
       ...(isSlow ? [oldRole] : []),

@@ -29,7 +29,9 @@ export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   const fact =
     fault === 'RejectedWrites'
       ? `${node.name} rejected writes from its primary, so it lacks data. The log of its Redis names the commands; check its modules, version and rename-command.`
-      : `${node.name} has fewer keys than its primary at the same replication offset, so it lacks data.`;
+      : node.integrity?.evictedAs === 'replica'
+        ? `${node.name} evicted keys that its primary still has, so it lacks data. Set replica-ignore-maxmemory to yes there.`
+        : `${node.name} has fewer keys than its primary at the same replication offset, so it lacks data.`;
   const advice = say`${fact}${differences(candidacy)}${howToResync(candidacy)}`;
   return orGiveUp(candidacy, { reason: Reason.CandidateDataIncomplete, ...advice });
 };

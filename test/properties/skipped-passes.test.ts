@@ -81,7 +81,7 @@ const node = fc.constantFrom('a', 'b');
 const amount = fc.constantFrom(0, 1, 2, 3, 95, 100, 5_000_000);
 const redisFields = fc.constantFrom(
   ...['keys', 'persistentKeys', 'aofBytes', 'backlogStart', 'errorReplies', 'fullResyncs', 'oomErrors'],
-  ...['usedMemoryBytes', 'uncountedMemoryBytes', 'maxMemoryBytes', 'clients'],
+  ...['usedMemoryBytes', 'uncountedMemoryBytes', 'maxMemoryBytes', 'clients', 'evictedKeys'],
 );
 const noticeMs = 14 * 86_400_000;
 

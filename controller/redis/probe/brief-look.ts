@@ -7,7 +7,7 @@ import { parseInfo, positionSections, viewOfInfo } from './info.ts';
 
 /**
  * The fields outside `positionSections`, which hardly change while a server runs, or matter little for seconds.
- * The counters in `stats` are compared between nodes, so an old value is worse than none.
+ * The replication counters in `stats` are compared between nodes, so an old value is worse than none.
  */
 const recalled: readonly InfoField[] = [
   'redis_version',
@@ -20,6 +20,7 @@ const recalled: readonly InfoField[] = [
   'maxmemory',
   'mem_not_counted_for_evict',
   'errorstat_OOM',
+  'evicted_keys',
   'connected_clients',
 ];
 

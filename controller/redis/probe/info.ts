@@ -48,6 +48,7 @@ const listed = [
   'repl_backlog_first_byte_offset',
   'unexpected_error_replies',
   'sync_full',
+  'evicted_keys',
   'aof_last_write_status',
   'aof_rewrite_in_progress',
 ] as const;
@@ -80,6 +81,7 @@ export interface BesideInfo {
   readonly modules?: readonly string[];
   readonly otherAgent: boolean;
   readonly priority: number;
+  readonly evictsAsReplica?: boolean;
   readonly replicationLogin?: 'right' | 'wrong';
   readonly password?: NonNullable<RedisData['password']>;
   readonly guard?: NonNullable<RedisData['guard']>;
@@ -139,6 +141,8 @@ function dataOf(info: InfoFields, { replicationId, offset }: Position, runId: st
   if (maxMemoryBytes) data.maxMemoryBytes = maxMemoryBytes;
   const errorReplies = natural(info, 'unexpected_error_replies');
   if (errorReplies !== undefined) data.errorReplies = errorReplies;
+  const evictedKeys = natural(info, 'evicted_keys');
+  if (evictedKeys !== undefined) data.evictedKeys = evictedKeys;
   const fullResyncs = natural(info, 'sync_full');
   if (fullResyncs !== undefined) data.fullResyncs = fullResyncs;
   if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
@@ -201,11 +205,17 @@ export function modulesIn(text: string): { modules?: string[] } {
 }
 
 /** What shows whether a replica applied every write. INFO must include the keyspace section. */
-export function contentsOfInfo(info: InfoFields): { persistentKeys: number; errorReplies?: number } {
+export function contentsOfInfo(info: InfoFields): {
+  persistentKeys: number;
+  errorReplies?: number;
+  evictedKeys?: number;
+} {
   const errorReplies = natural(info, 'unexpected_error_replies');
+  const evictedKeys = natural(info, 'evicted_keys');
   return {
     persistentKeys: countKeys(info) - countKeys(info, 'expires'),
     ...(errorReplies !== undefined && { errorReplies }),
+    ...(evictedKeys !== undefined && { evictedKeys }),
   };
 }
 

@@ -28,7 +28,7 @@ const sections = [
 ];
 
 /** Settings that every look reads besides the managed ones. */
-const ownSettings = ['replica-priority', 'masterauth', 'masteruser'];
+const ownSettings = ['replica-priority', 'replica-ignore-maxmemory', 'masterauth', 'masteruser'];
 
 /** Asked while a replica's link is down: which step of connecting to its primary it is at. */
 const linkQuestion: Command = ['role'];
@@ -156,6 +156,7 @@ export class Look {
     const beside: BesideInfo = {
       otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
       priority: Number(shown.get('replica-priority') ?? 0),
+      ...(shown.get('replica-ignore-maxmemory') === 'no' && { evictsAsReplica: true }),
       config,
       ...modulesIn(textOf(info)),
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),

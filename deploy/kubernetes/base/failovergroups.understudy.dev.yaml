@@ -3090,6 +3090,17 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                          evictedKeys:
+                            description: Its evicted_keys that are accounted for
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          evictedAs:
+                            description: The role in which it evicted keys. Only the evictions of a replica are a fault
+                            type: string
+                            enum:
+                              - primary
+                              - replica
                           link:
                             description: Its last replication link, used to detect a full resync
                             type: object

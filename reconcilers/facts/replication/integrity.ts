@@ -1,8 +1,13 @@
 import type { Integrity } from '../../../crd/status.ts';
 import type { PrimaryView, ReplicaView, ServerView } from '../observation.ts';
+import { type Evictions, evictionsOf, evictionsOnRecord, hasEvicted } from './evictions.ts';
 
-/** `offset` is the replica's at the last comparison. It changes all the time, so status does not store it. */
-export type KnownIntegrity = Integrity & { readonly offset?: number | undefined };
+/** With the values that status does not store. */
+export type KnownIntegrity = Integrity &
+  Evictions & {
+    /** The replica's offset at the last comparison. */
+    readonly offset?: number | undefined;
+  };
 
 interface Probe {
   readonly data: ServerView | undefined;
@@ -12,8 +17,8 @@ interface Probe {
 }
 
 /**
- * Whether a replica holds the data that its offset claims; undefined while nothing has ever suggested otherwise. A fault
- * outlasts a restart: that resets the error counter, but a partial resync does not bring the dropped writes back.
+ * Whether a replica holds the data that its offset claims; undefined while there is nothing to remember. A fault
+ * outlasts a restart: that resets the counters, but a partial resync does not bring the dropped writes back.
  */
 export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe): KnownIntegrity | undefined {
   const { data, source, isRecordedPrimary } = probe;
@@ -21,26 +26,48 @@ export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe)
   const { runId } = data;
   const counted = before?.runId === runId ? before.errorReplies : 0;
   const errorReplies = data.errorReplies ?? counted;
+  const evictions = evictionsOf(data);
+  const isTracked = before !== undefined || evictions.evictedKeys !== undefined;
   if (data.role === 'primary') {
     // The recorded primary defines the data. Its counter also grows by errors that it sends to replicas.
-    const isNeeded = isRecordedPrimary && (before !== undefined || errorReplies > 0);
-    return isNeeded ? { runId, errorReplies } : before;
+    if (isRecordedPrimary && (isTracked || errorReplies > 0)) return { runId, errorReplies, ...evictions };
+    return before?.runId === runId && before.evictedAs !== 'replica' ? { ...before, ...evictions } : before;
   }
+  const lasting = before === undefined || wasResynced(before, data, source) ? undefined : before;
   const hasRejected = errorReplies > 0 && errorReplies !== counted;
-  const fault = hasRejected ? 'RejectedWrites' : lastingFault(before, data, source);
-  if (fault === undefined) return before === undefined ? undefined : { runId, errorReplies };
+  const isEvicted = lasting?.evictedAs === 'replica' || hasEvicted(before, data);
+  const fault =
+    hasRejected || lasting?.fault === 'RejectedWrites'
+      ? 'RejectedWrites'
+      : missingKeys(lasting?.fault, { isEvicted, replica: data, source });
+  if (fault === undefined) return isTracked ? { runId, errorReplies, ...evictions } : undefined;
+  const rest = {
+    ...(before && withoutEvictions(before)),
+    ...evictions,
+    ...(isEvicted && { evictedAs: 'replica' as const }),
+  };
   const baseline = isComparable(data, source) ? baselineOf(data, source) : {};
   // safeguard: remember-fault
-  return { ...before, ...baseline, runId, errorReplies, fault };
+  return { ...rest, ...baseline, runId, errorReplies, fault };
 }
 
-function lastingFault(
-  before: KnownIntegrity | undefined,
-  replica: ReplicaView,
-  source: PrimaryView | undefined,
+function withoutEvictions(known: KnownIntegrity): KnownIntegrity {
+  const { evictedKeys: _count, evictedAs: _role, evictsAsReplica: _setting, ...rest } = known;
+  return rest;
+}
+
+interface Comparison {
+  readonly isEvicted: boolean;
+  readonly replica: ReplicaView;
+  readonly source: PrimaryView | undefined;
+}
+
+/** Equal key counts do not clear an eviction: a later write may have created the key again, with part of its value. */
+function missingKeys(
+  known: Integrity['fault'],
+  { isEvicted, replica, source }: Comparison,
 ): Integrity['fault'] {
-  const known = before === undefined || wasResynced(before, replica, source) ? undefined : before.fault;
-  if (known === 'RejectedWrites') return known;
+  if (isEvicted) return 'MissingKeys';
   if (source?.replicationId !== replica.replicationId || source.offset !== replica.offset) return known;
   if (replica.link === 'syncing') return known;
   return lacksKeys(replica, source) ? 'MissingKeys' : undefined;
@@ -78,8 +105,11 @@ export function integrityOnRecord(
   known: KnownIntegrity | undefined,
   recorded: Integrity | undefined,
 ): { integrity?: Integrity } {
-  if (known === undefined || (known.fault === undefined && known.errorReplies === 0)) return {};
-  const { offset: _, ...integrity } = known;
+  if (known === undefined) return {};
+  const { offset: _, ...rest } = withoutEvictions(known);
+  const evictions = evictionsOnRecord(known);
+  if (known.fault === undefined && known.errorReplies === 0 && Object.keys(evictions).length === 0) return {};
+  const integrity = { ...rest, ...evictions };
   const isStillFaulty =
     known.fault !== undefined && recorded?.fault === known.fault && recorded.runId === known.runId;
   return { integrity: isStillFaulty ? { ...integrity, errorReplies: recorded.errorReplies } : integrity };

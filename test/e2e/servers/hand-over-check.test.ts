@@ -9,20 +9,29 @@ import { RealGroup } from './real-group.ts';
 putRedisOnPath();
 
 /** Writes that reach the standby's offset but not its data. */
-const lastWrites: Readonly<Record<string, string>> = {
-  'rejects the last write': 'APPEND key:0 +',
-  'lacks the last key': `EVAL "redis.set_repl(redis.REPL_NONE) redis.call('SET', 'last', 1)" 0`,
+const lastWrites: Readonly<Record<string, (group: RealGroup) => string>> = {
+  'rejects the last write': ({ a }) => `redis-cli -p ${a.port} APPEND key:0 +`,
+  'lacks the last key': ({ a }) =>
+    `redis-cli -p ${a.port} EVAL "redis.set_repl(redis.REPL_NONE) redis.call('SET', 'last', 1)" 0`,
+  'evicts the last key': ({ a, b }) =>
+    [
+      `printf '%s\\n' 'SET last 1 EX 86400' 'WAIT 1 0' | redis-cli -p ${a.port}`,
+      `printf '%s\\n' 'CONFIG SET maxmemory 1' PING 'CONFIG SET maxmemory 0' | redis-cli -p ${b.port}`,
+    ].join('; '),
 };
 
 for (const [what, write] of Object.entries(lastWrites))
   test(`a switchover is rolled back when the standby ${what} of a program that stops`, async (t) => {
     const spec = { units: [{ name: 'bot.service' }] };
-    const config = { b: ['rename-command APPEND ""'] };
+    const config = {
+      all: ['maxmemory-policy volatile-lru', 'replica-ignore-maxmemory no'],
+      b: ['rename-command APPEND ""'],
+    };
     const group = await RealGroup.withoutController(t, { hosts: true, config, spec });
     const script = join(group.folder, 'bot.sh');
     // Programs outlive their controller, so this one exits when the folder is removed.
     const lines = [
-      `save() { redis-cli -p ${group.a.port} ${write}; exit 0; }`,
+      `save() { ${write(group)}; exit 0; }`,
       'trap save TERM',
       ': >"$0.ready"',
       'while [ -f "$0" ]; do sleep 0.2; done',

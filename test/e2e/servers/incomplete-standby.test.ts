@@ -60,6 +60,31 @@ test('expiring keys raise no alarm, but a missing key does', async (t) => {
   assert.match(message, /b has fewer keys/);
 });
 
+test('a standby that evicted keys is refused, also by the next controller, until the printed command resyncs it', async (t) => {
+  const group = await RealGroup.start(t, {
+    config: { all: ['maxmemory-policy volatile-lru', 'replica-ignore-maxmemory no'] },
+  });
+  const { a, b } = group;
+  await a.call('SET', 'session', 'value', 'EX', 86_400);
+  await a.fill(1);
+  await b.withClient((client) =>
+    client.pipeline().config('SET', 'maxmemory', 1).ping().config('SET', 'maxmemory', 0).exec(),
+  );
+  assert.equal(await b.call('GET', 'session'), null);
+  await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
+
+  await group.killController();
+  await b.call('CONFIG', 'RESETSTAT');
+  group.startController();
+  const refused = await group.command('switchover', 'b');
+  assert.match(refused.out + refused.err, /b evicted keys/);
+
+  const { message } = await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
+  execSync(message.slice(message.indexOf('sh -c')));
+  await group.untilReady();
+  assert.equal(await b.call('GET', 'session'), 'value');
+});
+
 test('a standby that could not read a snapshot takes over only if it kept its data', async (t) => {
   const group = await RealGroup.withoutController(t, { spec });
   const { a, b } = group;

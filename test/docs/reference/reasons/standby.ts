@@ -84,9 +84,9 @@ export const standby: Section = {
     },
     CandidateDataIncomplete: {
       meaning:
-        'The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, or it has fewer keys at the same offset.',
+        'The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, it evicted keys, or it has fewer keys at the same offset.',
       remedy:
-        'Read its Redis log, align modules, version and `rename-command` with the primary, and resync it as the message says.',
+        'Read its Redis log, align modules, version and `rename-command` with the primary, set `replica-ignore-maxmemory yes`, and resync it as the message says.',
     },
   },
 };

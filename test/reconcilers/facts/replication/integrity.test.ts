@@ -25,12 +25,23 @@ function after(probes: readonly Probe[]): KnownIntegrity | undefined {
 
 const rejected: Probe = [{ errorReplies: 1 }];
 const resynced: Probe = [{ errorReplies: 1, backlogStart: 5_001 }, { fullResyncs: 2 }];
+const evicted: Probe = [{ evictedKeys: 3, evictsAsReplica: true }];
+const evictedAndResynced: Probe = [{ ...evicted[0], backlogStart: 5_001 }, { fullResyncs: 2 }];
 
 const cases: readonly (readonly [string, readonly Probe[], KnownIntegrity['fault']])[] = [
   ['it lacks only keys with a TTL', [[{ keys: 5 }]], undefined],
   ['it has fewer keys and lags', [[{ persistentKeys: 4, offset: 4_000 }]], undefined],
   ['it has fewer keys at the same offset', [[{ persistentKeys: 4 }]], 'MissingKeys'],
   ['it had fewer keys, and now lags', [[{ persistentKeys: 4 }], [{ offset: 4_000 }]], 'MissingKeys'],
+  ['it evicts as a replica, and has evicted keys', [evicted], 'MissingKeys'],
+  ['it began to evict between two probes', [[{ evictedKeys: 0 }], [{ evictedKeys: 1 }]], 'MissingKeys'],
+  ['it can only have evicted keys as a primary', [[{ evictedKeys: 3 }], [{ evictedKeys: 3 }]], undefined],
+  ['it evicted keys and restarted', [evicted, [{ runId: 'new', evictedKeys: 0 }]], 'MissingKeys'],
+  [
+    'its evictions are from before a full resync',
+    [evicted, evictedAndResynced, evictedAndResynced],
+    undefined,
+  ],
   ['its error counter was reset', [rejected, [{}]], 'RejectedWrites'],
   [
     'it restarted with a partial resync',
@@ -62,6 +73,23 @@ test('status does not change while a replica keeps rejecting writes', () => {
     integrityOnRecord(after([rejected, [{ errorReplies: 9, offset: 6_000 }]]), first.integrity),
     first,
   );
+});
+
+test('the evictions of a primary neither change status nor count against it once it is a replica', () => {
+  const asPrimary = (evictedKeys: number) => {
+    const data = primaryView({ runId: 'same', evictedKeys, evictsAsReplica: true });
+    const known = integrityAfter(undefined, { data, source: undefined, isRecordedPrimary: true });
+    return integrityOnRecord(known, undefined).integrity;
+  };
+  assert.deepEqual(asPrimary(5), asPrimary(9));
+  const asReplica = (before: KnownIntegrity | undefined, evictedKeys: number) => {
+    const data = replicaOf('ct100', { runId: 'same', evictedKeys, evictsAsReplica: true });
+    const known = integrityAfter(before, { data, source: primaryView(), isRecordedPrimary: false });
+    return integrityOnRecord(known, undefined).integrity;
+  };
+  const demoted = asReplica(asPrimary(9), 12);
+  assert.equal(asReplica(demoted, 12)?.fault, undefined);
+  assert.equal(asReplica(demoted, 13)?.fault, 'MissingKeys');
 });
 
 test('a module that the standby lacks is reported before any write is dropped', () => {
