@@ -100,6 +100,8 @@ export const Reason = {
   UnitEnabledAtBoot: 'UnitEnabledAtBoot',
   RedisRestartsItself: 'RedisRestartsItself',
   ResyncGuardUnavailable: 'ResyncGuardUnavailable',
+  ResyncGuardBypassed: 'ResyncGuardBypassed',
+  ResyncGuardUnverified: 'ResyncGuardUnverified',
   RedisOutsideUnit: 'RedisOutsideUnit',
   HostUnusable: 'HostUnusable',
   AddressNotServed: 'AddressNotServed',

@@ -2,7 +2,8 @@
 # redis.conf, and Redis does not start if an included file or its command line declares one again.
 
 # Prints "declares KIND NAME PLACE" for each user, loadmodule, aclfile and include. PLACE is a file, or - for the command
-# line. KIND is "unread" for a place that cannot be checked. Rules and passwords are never printed.
+# line. KIND is "unread" for a place that cannot be checked. A user of the resync guard gets a second line, whose KIND is
+# "enabled" or "disabled". Rules and passwords are never printed.
 print_declarations() { # CONFIG_FILE
   [ -r "$root$1" ] || return 0
   echo declarations
@@ -24,9 +25,18 @@ filter_declarations() ( # PLACE DEPTH; directives on stdin
     case $directive in *[A-Z]*) directive=$(printf %s "$directive" | tr '[:upper:]' '[:lower:]') ;; esac
     case $directive in user | loadmodule | aclfile | include | unread) ;; *) continue ;; esac
     printf 'declares %s %s %s\n' "$directive" "$argument" "$1"
+    case "$directive $argument" in 'user understudy-replica-'*) print_user_state "$argument" "$1" "$more" ;; esac
     [ "$directive" != include ] || included_declarations "$argument${more:+ $more}" $(($2 - 1))
   done
 )
+
+print_user_state() { # NAME PLACE RULES
+  local rule state=disabled
+  for rule in $3; do
+    case $rule in [Oo][Nn]) state=enabled ;; [Oo][Ff][Ff] | [Rr][Ee][Ss][Ee][Tt]) state=disabled ;; esac
+  done
+  printf 'declares %s %s %s\n' "$state" "$1" "$2"
+}
 
 included_declarations() ( # PATTERN DEPTH
   # A relative path depends on the directory in which Redis was started.

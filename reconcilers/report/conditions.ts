@@ -23,7 +23,7 @@ import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
 import { whyNoBackup } from './backup-findings.ts';
 import { whyNotDrilled } from './drill-findings.ts';
 import { everyObstacle } from './failover-readiness.ts';
-import { whyUnguarded } from './guard-findings.ts';
+import { resyncGuarded } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import type { Judge } from './judgement.ts';
 import { no, noBecauseOf, yes } from './judgement.ts';
@@ -109,13 +109,6 @@ const failoverReady: Judge = ({ group, primary }) => {
 
 const alike: Judge = ({ group, verdict }) => settingsAlike(group, verdict.current);
 
-const resyncGuarded: Judge = ({ group }) => {
-  const all = whyUnguarded(group);
-  return all.length === 0
-    ? yes(Reason.ResyncGuardAvailable, 'Replicas resync only from a primary that the controller has checked.')
-    : noBecauseOf(Reason.ResyncGuardUnavailable, all);
-};
-
 const drillsPass: Judge = ({ group }) => {
   const finding = whyNotDrilled(group);
   if (finding !== undefined) return no(finding);
@@ -154,7 +147,7 @@ const judges: readonly (readonly [ConditionType, Judge])[] = [
   ['ProgramsAlive', programsAlive],
   ['FailoverReady', failoverReady],
   ['SettingsAlike', alike],
-  ['ResyncGuarded', resyncGuarded],
+  ['ResyncGuarded', ({ group }) => resyncGuarded(group)],
   ['DrillsPass', drillsPass],
   ['BackupsGood', backupsGood],
   ['NotificationsDelivered', notified],

@@ -1,12 +1,31 @@
 import { say } from '../facts/advice.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { cannotAdmit } from '../facts/replication/resync-guard.ts';
+import { cannotAdmit, guardUserPrefix } from '../facts/replication/resync-guard.ts';
+import type { Judgement } from '../findings/finding-list.ts';
+import { ineffectiveActions } from '../plan/repeated-actions.ts';
+import { whyNotWritten } from '../plan/settings/config-files.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
+import { noBecauseOf, yes } from './judgement.ts';
+
+/** The condition ResyncGuarded. What the plan repairs in the same pass does not count. */
+export function resyncGuarded(group: GroupFacts): Judgement {
+  const denied = missingPermissions(group);
+  if (denied.length > 0) return noBecauseOf(Reason.ResyncGuardUnavailable, denied);
+  const saved = group.nodes.flatMap((node) => savedAdmission(group, node) ?? []);
+  if (saved.length > 0) return noBecauseOf(Reason.ResyncGuardBypassed, saved);
+  const doubts = group.nodes.flatMap((node) => whyUnverified(group, node) ?? []);
+  if (doubts.length > 0)
+    return { status: 'Unknown', reason: Reason.ResyncGuardUnverified, message: doubts.join('\n') };
+  return yes(
+    Reason.ResyncGuardAvailable,
+    'Replicas resync only from a primary that the controller has checked.',
+  );
+}
 
 /** The nodes that keep the resync guard from being used in this group. */
-export const whyUnguarded = ({ nodes, spec }: GroupFacts): Finding[] =>
+const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>
   nodes
     .filter((node) => node.data?.guard !== undefined && cannotAdmit(node))
     .map((node) => {
@@ -25,3 +44,38 @@ export const whyUnguarded = ({ nodes, spec }: GroupFacts): Finding[] =>
         ...say`The resync guard is off, because the controller's Redis user cannot manage ACL users. A primary that restarts without its data can wipe its replicas before the controller reacts.\nTo grant the permissions, run on ${node.name}: ${grant}`,
       };
     });
+
+/** A file that admits replicas, and that the controller cannot or must not overwrite. */
+function savedAdmission({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
+  const { name, data } = node;
+  const { admittingFiles, aclFile, hasAclSaveFailed } = data?.guard ?? {};
+  const reason = Reason.ResyncGuardBypassed;
+  const found = typeof admittingFiles === 'object' ? admittingFiles : [];
+  const lasting = found.find((one) => one !== data?.configFile || whyNotWritten(node, status) !== undefined);
+  const file = hasAclSaveFailed === true ? aclFile : lasting;
+  if (file === undefined) {
+    // Until its files have been read again, the last verdict stands.
+    const recorded = status.findings?.find((one) => one.reason === reason && one.subject === name);
+    const isOpen = data === undefined || admittingFiles === 'pending';
+    return recorded !== undefined && isOpen ? { reason, subject: name, ...say`${recorded}` } : undefined;
+  }
+  const load =
+    file === aclFile ? say` Then run on ${name}: ${redisCommand(spec, node, ['ACL', 'LOAD'])}` : '';
+  return {
+    reason,
+    subject: name,
+    ...say`${file} on ${name} enables a user of the resync guard. If Redis restarts there without its data, it can wipe its replicas. Delete the users ${guardUserPrefix}* from that file.${load}`,
+  };
+}
+
+function whyUnverified(group: GroupFacts, node: NodeFacts): string | undefined {
+  const { name, data, host, memory } = node;
+  if (whyNotWritten(node, group.status) !== undefined && memory.unwritable?.includedFile === undefined)
+    return `The config file of ${name} is not written, so its Redis may restart without the resync guard.`;
+  const undone = [`${name}/admitReplicas`, `${name}/setGuard`];
+  if (ineffectiveActions(group).some(({ subject = '' }) => undone.includes(subject)))
+    return `Something keeps changing the resync guard on ${name}.`;
+  if (data?.guard?.hidesSaves !== true) return undefined;
+  if (host.state !== 'none' && data.guard.admittingFiles !== 'unreadable') return undefined;
+  return `The controller cannot read the files of ${name}, and Redis 6.2 does not report CONFIG REWRITE or ACL SAVE. Either one saves the admissions, which leaves its next restart unguarded.`;
+}

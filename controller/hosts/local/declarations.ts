@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
+import { guardUserPrefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
 import {
   commandLine,
   type Declaration,
@@ -33,13 +34,18 @@ function inFile(file: string, depth: number): Declaration[] {
 
 function inLines(lines: readonly string[], place: string, depth: number): Declaration[] {
   return lines.flatMap((line): Declaration[] => {
-    const [directive, name] = (line.match(/"[^"]*"|'[^']*'|\S+/g) ?? []).slice(0, 2).map(unquoted);
+    const [directive, name, ...rules] = (line.match(/"[^"]*"|'[^']*'|\S+/g) ?? []).map(unquoted);
     const kind = declarationKinds.find((one) => one === directive?.toLowerCase());
     if (kind === undefined || !name) return [];
+    if (kind === 'user' && name.startsWith(guardUserPrefix))
+      return ([kind, stateOf(rules)] as const).map((one) => ({ kind: one, name, place }));
     const included = kind === 'include' ? matching(name) : [];
     return [{ kind, name, place }, ...included.flatMap((file) => inFile(file, depth - 1))];
   });
 }
+
+const stateOf = (rules: readonly string[]): 'enabled' | 'disabled' =>
+  rules.findLast((rule) => /^(on|off|reset)$/i.test(rule))?.toLowerCase() === 'on' ? 'enabled' : 'disabled';
 
 const unquoted = (word: string): string => word.replace(/^(["'])(.*)\1$/, '$2');
 

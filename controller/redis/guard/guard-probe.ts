@@ -1,5 +1,5 @@
 import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';
-import type { Answer, Command } from '../transport/connection.ts';
+import { type Answer, type Command, textOf } from '../transport/connection.ts';
 import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 
@@ -49,8 +49,18 @@ export class GuardProbe {
     this.#probesLeft = probesBetween;
   }
 
-  view(info: Answer | undefined, masteruser: string | undefined): GuardView {
+  /** `settings`: the answers to CONFIG GET. */
+  view(info: Answer | undefined, settings: ReadonlyMap<string, string>): GuardView {
+    const masteruser = settings.get('masteruser');
     if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
-    return new GuardState(this.options, { info, masteruser, users: this.#users, counts: this.#counts }).view;
+    const lacksPassword = settings.get('masterauth') === '';
+    const replies = { info, masteruser, lacksPassword, users: this.#users, counts: this.#counts };
+    const aclFile = settings.get('aclfile');
+    return {
+      ...new GuardState(this.options, replies).view,
+      ...(aclFile ? { aclFile } : {}),
+      // The probe has just run ACL LIST, which later servers count as `acl|list`.
+      ...(/^cmdstat_acl:/m.test(textOf(this.#counts)) && { hidesSaves: true }),
+    };
   }
 }

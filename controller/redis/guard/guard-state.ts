@@ -2,7 +2,14 @@ import type { GuardView } from '../../../reconcilers/facts/replication/resync-gu
 import { list } from '../answers.ts';
 import { formatStamp, parseStamp, type SaveStamp, stampOfInfo, unsafeCount } from '../save-stamp.ts';
 import { type Answer, type Command, textOf } from '../transport/connection.ts';
-import { type ListedUser, admittedIn, defineUser, guardUser, isGuardUser, parseUsers } from './guard-users.ts';
+import {
+  admittedIn,
+  defineUser,
+  guardUser,
+  isGuardUser,
+  type ListedUser,
+  parseUsers,
+} from './guard-users.ts';
 
 export interface GuardOptions {
   /** The node of this server, and the other nodes of its group. */
@@ -20,6 +27,21 @@ interface Replies {
   readonly counts: Answer | undefined;
   readonly users: Answer | undefined;
   readonly masteruser: string | undefined;
+  /** masterauth is empty, so Redis does not log in as its masteruser. */
+  readonly lacksPassword?: boolean;
+}
+
+/**
+ * Users that were loaded from disk show what the files hold. An exported ACL LIST includes the stamp, so a stamp of this
+ * process does not rule out a load.
+ */
+function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean): SaveStamp {
+  if (stored.runId !== current.runId)
+    return isAdmitting ? { ...current, configRewrites: unsafeCount, aclSaves: unsafeCount } : current;
+  if (stored.aclLoads === current.aclLoads) return stored;
+  const { configRewrites } = stored;
+  const isUnsafe = isAdmitting || stored.aclSaves === unsafeCount;
+  return { ...current, configRewrites, ...(isUnsafe && { aclSaves: unsafeCount }) };
 }
 
 /** The resync guard of one server at one moment, and the commands that change it. */
@@ -32,28 +54,39 @@ export class GuardState {
   readonly #options: GuardOptions;
   readonly #users: ReadonlyMap<string, ListedUser>;
   readonly #passwords: readonly string[];
-  readonly #isRenamed: boolean;
+  readonly #hasWrongLogin: boolean;
 
-  constructor(options: GuardOptions, { info, counts, users, masteruser }: Replies) {
+  constructor(options: GuardOptions, { info, counts, users, masteruser, lacksPassword = false }: Replies) {
     const own = guardUser(options.node);
     this.#options = options;
     this.#users = parseUsers(list(users));
     this.#passwords = this.#users.get(options.username ?? 'default')?.passwords ?? [];
     this.isOn = isGuardUser(masteruser);
-    this.#isRenamed = this.isOn && masteruser !== own;
+    this.#hasWrongLogin = this.isOn && (masteruser !== own || lacksPassword);
     this.admitted = admittedIn(this.#users);
     this.current = stampOfInfo(`${textOf(info)}\n${textOf(counts)}`);
-    const { runId } = this.current;
     const stored = parseStamp(this.#users.get(own)?.passwords[0] ?? '');
-    const loadedFromDisk = { runId, configRewrites: unsafeCount, aclSaves: unsafeCount };
-    this.safe = stored.runId === runId ? stored : this.admitted.length > 0 ? loadedFromDisk : this.current;
+    this.safe = safeCounts(stored, this.current, this.admitted.length > 0);
   }
 
   get view(): GuardView {
-    const { isOn, admitted } = this;
+    const { isOn, admitted, safe, current } = this;
     const isOutdated = this.#isOutdated;
-    const needsSave = this.#isRenamed || formatStamp(this.safe) !== formatStamp(this.current);
-    return { isOn, admitted, ...(isOutdated && { isOutdated }), ...(needsSave && { needsSave }) };
+    const needsSave =
+      this.#hasWrongLogin || safe.configRewrites !== current.configRewrites || this.isAclFileDue;
+    const { hasAclSaveFailed } = safe;
+    return {
+      isOn,
+      admitted,
+      ...(isOutdated && { isOutdated }),
+      ...(needsSave && { needsSave }),
+      ...(hasAclSaveFailed && { hasAclSaveFailed }),
+    };
+  }
+
+  /** An ACL file may admit replicas, and the controller has not tried to save it since. */
+  get isAclFileDue(): boolean {
+    return this.safe.aclSaves !== this.current.aclSaves;
   }
 
   get #isOutdated(): boolean {

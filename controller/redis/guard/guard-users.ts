@@ -1,8 +1,7 @@
+import { guardUserPrefix as prefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
 import type { Command } from '../transport/connection.ts';
 
 /** The ACL users of the resync guard (reconcilers/facts/replication/resync-guard.ts): one for each node, on every server. */
-const prefix = 'understudy-replica-';
-
 export const guardUser = (node: string): string => `${prefix}${node}`;
 
 export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;

@@ -61,7 +61,7 @@ export class ResyncGuard {
       const aclFile = await run([['config', 'GET', 'aclfile']]);
       if (aclFile.kind !== 'done') return aclFile;
       const hasAclFile = Boolean(list(aclFile.value[0])[1]);
-      const isAclChanged = on ? state.safe.aclSaves !== state.current.aclSaves : state.admitted.length > 0;
+      const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
       const password: Command[] =
         this.#login === undefined ? [['config', 'SET', 'masterauth', on ? placeholder : '']] : [];
       const { configRewrites } = state.current;
@@ -97,11 +97,15 @@ export class ResyncGuard {
         countCommands,
       ]);
       if (reply.kind !== 'done') return reply;
+      const outcome = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isWithoutAclFile(answer)) });
       const isSafe = hidden.length === state.admitted.length;
       const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
+      // A read-only ACL file is reported, not retried: a failing action would slow down every pass.
+      const hasAclSaveFailed = outcome.kind !== 'done' && (state.isAclFileDue || state.safe.hasAclSaveFailed);
+      const saved = kind === 'aclSaves' ? { aclSaves: count, hasAclSaveFailed } : { configRewrites: count };
       // If the stamp is lost, the next probe asks for another save.
-      if (state.isSetUp) await run([state.stamp({ [kind]: count })]);
-      return outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isWithoutAclFile(answer)) });
+      if (state.isSetUp) await run([state.stamp(saved)]);
+      return outcome;
     });
   }
 

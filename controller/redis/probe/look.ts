@@ -28,7 +28,7 @@ const sections = [
 ];
 
 /** Settings that every look reads besides the managed ones. */
-const ownSettings = ['replica-priority', 'replica-ignore-maxmemory', 'masterauth', 'masteruser'];
+const ownSettings = ['replica-priority', 'replica-ignore-maxmemory', 'masterauth', 'masteruser', 'aclfile'];
 
 /** Asked while a replica's link is down: which step of connecting to its primary it is at. */
 const linkQuestion: Command = ['role'];
@@ -162,7 +162,7 @@ export class Look {
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
       ...(replicationLogin === undefined ? {} : { replicationLogin }),
       ...(password === undefined ? {} : { password }),
-      ...(this.#guard && { guard: this.#guard.view(info, shown.get('masteruser')) }),
+      ...(this.#guard && { guard: this.#guard.view(info, shown) }),
       ...(certificate && { certificate }),
       ...this.#trial.found,
     };

@@ -10,9 +10,19 @@ export interface GuardView {
   readonly admitted?: readonly string[];
   /** A guard user is missing, or its passwords or permissions differ from what the controller sets. */
   readonly isOutdated?: boolean;
-  /** The files on disk may admit replicas after a restart, since somebody else ran CONFIG REWRITE or ACL SAVE. */
+  /** The replication login is incomplete, or a file that the controller may overwrite may admit replicas after a restart. */
   readonly needsSave?: boolean;
+  /** The path of its `aclfile`. */
+  readonly aclFile?: string;
+  /** That file may admit replicas, and Redis could not overwrite it. */
+  readonly hasAclSaveFailed?: boolean;
+  /** Redis 6.2 does not count CONFIG REWRITE, ACL SAVE or ACL LOAD, so only its files can show what they did. */
+  readonly hidesSaves?: boolean;
+  /** The files in which its host has found an enabled guard user. Absent: there are none, or no host was asked. */
+  readonly admittingFiles?: readonly string[] | 'pending' | 'unreadable';
 }
+
+export const guardUserPrefix = 'understudy-replica-';
 
 interface Guarded {
   readonly data: { readonly guard?: GuardView } | undefined;

@@ -3,12 +3,23 @@
  * start if an included file or its command line declares one again.
  */
 
-export const declarationKinds = ['user', 'loadmodule', 'aclfile', 'include', 'unread'] as const;
+export const declarationKinds = [
+  'user',
+  'loadmodule',
+  'aclfile',
+  'include',
+  'unread',
+  'enabled',
+  'disabled',
+] as const;
 
 /** The `place` of a command-line option. */
 export const commandLine = '-';
 
-/** A directive that Redis reads at start-up. `unread` marks a place that the host could not check. */
+/**
+ * A directive that Redis reads at start-up. `unread` marks a place that the host could not check. `enabled` or `disabled`
+ * follows each `user` of the resync guard, except from the node script of 0.2.0.
+ */
 export interface Declaration {
   readonly kind: (typeof declarationKinds)[number];
   readonly name: string;

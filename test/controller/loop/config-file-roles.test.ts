@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { ConfigFileRoles } from '../../../controller/loop/config-file-roles.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RoleAtStart } from '../../../controller/ports/host.ts';
+import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';
+import type { Declaration } from '../../../reconcilers/plan/settings/config-rewrite.ts';
 import { serverView } from '../../support/world/server-view.ts';
 
 const redis = {
@@ -55,4 +57,51 @@ test('a silent Redis is not asked about, and a host that cannot say is left alon
   roles.take(node, { redis });
   await answered();
   assert.deepEqual(roles.take(node, { redis }), {});
+});
+
+const guarded = (guard: Partial<GuardView> = {}) => ({
+  ...redis,
+  guard: { isOn: true, admitted: ['b'], ...guard },
+});
+
+function declaring(...kinds: Declaration['kind'][]): RoleAtStart {
+  const file = redis.configFile;
+  return {
+    file,
+    replicaOf: 'no one',
+    declared: kinds.map((kind) => ({ kind, name: 'understudy-replica-b', place: file })),
+  };
+}
+
+/** The guard in one probe per second, and the host's questions meanwhile. */
+async function probes(seconds: number, start: RoleAtStart, view = guarded()) {
+  let now = 0;
+  const roles = new ConfigFileRoles({ now: () => now, sleep: async () => undefined });
+  const { node, asked } = nodeWith(start);
+  const guards: (GuardView | undefined)[] = [];
+  for (; now < seconds * 1000; now += 1000) {
+    const seen = roles.take(node, { redis: view }).redis ?? view;
+    guards.push(seen.state === 'answers' ? seen.guard : undefined);
+    await answered();
+  }
+  return { guards, asked };
+}
+
+test('the check for admissions costs no further question where Redis counts saves', async () => {
+  const { guards, asked } = await probes(120, declaring('user', 'disabled'));
+  assert.equal(asked.length, 2);
+  assert.deepEqual(guards.at(-1), guarded().guard);
+});
+
+test('each answer that shows an admission in redis.conf asks for one rewrite', async () => {
+  const { guards } = await probes(4, declaring('user', 'enabled'));
+  assert.deepEqual(
+    guards.map((guard) => guard?.needsSave === true),
+    [false, true, false, false],
+  );
+});
+
+test('a node script that does not report whether users are enabled proves nothing', async () => {
+  const { guards } = await probes(2, declaring('user'), guarded({ hidesSaves: true }));
+  assert.equal(guards.at(-1)?.admittingFiles, 'unreadable');
 });

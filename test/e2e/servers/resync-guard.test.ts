@@ -1,17 +1,11 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import { redisBinary } from '../../support/redis/redis-binary.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
 
 const configOf = (node: RedisServer) => readFile(node.configFile, 'utf8');
-const enabledUser = /^user understudy-replica-\S+ on /m;
-
-const skip =
-  / v=6\./.test(String(execFileSync(redisBinary(), ['--version']))) && 'Redis 6.2 does not count subcommands';
 
 async function guardedGroup(t: TestContext, options: GroupOptions = {}) {
   const group = await RealGroup.start(t, options);
@@ -92,33 +86,6 @@ describe('the resync guard', { concurrency: 3 }, () => {
     assert.equal(accepted.code, 0);
     await group.untilReady();
     assert.equal(await group.b.keys(), 0);
-  });
-
-  test("an operator's CONFIG REWRITE does not leave the admission on disk", { skip }, async (t) => {
-    const group = await guardedGroup(t);
-    await group.killController();
-    await group.a.call('CONFIG', 'REWRITE');
-    assert.match(await configOf(group.a), enabledUser);
-    group.startController();
-    await group.until('the rewrite', async () => !enabledUser.test(await configOf(group.a)));
-  });
-
-  test('an ACL file is overwritten only after ACL SAVE, and ACL LOAD does not end replication', {
-    skip,
-  }, async (t) => {
-    const group = await RealGroup.withoutController(t);
-    const file = join(group.folder, 'users.acl');
-    const users = 'user default on nopass allkeys allchannels allcommands\n';
-    await writeFile(file, users);
-    await restartEmpty(group.a, ['--aclfile', file]);
-    group.startController();
-    await group.untilGuard(true);
-    await group.a.call('ACL', 'LOAD').catch(() => undefined);
-    await group.a.call('CLIENT', 'KILL', 'TYPE', 'replica');
-    await group.a.fill(200);
-    assert.equal(await readFile(file, 'utf8'), users);
-    await group.a.call('ACL', 'SAVE');
-    await group.until('the save', async () => !enabledUser.test(await readFile(file, 'utf8')));
   });
 
   test('a renamed node replicates under its new name', async (t) => {

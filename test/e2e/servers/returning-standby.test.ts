@@ -6,7 +6,7 @@ test('a former primary that returns from its AOF as a replica is preserved once,
   const spec = { failover: { stoppedGraceSeconds: 1 } };
   const group = await RealGroup.start(t, { hosts: true, config: { all: ['appendonly yes'] }, spec });
   const { a, b } = group;
-  await group.untilCondition('ResyncGuarded', 'ResyncGuardAvailable');
+  await group.untilGuard(true);
   await group.untilCondition('FailoverReady', 'WouldSucceed');
   await a.fill(100);
   await a.kill();

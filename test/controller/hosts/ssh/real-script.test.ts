@@ -75,6 +75,23 @@ test('a host tells which role the config files of its Redis give at a start', as
   assert.deepEqual(await host.roleAtStart('/etc/redis/redis.conf'), role);
 });
 
+test('a host tells which users of the resync guard a file enables', async (context) => {
+  const { root, server, script } = await machine(context);
+  const host = hostAt(context, server.login(), { script });
+  await mkdir(join(root, 'etc/redis'), { recursive: true });
+  const users = [
+    'reader on ~*',
+    'understudy-replica-a on off',
+    'understudy-replica-b reset ON nopass +psync',
+  ];
+  await writeFile(join(root, 'etc/redis/users.acl'), users.map((user) => `user ${user}\n`).join(''));
+  const { declared = [] } = (await host.roleAtStart('/etc/redis/users.acl')) ?? {};
+  assert.deepEqual(
+    declared.filter(({ kind }) => kind.endsWith('abled')).map(({ kind, name }) => `${kind} ${name}`),
+    ['disabled understudy-replica-a', 'enabled understudy-replica-b'],
+  );
+});
+
 test('the script that is sent along starts, stops, copies and tells', async (context) => {
   const { root, server, script } = await machine(context);
   const host = hostAt(context, server.login(), { script });
