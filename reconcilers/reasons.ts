@@ -100,6 +100,7 @@ export const Reason = {
   UnitEnabledAtBoot: 'UnitEnabledAtBoot',
   RedisRestartsItself: 'RedisRestartsItself',
   ResyncGuardUnavailable: 'ResyncGuardUnavailable',
+  ResyncHeldBack: 'ResyncHeldBack',
   ResyncGuardBypassed: 'ResyncGuardBypassed',
   ResyncGuardUnverified: 'ResyncGuardUnverified',
   RedisOutsideUnit: 'RedisOutsideUnit',

@@ -28,6 +28,8 @@ export type ElectionEvent<Fault> =
 /** One term of leading. At its end `signal` is aborted, and `leftMs` is 0 from then on. */
 export interface Term extends Leadership {
   readonly signal: AbortSignal;
+  /** Whether this process has stopped contending, as on SIGTERM. */
+  isLast(): boolean;
   /** Aborts `signal`. Once the term's work has ended, the lease passes to that contender without an election. */
   handOver(identity: string): void;
 }
@@ -157,6 +159,7 @@ export class Election<Fault> {
     let successor = '';
     const term: Term = {
       signal: AbortSignal.any([signal, end.signal, resigned.signal]),
+      isLast: () => signal.aborted,
       handOver: (identity) => {
         successor = identity;
         resigned.abort();

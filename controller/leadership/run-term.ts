@@ -36,7 +36,7 @@ export async function runTerm(term: Term, { log, onEnd, ...options }: TermOption
   await Promise.race([controller.start(), ended]);
   await ended;
   onEnd?.();
-  await endInTime(controller.stop(), log);
+  await endInTime(controller.stop(term.isLast() ? 'exit' : 'termEnded'), log);
   await heartbeats.close();
 }
 

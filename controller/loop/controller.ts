@@ -110,10 +110,14 @@ export class Controller {
     for (const key of store.keys()) this.#queue.addAfter(key, 0);
   }
 
-  /** Finishes the running passes, then closes every connection. Nothing changes on the nodes. */
-  async stop(): Promise<void> {
+  /**
+   * Finishes the running passes, then closes every connection. Nothing changes on the nodes, except that an exit turns off
+   * the resync guard of paused groups. `termEnded`: the process goes on, and another leader keeps the guard.
+   */
+  async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
     await this.#queue.close();
     this.#tasks?.stop();
+    if (why === 'exit') await this.#retirement.releasePaused(this.#timers);
     await this.#options.store.stop();
     this.#owners.stop();
     this.#groups.releaseAll();

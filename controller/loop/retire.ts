@@ -2,7 +2,7 @@ import type { FailoverGroup, NodeSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { refusesAlone } from '../../reconcilers/facts/closed-to-writes.ts';
 import { derive } from '../../reconcilers/facts/derive.ts';
-import { emptyMemory } from '../../reconcilers/facts/memory.ts';
+import type { Memory } from '../../reconcilers/facts/memory.ts';
 import { isBehindGate } from '../../reconcilers/facts/programs/gate.ts';
 import { mayRun } from '../../reconcilers/fencing/units-set-up.ts';
 import { releaseGuard } from '../../reconcilers/plan/release-guard.ts';
@@ -36,14 +36,19 @@ export async function takeWritesAlone(primary: GroupNode | undefined, epoch: num
   await applyConfig(primary, { settings, replicationLogin: false }, epoch);
 }
 
-interface Deleted {
+interface Released {
   readonly group: FailoverGroup;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly status: Status;
+  readonly memory: Memory;
 }
 
-/** Returns the nodes of a deleted group to ordinary replication. */
-export async function releaseGuards({ group: { spec }, nodes, status }: Deleted, now: number): Promise<void> {
+/** Returns the nodes of a group to ordinary replication. */
+export async function releaseGuards(
+  { group: { spec }, nodes, status, memory }: Released,
+  why: 'paused' | 'deleted',
+  now: number,
+): Promise<void> {
   if (status.currentPrimary === undefined) return;
   const seen = await Promise.all(
     [...nodes].map(async ([name, { redis }]) => ({
@@ -59,10 +64,10 @@ export async function releaseGuards({ group: { spec }, nodes, status }: Deleted,
     generation: 0,
     overrides: {},
     observation: { nodes: seen },
-    memory: emptyMemory,
+    memory,
   });
   const { epoch = 0 } = status;
-  for (const action of releaseGuard(group, 'deleted')) {
+  for (const action of releaseGuard(group, why)) {
     const node = nodes.get(action.node);
     if (node === undefined) continue;
     await (action.kind === 'setGuard' ? setGuard(node, action, epoch) : admitReplicas(node, action, epoch));

@@ -1,4 +1,6 @@
+import { emptyMemory } from '../../reconcilers/facts/memory.ts';
 import type { StoredGroup } from '../ports/store.ts';
+import type { Timers } from '../ports/timers.ts';
 import { type ConnectedGroups, type Connecting, closeNode } from './connected-groups.ts';
 import type { GroupOwners } from './group-owners.ts';
 import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';
@@ -6,7 +8,10 @@ import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases }
 /** How long an unreachable node may delay the deletion of its group (ms). */
 const longestRetirementMs = 60_000;
 
-/** Releases the nodes of groups that were deleted. */
+/** How long unreachable nodes may delay the controller's exit (ms). */
+const longestReleaseMs = 5_000;
+
+/** Releases the nodes of groups that were deleted, and of paused groups whose controller exits. */
 export class Retirement {
   readonly #options: Pick<Connecting, 'store' | 'clock'>;
   readonly #groups: ConnectedGroups;
@@ -40,7 +45,8 @@ export class Retirement {
     if (unreached.length > 0 && clock.now() - since < longestRetirementMs) return undefined;
     if (isWaiting) return unreached;
     await takeWritesAlone(reached?.held.nodes.get(status.currentPrimary ?? ''), status.epoch ?? 0);
-    if (reached !== undefined) await releaseGuards({ ...reached.held, status }, clock.now());
+    if (reached !== undefined)
+      await releaseGuards({ ...reached.held, status, memory: emptyMemory }, 'deleted', clock.now());
     return unreached;
   }
 
@@ -53,9 +59,26 @@ export class Retirement {
     const held = this.#groups.get(key);
     const groups = store.keys().flatMap((other) => store.get(other)?.group ?? []);
     if (held === undefined) return;
-    if (!groups.some((group) => hasSameRedis(held.group, group))) return releaseGuards(held, clock.now());
+    if (!groups.some((group) => hasSameRedis(held.group, group)))
+      return releaseGuards({ ...held, memory: emptyMemory }, 'deleted', clock.now());
     this.#groups.release(key, [...held.nodes.keys()]);
     for (const node of held.nodes.values()) void endWatch(node).finally(() => closeNode(node));
+  }
+
+  /** Paused groups return to ordinary replication, since no controller may follow to admit their replicas. */
+  async releasePaused(timers: Timers): Promise<void> {
+    const { store, clock } = this.#options;
+    const releases = store.keys().flatMap((key) => {
+      const [stored, held] = [store.get(key), this.#groups.get(key)];
+      if (stored?.group.spec.paused !== true || held === undefined) return [];
+      if (this.#owners.of(stored).isWaiting) return [];
+      return [releaseGuards({ ...held, status: stored.status }, 'paused', clock.now())];
+    });
+    if (releases.length === 0) return;
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const cancel = timers.after(longestReleaseMs, resolve);
+    await Promise.race([Promise.allSettled(releases), timeout]);
+    cancel();
   }
 
   forget(key: string): void {

@@ -1,7 +1,9 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Remedy } from '../../crd/finding-status.ts';
-import { runOn } from './advice.ts';
+import type { Advice } from '../reasons.ts';
+import { runOn, say } from './advice.ts';
 import type { NodeFacts } from './group-facts.ts';
+import { commandLine } from './shell-word.ts';
 
 /** The group's own ACL user may lack the right to these (docs/redis-acl.md): the default user runs them. */
 const forAdministrator: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT'];
@@ -41,3 +43,16 @@ export const lastingRedisCommand = (
   ...redisCommand(spec, node, args),
   ...(isRewriteUnsafe ? {} : { andThen: redisCommand(spec, node, ['CONFIG', 'REWRITE']).args }),
 });
+
+/** The end of a sentence that tells the operator to run these commands over one connection. */
+export function redisCommands(
+  spec: Pick<FailoverGroupSpec, 'redis'>,
+  node: Place & Pick<NodeFacts, 'name'>,
+  commands: readonly string[],
+): Advice {
+  // --askpass would read the password from the pipe.
+  const client = redisCommand(spec, node, []).args.filter((arg) => arg !== '--askpass');
+  const pipeline = `printf "%s\\n" "$@" | ${commandLine(client)}`;
+  const login = spec.redis.auth === undefined ? '' : ', with the password in REDISCLI_AUTH';
+  return say`${login}, run on ${node.name}: ${runOn(node.name, 'sh', '-c', pipeline, 'sh', ...commands)}`;
+}

@@ -18,6 +18,7 @@ const titles: Readonly<Record<string, string>> = {
   [Reason.DataPreserved]: 'Diverged data was preserved',
   [Reason.SettingsDiffer]: 'The nodes are configured differently',
   [Reason.ResyncGuardUnavailable]: 'The resync guard is off',
+  [Reason.ResyncHeldBack]: 'A replica has data that its primary may lack',
   [Reason.ResyncGuardBypassed]: 'A file bypasses the resync guard',
   [Reason.CheckFailed]: 'A check failed on a standby',
 };

@@ -7,10 +7,10 @@ import { separatePrimaries } from './admission.ts';
 import { allowStop } from './allow-stop.ts';
 import { changePrimary } from './change-primary.ts';
 import { withoutRescue } from './no-rescue.ts';
+import { guardWhilePaused } from './paused-guard.ts';
 import type { Plan } from './plan.ts';
 import { stopDuplicates } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
-import { releaseGuard } from './release-guard.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { openReplicas, openWhilePaused } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
@@ -32,7 +32,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const { current, change, settled, remedy, analysis, blocked } = verdict;
   if (verdict.blocked?.reason === Reason.OtherFailoverAgent) return { actions: [] };
   // safeguard: paused
-  if (spec.paused) return { actions: [...releaseGuard(group, 'paused'), ...whilePaused(group, current)] };
+  if (spec.paused) return pausedPlan(group, current);
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
   if (settled && current !== undefined) return arrangeAround(group, nodeOf(group, current));
   const held = group.held.map(({ name }) => name);
@@ -48,6 +48,11 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     return { ...plan, actions: [...others, ...plan.actions, ...(remedy === undefined ? [] : [remedy])] };
   }
   return { actions: remedy === undefined ? others : [...others, remedy] };
+}
+
+function pausedPlan(group: GroupFacts, current: string | undefined): Plan {
+  const guard = guardWhilePaused(group);
+  return { ...guard, actions: [...guard.actions, ...whilePaused(group, current)] };
 }
 
 /**

@@ -6,9 +6,9 @@ import { admitOnly, heldBack } from './admission.ts';
 type GuardChange = EffectOf<'admitReplicas' | 'setGuard'>;
 
 /**
- * Returns a paused or deleted group to ordinary replication, which needs no controller. Unreachable nodes still log in as their
- * guard users, so they are admitted for good; by a pause only if they were admitted before.
- * A replica that holds the only copy of some data stays guarded.
+ * Returns a group to ordinary replication, which needs no controller: it was deleted, or it is paused and its controller stops.
+ * Unreachable nodes still log in as their guard users, so they are admitted for good; in a paused group only if they were
+ * admitted before. A replica that holds the only copy of some data stays guarded.
  */
 export function releaseGuard(group: GroupFacts, why: 'paused' | 'deleted'): GuardChange[] {
   const { nodes } = group;
@@ -16,7 +16,7 @@ export function releaseGuard(group: GroupFacts, why: 'paused' | 'deleted'): Guar
   const mustWait = (node: NodeFacts): boolean => {
     const source = nodes.find(({ name }) => name === node.follows);
     if (source === undefined) return false;
-    // A primary that is down may come back empty. The controller of a paused group is still there to check.
+    // A primary that is down may come back empty. A paused group will have a controller again, which can check.
     if (source.data === undefined) return why === 'paused' && !node.hearsPrimary;
     return heldBack(group, node, source) !== undefined;
   };

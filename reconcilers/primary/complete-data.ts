@@ -1,8 +1,7 @@
 import type { Check } from '../checklist.ts';
-import { runOn, say } from '../facts/advice.ts';
-import { redisCommand } from '../facts/redis-command.ts';
+import { say } from '../facts/advice.ts';
+import { redisCommands } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
-import { commandLine } from '../facts/shell-word.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Candidacy } from './candidacy.ts';
 import { orGiveUp } from './enough-data.ts';
@@ -49,10 +48,11 @@ function differences({ node, data, from }: Candidacy): string {
 function howToResync({ group, node, from, isStale }: Candidacy): Advice | string {
   if (from.primary === undefined || from.spec === undefined || isStale) return '';
   const { host, port } = from.spec.redis;
-  const commands = ['MULTI', 'REPLICAOF NO ONE', `REPLICAOF ${host} ${port}`, 'EXEC'];
-  // --askpass would read the password from the pipe.
-  const client = redisCommand(group.spec, node, []).args.filter((arg) => arg !== '--askpass');
-  const pipeline = `printf "%s\\n" "$@" | ${commandLine(client)}`;
-  const login = group.spec.redis.auth === undefined ? '' : ', with the password in REDISCLI_AUTH';
-  return say` Fix the cause. Then, to force a full resync${login}, run on ${node.name}: ${runOn(node.name, 'sh', '-c', pipeline, 'sh', ...commands)}`;
+  const resync = redisCommands(group.spec, node, [
+    'MULTI',
+    'REPLICAOF NO ONE',
+    `REPLICAOF ${host} ${port}`,
+    'EXEC',
+  ]);
+  return say` Fix the cause. Then, to force a full resync${resync}`;
 }

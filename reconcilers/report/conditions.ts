@@ -159,14 +159,15 @@ const judges: readonly (readonly [ConditionType, Judge])[] = [
  * refuses a whole status because of the type SettingsAlike. It drops the field primaryLastSeen, so that type is used once the
  * server has returned the field.
  */
-function judgesFor({ spec, status, nodes }: GroupFacts, { actions }: Plan): typeof judges {
+function judgesFor(group: GroupFacts): typeof judges {
+  const { spec, status, nodes } = group;
   const isKnown = status.primaryLastSeen !== undefined;
   const hasSinks = (spec.notify ?? []).length > 0;
   const hasHeartbeats = spec.units.some(({ heartbeat }) => heartbeat !== undefined);
-  // `pause` waits for the condition to go: replication then works without the controller.
-  const showsGuard = spec.paused
-    ? actions.some(({ kind }) => kind === 'setGuard')
-    : nodes.some(({ data }) => data?.guard !== undefined);
+  // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only if there is a problem.
+  const showsGuard =
+    nodes.some(({ data }) => data?.guard !== undefined) &&
+    (!spec.paused || (status.currentPrimary !== undefined && resyncGuarded(group).status !== 'True'));
   return judges.filter(
     ([type]) =>
       (type !== 'SettingsAlike' || isKnown) &&
@@ -229,7 +230,7 @@ export function conditionsOf(
 ): { readonly conditions: Condition[]; readonly findings: ReportedFinding[]; readonly asksForData: boolean } {
   const primary = verdict.current === undefined ? undefined : nodeOf(group, verdict.current);
   const pass = { group, verdict, primary, plan };
-  const parts = judgesFor(group, plan).map(([type, judge]) => [type, judge(pass)] as const);
+  const parts = judgesFor(group).map(([type, judge]) => [type, judge(pass)] as const);
   const all = [['Ready', ready(parts, pass)] as const, ...parts];
   const asksForData = all.some(([, judgement]) => judgement.asksForData === true);
   const conditions = all.map(([type, judgement]) => {

@@ -20,7 +20,7 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
   const { spec, status, nodes } = group;
   if (spec.redis.tls !== undefined) {
     const message =
-      'With spec.redis.tls only single keys can be restored (--keys). For all data, put the file in the place of dump.rdb while the group is paused.';
+      'With spec.redis.tls only single keys can be restored (--keys). For all data, put the file in the place of dump.rdb while the group is paused, and delete the data of the replicas with the command in status.';
     return { kind: 'Unsupported', message };
   }
   if (spec.paused) return refused('The group is paused.');

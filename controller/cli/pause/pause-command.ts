@@ -31,6 +31,7 @@ async function awaitRead(access: GroupAccess, paused: boolean, seconds: number):
   const wanted = paused ? 'True' : 'False';
   const read = await followStatus(access, seconds, (status) => {
     const isRead = status.conditions?.find(({ type }) => type === 'Paused')?.status === wanted;
+    // A controller of 0.2.0 releases the guard first.
     return isRead && !(paused && isTrue(status, 'ResyncGuarded')) ? true : undefined;
   });
   if (read === 'timeout' && (await access.read().catch(() => undefined))?.spec.paused === !paused) {
@@ -42,12 +43,13 @@ async function awaitRead(access: GroupAccess, paused: boolean, seconds: number):
     return { code: ExitCode.timeout, text, document: { outcome: read, paused } };
   }
   const text = paused
-    ? `Paused: the controller watches the group and changes nothing. There is no failover until you resume it, and no resync guard. To resume, run: ${operatorCommand(access, 'resume')}`
+    ? `Paused: the controller watches the group and changes no role. There is no failover until you resume it. The resync guard stays on until the controller stops. To resume, run: ${operatorCommand(access, 'resume')}`
     : 'Resumed: the controller manages the group again.';
   return { code: ExitCode.done, text, document: { outcome: 'done', paused } };
 }
 
 function noController(access: GroupAccess, paused: boolean): CommandOutcome {
-  const text = `${access.location} now says paused: ${paused}. ${access.controllerAdvice.absent}. The next one that starts reads it.`;
+  const guard = paused ? ' To turn the resync guard off, start a controller and stop it again.' : '';
+  const text = `${access.location} now says paused: ${paused}. ${access.controllerAdvice.absent}. The next one that starts reads it.${guard}`;
   return { code: ExitCode.done, text, document: { outcome: 'noController', paused } };
 }

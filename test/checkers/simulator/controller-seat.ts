@@ -108,7 +108,7 @@ export class ControllerSeat {
     this.#terms.watcher.deposed(this.name);
     this.#term.isOver = true;
     this.#term = undefined;
-    void this.#end();
+    void this.#end('termEnded');
   }
 
   /** Ends by itself, as on SIGTERM, and gives the lease back. With a successor, only its term ends. */
@@ -117,7 +117,7 @@ export class ControllerSeat {
     if (controller === undefined || this.process.isFrozen) return;
     if (successor === undefined) this.#terms.note(`${this.name}: told to end`);
     const term = this.#term;
-    void this.#end().then(() => {
+    void this.#end(successor === undefined ? 'exit' : 'termEnded').then(() => {
       if (term !== undefined) {
         term.isOver = true;
         this.#term = undefined;
@@ -127,13 +127,13 @@ export class ControllerSeat {
     });
   }
 
-  async #end(): Promise<void> {
+  async #end(why: 'exit' | 'termEnded'): Promise<void> {
     const controller = this.#controller;
     this.#controller = undefined;
     if (controller !== undefined) this.isStopping = true;
     // On a node, a term may end between two events. This empty one lets it finish before time moves on.
     if (this.node !== undefined) this.#terms.network.time.after(0, () => undefined);
-    await controller?.stop();
+    await controller?.stop(why);
     if (controller !== undefined) this.isStopping = false;
   }
 

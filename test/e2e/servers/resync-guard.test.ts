@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import type { RedisServer } from '../../support/redis/redis-server.ts';
+import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
+
+putRedisOnPath();
 
 const configOf = (node: RedisServer) => readFile(node.configFile, 'utf8');
 
@@ -99,10 +103,68 @@ describe('the resync guard', { concurrency: 3 }, () => {
     assert.equal(await group.b.keys(), 201);
   });
 
-  test('a paused group replicates without a controller', async (t) => {
+  test('a paused group replicates without a controller once that has stopped', async (t) => {
     const group = await guardedGroup(t);
     await group.command('pause');
+    await group.killController('SIGTERM');
     await assertOrdinaryReplication(group);
+  });
+
+  test('a standby that is away when the controller of a paused group stops replicates again', async (t) => {
+    const group = await guardedGroup(t);
+    await group.b.kill();
+    await group.command('pause');
+    await group.killController('SIGTERM');
+    await group.a.restart();
+    await group.b.start();
+    await group.a.fill(3);
+    assert.equal(await group.b.keys(), 3);
+  });
+
+  test('a paused primary that restarts empty wipes its replica only by the printed command', async (t) => {
+    const group = await guardedGroup(t);
+    assert.equal((await group.command('pause')).code, 0);
+    await restartEmpty(group.a);
+    await assertRefused(group, group.b);
+    await group.killController('SIGTERM');
+    await assertRefused(group, group.b);
+    group.startController();
+    const { message } = await group.until('the finding', ({ findings }) =>
+      findings?.find(({ reason }) => reason === 'ResyncHeldBack'),
+    );
+    execSync(message.slice(message.indexOf('sh -c')));
+    await group.until('the resync', async () => (await group.b.info('master_link_status')) === 'up');
+    await group.a.fill(3);
+    assert.equal(await group.b.keys(), 3);
+  });
+
+  test('after clean restarts of a paused group with AOF, the replica is admitted again', async (t) => {
+    const group = await guardedGroup(t, { config: { all: ['appendonly yes'] } });
+    await group.command('pause');
+    await group.until('the AOF', async () => (await group.b.info('aof_rewrite_in_progress')) === '0');
+    for (const node of [group.b, group.a]) await node.kill('SIGTERM');
+    for (const node of [group.a, group.b]) await node.start();
+    await group.b.untilLinked();
+    assert.equal(await group.b.keys(), 200);
+  });
+
+  test('a hung node does not keep the controller of a paused group from stopping', async (t) => {
+    const group = await guardedGroup(t);
+    await group.command('pause');
+    await group.b.kill('SIGSTOP');
+    await group.killController('SIGTERM');
+    assert.equal((await group.controllers[0]?.ended)?.code, 0);
+    assert.doesNotMatch(await configOf(group.a), /^(master|primary)user "?understudy-replica-/m);
+  });
+
+  test('a replica of a paused group can be pointed at a server outside the group', async (t) => {
+    const group = await guardedGroup(t);
+    const outside = await RedisServer.start({ password: '', config: ['repl-diskless-sync-delay 0'] });
+    t.after(() => outside.stop());
+    await group.command('pause');
+    await group.b.call('REPLICAOF', outside.host, outside.port);
+    await outside.fill(3);
+    assert.equal(await group.b.keys(), 3);
   });
 
   test('a deleted group replicates without a controller', async (t) => {

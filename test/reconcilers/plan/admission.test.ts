@@ -93,17 +93,6 @@ test('a pause while the primary is down does not let it wipe its replica', async
   assert.deepEqual(b.data.log, log);
 });
 
-test('a standby that was away during a pause replicates again without a controller', async () => {
-  const { group, world, a, b } = await written();
-  endProcess(b, 'stopped', world.now);
-  group.edit({ paused: true });
-  await seconds(group, 2);
-  endProcess(a, 'stopped', world.now);
-  for (const server of [a, b]) startProcess(server, world.now);
-  world.advance(1);
-  assert.equal(b.link, 'up');
-});
-
 test('a pause does not admit an absent standby that was never compared with the restarted primary', async () => {
   const { group, world, a, b } = await written();
   const { log } = b.data;

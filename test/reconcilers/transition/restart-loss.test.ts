@@ -233,6 +233,7 @@ test('a primary that restarts twice while the store takes no records has lost wh
 test('what a controller saw only replicas hold, and their primary came back without, is a loss once they copied that (seeds 3108 and 3176)', async () => {
   const group = new SimGroup(['a', 'b']);
   const { world } = group;
+  removeGuards(world.redis.values());
   assert.ok(await group.settle());
   const a = world.get('a');
   a.snapshot = a.data;

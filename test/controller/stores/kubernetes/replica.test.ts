@@ -56,7 +56,12 @@ async function recordsWith(leftMs: number): Promise<readonly unknown[]> {
     terms,
   );
   await replica.mirror();
-  await replica.lead({ signal: end.signal, handOver: () => undefined, leftMs: () => leftMs });
+  await replica.lead({
+    signal: end.signal,
+    handOver: () => undefined,
+    isLast: () => false,
+    leftMs: () => leftMs,
+  });
   await replica.stop();
   return writes;
 }
@@ -82,7 +87,12 @@ test('a group in a cluster that names a folder on the machine of the controller 
   const log = { write: () => undefined, keeps: () => true, flush: () => undefined };
   const replica = new Replica(cluster, { identity: 'one', probeMs: 100, log, metrics: new Metrics() });
   await replica.mirror();
-  await replica.lead({ signal: end.signal, handOver: () => undefined, leftMs: () => 5_000 });
+  await replica.lead({
+    signal: end.signal,
+    handOver: () => undefined,
+    isLast: () => false,
+    leftMs: () => 5_000,
+  });
   await replica.stop();
   assert.match(writes[0] ?? '', /spec\.nodes\[0\]\.local is for a controller outside of a cluster/);
 });

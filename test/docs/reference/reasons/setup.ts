@@ -107,14 +107,23 @@ export const setup: Section = {
         "The controller's Redis user cannot manage ACL users, so a primary that restarts empty can wipe its replicas before the controller reacts.",
       remedy: 'Grant the permissions with the command in the message.',
     },
+    ResyncHeldBack: {
+      meaning:
+        'The group is paused, and a replica has data that its primary may lack. The resync guard keeps it from replicating.',
+      remedy:
+        'Run `understudy resume`, which promotes or preserves that data, or delete it with the command in the message.',
+    },
     ResyncGuardBypassed: {
-      meaning: 'A file that Redis reads at start-up enables a user of the resync guard, so its next restart is unguarded.',
-      remedy: 'Delete the users `understudy-replica-*` from the file. For an `aclfile`, run `ACL LOAD` afterwards.',
+      meaning:
+        'A file that Redis reads at start-up enables a user of the resync guard, so its next restart is unguarded.',
+      remedy:
+        'Delete the users `understudy-replica-*` from the file. For an `aclfile`, run `ACL LOAD` afterwards.',
     },
     ResyncGuardUnverified: {
       meaning:
         'The controller cannot confirm that a restart would be guarded: a config file is not written, something keeps changing the guard, or the files of a Redis 6.2 cannot be read.',
-      remedy: 'Fix `ConfigFileNotWritten` or `ActionIneffective`. For Redis 6.2, give the node host access and a current node script, or upgrade Redis.',
+      remedy:
+        'Fix `ConfigFileNotWritten` or `ActionIneffective`. For Redis 6.2, give the node host access and a current node script, or upgrade Redis.',
     },
   },
 };

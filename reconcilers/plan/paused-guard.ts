@@ -1,0 +1,80 @@
+import type { Effect } from '../action.ts';
+import { say } from '../facts/advice.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { redisCommands } from '../facts/redis-command.ts';
+import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { admissible, guardActions, heldBack } from './admission.ts';
+import type { Plan } from './plan.ts';
+import { releaseGuard } from './release-guard.ts';
+
+/**
+ * The resync guard of a paused group. A person may change roles meanwhile, so it follows the roles that the servers have,
+ * not the recorded ones. A group that has been paused from the start is left as it is.
+ */
+export function guardWhilePaused(group: GroupFacts): Plan {
+  const { nodes, status } = group;
+  if (status.currentPrimary === undefined) return { actions: [] };
+  const held = nodes.flatMap((node) => holdFinding(group, node) ?? []);
+  const notFollowing = Object.fromEntries(held.map((finding) => [finding.subject, finding]));
+  // safeguard: guard-while-paused
+  const actions = nodes.some(cannotAdmit)
+    ? releaseGuard(group, 'paused')
+    : [...admissions(group), ...nodes.flatMap((node) => login(group, node))];
+  return held[0] === undefined ? { actions } : { actions, notFollowing, blocked: held[0] };
+}
+
+/** Each primary decides for itself and its replicas. A sole primary also decides for the nodes that follow another server. */
+function admissions(group: GroupFacts): Effect[] {
+  const primaries = group.nodes.filter(({ primary }) => primary !== undefined);
+  return primaries.flatMap((primary) => {
+    const own = group.nodes
+      .filter(({ name, follows }) => primaries.length === 1 || [name, follows].includes(primary.name))
+      .map(({ name }) => name);
+    return guardActions(group, primary).filter(
+      (action) => action.kind === 'admitReplicas' && own.includes(action.node),
+    );
+  });
+}
+
+/** A replica is guarded even while its primary is down, since that primary may come back empty. */
+function login(group: GroupFacts, node: NodeFacts): Effect[] {
+  const { name, data, replica, follows } = node;
+  if (data === undefined) return [];
+  const set = (on: boolean): Effect[] => [{ kind: 'setGuard', node: name, on }];
+  // A server outside the group does not know the guard users.
+  if (replica !== undefined && follows === undefined)
+    return isGuarded(node) && isSafeToRelease(group, node) ? set(false) : [];
+  if (isGuarded(node)) return data.guard?.needsSave === true ? set(true) : [];
+  // setGuard rewrites the config file, which must not record the role of a second primary.
+  return replica !== undefined || name === group.status.currentPrimary ? set(true) : [];
+}
+
+/** The unknown address may be another name for a primary of the group. */
+const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
+  group.nodes.every(
+    (other) =>
+      other.data !== undefined && (other.primary === undefined || admissible(group, other).includes(node)),
+  );
+
+function holdFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: string }) | undefined {
+  const source = group.nodes.find(({ name }) => name === node.follows);
+  if (source?.primary === undefined || source.spec === undefined) return undefined;
+  const finding = heldBack(group, node, source)?.finding;
+  if (finding === undefined) return undefined;
+  // The comparison may still show that there is nothing to lose.
+  if (finding.reason === Reason.ComparingData) return { ...finding, subject: node.name };
+  const { host, port } = source.spec.redis;
+  // Not a transaction: a replica would refuse to queue FLUSHALL.
+  const discard = redisCommands(group.spec, node, [
+    'REPLICAOF NO ONE',
+    'FLUSHALL',
+    `REPLICAOF ${host} ${port}`,
+  ]);
+  return {
+    reason: Reason.ResyncHeldBack,
+    subject: node.name,
+    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. To have that data promoted or preserved, run: ${understudy(group, 'resume')}\nTo delete the data of ${node.name} instead${discard}`,
+  };
+}

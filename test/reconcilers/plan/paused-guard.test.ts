@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SimGroup } from '../../support/world/sim-group.ts';
+import { changeGuard } from '../../support/world/sim-guard.ts';
+import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
+import { seconds } from '../alone.ts';
+
+async function paused() {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  await seconds(group, 3, 10);
+  group.edit({ paused: true });
+  await seconds(group, 2);
+  return { group, world: group.world, a: group.world.get('a'), b: group.world.get('b') };
+}
+
+test('a paused primary that restarts empty does not wipe its replica, and a finding says what to do', async () => {
+  const { group, world, a, b } = await paused();
+  const { log } = b.data;
+  endProcess(a, 'crashed', world.now);
+  a.snapshot = freshData('a-empty');
+  startProcess(a, world.now);
+  await seconds(group, 10);
+  assert.deepEqual([b.data.log, b.role], [log, 'replica']);
+  const held = group.status.findings?.filter(({ reason }) => reason === 'ResyncHeldBack');
+  assert.deepEqual(
+    held?.map(({ subject }) => subject),
+    ['b'],
+  );
+  assert.match(held?.[0]?.message ?? '', /understudy resume/);
+  group.edit({ paused: false });
+  assert.ok(await group.settle());
+  assert.deepEqual([group.status.currentPrimary, a.data.log], ['b', log]);
+});
+
+test('after clean restarts in a pause, the replica is admitted again', async () => {
+  const { group, world, a, b } = await paused();
+  for (const server of [b, a]) endProcess(server, 'stopped', world.now);
+  for (const server of [a, b]) startProcess(server, world.now);
+  await seconds(group, 3);
+  assert.deepEqual([b.link, b.guard?.isOn], ['up', true]);
+});
+
+test('in a pause, an old primary is admitted at a standby that was promoted by hand', async () => {
+  const { group, world, a, b } = await paused();
+  endProcess(a, 'stopped', world.now);
+  world.promote(b);
+  await seconds(group, 2);
+  assert.deepEqual(b.guard?.admitted, []);
+  a.savedRole = { role: 'replica', of: 'b' };
+  startProcess(a, world.now);
+  await seconds(group, 3);
+  assert.deepEqual([a.link, a.guard?.isOn], ['up', true]);
+});
+
+test('in a pause, two primaries with writes of their own do not admit each other', async () => {
+  const { group, world, a, b } = await paused();
+  world.promote(b);
+  world.write();
+  await seconds(group, 2);
+  assert.deepEqual([a.guard?.admitted, b.guard?.admitted], [[], []]);
+});
+
+test('a controller that starts in a pause guards the replica even while the primary is down', async () => {
+  const { group, world, a, b } = await paused();
+  changeGuard(b, { isOn: false });
+  endProcess(a, 'crashed', world.now);
+  group.restart();
+  await seconds(group, 1);
+  assert.equal(b.guard?.isOn, true);
+});
+
+test('a group that is paused from the start gets no guard', async () => {
+  const group = new SimGroup(['a', 'b']);
+  group.edit({ paused: true });
+  await seconds(group, 3);
+  for (const name of ['a', 'b']) assert.deepEqual(group.world.get(name).guard, { isOn: false, admitted: [] });
+});
