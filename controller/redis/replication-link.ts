@@ -1,8 +1,18 @@
 import type { Outcome } from '../../reconcilers/action.ts';
 import type { Reply } from '../ports/redis-node.ts';
+import { list } from './answers.ts';
 import { type Answer, type Command, textOf } from './transport/connection.ts';
 
 type Send = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
+
+/** Which step of connecting to its primary a replica is at. The answer: slave, host, port, state, offset. */
+export const linkQuestion: Command = ['role'];
+
+export const isInHandshake = (answer: Answer | undefined): boolean => list(answer)[3] === 'handshake';
+
+/** In the handshake, or about to begin it. */
+export const isConnecting = (answer: Answer | undefined): boolean =>
+  isInHandshake(answer) || list(answer)[3] === 'connecting';
 
 /** Closes a replica's connection to its primary. Redis keeps the replication ID and offset, and reconnects. */
 export async function dropLink(send: Send): Promise<Outcome> {

@@ -49,11 +49,11 @@ export class GuardProbe {
     this.#probesLeft = probesBetween;
   }
 
-  /** `settings`: the answers to CONFIG GET. */
-  view(info: Answer | undefined, settings: ReadonlyMap<string, string>): GuardView {
+  /** `settings`: the answers to CONFIG GET. `isConnecting`: a missing password could not be set now (see ResyncGuard.set). */
+  view(info: Answer | undefined, settings: ReadonlyMap<string, string>, isConnecting: boolean): GuardView {
     const masteruser = settings.get('masteruser');
     if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
-    const lacksPassword = settings.get('masterauth') === '';
+    const lacksPassword = settings.get('masterauth') === '' && !isConnecting;
     const replies = { info, masteruser, lacksPassword, users: this.#users, counts: this.#counts };
     const aclFile = settings.get('aclfile');
     return {

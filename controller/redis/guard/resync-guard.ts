@@ -4,6 +4,7 @@ import { list } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
 import { isWithoutAclFile } from '../node-password.ts';
 import { RedisReason, refused } from '../refusals.ts';
+import { isConnecting, linkQuestion } from '../replication-link.ts';
 import { type SaveKind, stampOfInfo, unsafeCount } from '../save-stamp.ts';
 import { type Answer, type Command, textOf } from '../transport/connection.ts';
 import { type GuardProbe, isDenial } from './guard-probe.ts';
@@ -58,12 +59,17 @@ export class ResyncGuard {
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
     const outcome = await this.#with(async (state, run) => {
-      const aclFile = await run([['config', 'GET', 'aclfile']]);
-      if (aclFile.kind !== 'done') return aclFile;
-      const hasAclFile = Boolean(list(aclFile.value[0])[1]);
+      const found = await run([['config', 'GET', 'aclfile'], linkQuestion]);
+      if (found.kind !== 'done') return found;
+      const hasAclFile = Boolean(list(found.value[0])[1]);
+      // Redis sends AUTH only if it has a password, and expects a reply to it if it has one by then. A password that appears
+      // in between leaves it waiting until repl-timeout. A later probe asks for the password again.
+      const mustWait = on && isConnecting(found.value[1]);
       const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
       const password: Command[] =
-        this.#login === undefined ? [['config', 'SET', 'masterauth', on ? placeholder : '']] : [];
+        this.#login === undefined && !mustWait
+          ? [['config', 'SET', 'masterauth', on ? placeholder : '']]
+          : [];
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
       const reply = await run([['config', 'SET', 'masteruser', this.#user(on)], ...password, ...stamp]);
@@ -97,7 +103,10 @@ export class ResyncGuard {
         countCommands,
       ]);
       if (reply.kind !== 'done') return reply;
-      const outcome = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isWithoutAclFile(answer)) });
+      const outcome = outcomeOf({
+        kind: 'done',
+        value: reply.value.filter((answer) => !isWithoutAclFile(answer)),
+      });
       const isSafe = hidden.length === state.admitted.length;
       const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
       // A read-only ACL file is reported, not retried: a failing action would slow down every pass.

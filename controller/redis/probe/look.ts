@@ -3,6 +3,7 @@ import { list } from '../answers.ts';
 import { GuardProbe } from '../guard/guard-probe.ts';
 import type { ReplicationLogin } from '../guard/replication-login.ts';
 import type { NodePassword } from '../node-password.ts';
+import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
 import { type Answer, type Command, textOf } from '../transport/connection.ts';
 import { UserList } from '../user-list.ts';
@@ -29,9 +30,6 @@ const sections = [
 
 /** Settings that every look reads besides the managed ones. */
 const ownSettings = ['replica-priority', 'replica-ignore-maxmemory', 'masterauth', 'masteruser', 'aclfile'];
-
-/** Asked while a replica's link is down: which step of connecting to its primary it is at. */
-const linkQuestion: Command = ['role'];
 
 /** Optional questions: not every look asks them, or the user may lack the right. A refusal does not mean that the node is ill. */
 const asides: ReadonlySet<Command> = new Set([
@@ -75,7 +73,8 @@ export class Look {
   /** The connection whose server is known to accept several names in one command. */
   #terseOver: object | undefined;
   #isLinkDown = false;
-  #isInHandshake = false;
+  /** Asked only while a replica's link is down. */
+  #linkStep: Answer | undefined;
   #shown: ShownSettings | undefined;
 
   constructor(managedSettings: readonly string[], password?: NodePassword, guard?: GuardProbe) {
@@ -132,8 +131,7 @@ export class Look {
     const trials = CommandTrial.questions.map(answerTo);
     if (!trials.includes(undefined)) this.#trial.take(connection, trials);
     this.#guard?.take(connection, answerTo);
-    // slave, host, port, state, offset
-    this.#isInHandshake = list(answerTo(linkQuestion))[3] === 'handshake';
+    this.#linkStep = answerTo(linkQuestion);
     const own = answers.filter((_, at) => !asides.has(commands[at] ?? linkQuestion));
     if (this.#terseOver !== connection && takesSeveralNames(own)) this.#terseOver = connection;
     return own;
@@ -162,7 +160,7 @@ export class Look {
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
       ...(replicationLogin === undefined ? {} : { replicationLogin }),
       ...(password === undefined ? {} : { password }),
-      ...(this.#guard && { guard: this.#guard.view(info, shown) }),
+      ...(this.#guard && { guard: this.#guard.view(info, shown, isConnecting(this.#linkStep)) }),
       ...(certificate && { certificate }),
       ...this.#trial.found,
     };
@@ -174,7 +172,9 @@ export class Look {
       this.#brief.remember({ over, fields, beside });
     const isReplica = view.state === 'answers' && view.role === 'replica';
     this.#isLinkDown = isReplica && view.link === 'down';
-    return isReplica && this.#isLinkDown && this.#isInHandshake ? { ...view, isInHandshake: true } : view;
+    return isReplica && this.#isLinkDown && isInHandshake(this.#linkStep)
+      ? { ...view, isInHandshake: true }
+      : view;
   }
 
   /** Settings rarely change, and comparing them is cheaper than building their tables again. */

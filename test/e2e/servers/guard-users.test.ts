@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RedisNode } from '../../../controller/redis/redis-node.ts';
+import { FaultProxy } from '../../support/network/fault-proxy.ts';
+import type { Passage } from '../../support/network/passage.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RealGroup } from './real-group.ts';
 
@@ -44,4 +47,38 @@ test('guard users that are intact are left alone, whatever the default for chann
     return !/admitReplicas|setGuard/.test(out);
   });
   assert.match(await rulesOf(group.b, 'a'), / on /);
+});
+
+test('turning the guard on during a replication handshake does not stall the replica', async (t) => {
+  // Longer than the test waits, so that a stalled handshake does not end by itself.
+  const { a, b } = await RealGroup.withoutController(t, { config: { b: ['repl-timeout 3600'] } });
+  const handshake = Promise.withResolvers<Passage>();
+  const relay = await FaultProxy.start(a.port, {
+    onConnection: (connection) => {
+      connection.onRequest = (data) => {
+        if (!data.includes('listening-port')) return;
+        connection.hold(true);
+        handshake.resolve(connection);
+      };
+    },
+  });
+  const redis = new RedisNode({
+    ...b.endpoint,
+    member: { node: 'b', peers: ['a'] },
+    managedSettings: [],
+    connectionName: 'understudy:test',
+    connectTimeoutMs: 5_000,
+    commandTimeoutMs: 5_000,
+  });
+  t.after(() => {
+    redis.close();
+    relay.stop();
+  });
+  await b.call('REPLICAOF', '127.0.0.1', relay.port);
+  const connection = await handshake.promise;
+  assert.deepEqual([await redis.claim(1), await redis.setGuard(true)], [{ kind: 'done' }, { kind: 'done' }]);
+  connection.hold(false);
+  await b.untilLinked();
+  const view = await redis.observe();
+  assert.ok(view.state === 'answers' && view.guard?.needsSave, 'the password is still due');
 });

@@ -60,9 +60,9 @@ test('expiring keys raise no alarm, but a missing key does', async (t) => {
   assert.match(message, /b has fewer keys/);
 });
 
-test('a standby that evicted keys is refused, also by the next controller, until the printed command resyncs it', async (t) => {
+test('a standby that evicted keys is refused, also after its restart, until the printed command resyncs it', async (t) => {
   const group = await RealGroup.start(t, {
-    config: { all: ['maxmemory-policy volatile-lru', 'replica-ignore-maxmemory no'] },
+    config: { all: ['maxmemory-policy volatile-lru', 'replica-ignore-maxmemory no'], b: ['save 3600 1'] },
   });
   const { a, b } = group;
   await a.call('SET', 'session', 'value', 'EX', 86_400);
@@ -74,8 +74,13 @@ test('a standby that evicted keys is refused, also by the next controller, until
   await group.untilCondition('FailoverReady', 'CandidateDataIncomplete');
 
   await group.killController();
-  await b.call('CONFIG', 'RESETSTAT');
+  await b.restart();
+  const runId = await b.info('run_id');
   group.startController();
+  await group.until(
+    'a probe of the new process',
+    ({ nodes }) => nodes?.[1]?.integrity?.link?.runId === runId,
+  );
   const refused = await group.command('switchover', 'b');
   assert.match(refused.out + refused.err, /b evicted keys/);
 
@@ -105,10 +110,7 @@ test('a standby that could not read a snapshot takes over only if it kept its da
   await b.call('REPLICAOF', '127.0.0.1', relay.port);
   group.startController();
   await group.untilReady();
-  // Ready is recorded before the guard sets masterauth, and Redis stalls if that changes during a handshake.
-  await group.until('the resync guard', async () =>
-    /^(master|primary)user /m.test(await readFile(b.configFile, 'utf8')),
-  );
+  await group.untilGuard(true);
   await a.fill(100);
 
   isRaised = true;
