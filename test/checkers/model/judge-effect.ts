@@ -140,7 +140,7 @@ function judgeMode(state: ModelState, to: string): void {
     world.violate(`mode: a failover to ${to} that nobody asked for`);
 }
 
-/** Nobody's role, units or power change while the group is paused; records, and letting the primary take writes, go on. */
+/** Nobody's role, units or power change while the group is paused, and the resync guard stays on; records, and letting the primary take writes, go on. */
 export function judgePaused({ world }: ModelState, what: string): void {
   const [order = ''] = what.split(' ');
   if (!['record', 'claim', 'config', 'persist', 'admit', 'guard'].includes(order))

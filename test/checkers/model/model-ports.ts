@@ -219,7 +219,7 @@ export class ModelRedisPort implements RedisNodePort {
   }
 
   setGuard(on: boolean): Promise<Outcome> {
-    return this.#mutate('guard', (redis) => setGuard(redis, on));
+    return this.#mutate(on ? 'guard' : 'unguard', (redis) => setGuard(redis, on));
   }
 
   async setReplicationLogin(): Promise<Outcome> {

@@ -131,6 +131,7 @@ export class ControllerSeat {
     const controller = this.#controller;
     this.#controller = undefined;
     if (controller !== undefined) this.isStopping = true;
+    if (why === 'exit') this.#terms.network.stage.hasControllerExited = true;
     // On a node, a term may end between two events. This empty one lets it finish before time moves on.
     if (this.node !== undefined) this.#terms.network.time.after(0, () => undefined);
     await controller?.stop(why);

@@ -76,7 +76,9 @@ export class Overwrites {
   #resyncExcuse(server: Server, before: Data, source: string): SimulatorExcuse | undefined {
     const { stage, store, operator } = this.#bench;
     if (operator.isAccepted(source, store.status)) return 'accepted-data-loss';
-    if (server.wasGuarded !== true) return 'unguarded-resync';
+    // Only a controller that exits may turn off the guard of a paused group.
+    const isReleasedEarly = store.spec.paused && server.wasReleased === true && !stage.hasControllerExited;
+    if (server.wasGuarded !== true && !isReleasedEarly) return 'unguarded-resync';
     const { segment } = before;
     const written = segment.id.startsWith(`${server.name}-aof`) ? segment.parent : segment;
     if (stage.unseenPromotions.has(written?.id ?? '')) return 'unseen-promotion-resync';

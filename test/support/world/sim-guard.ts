@@ -15,6 +15,8 @@ export interface Guarded {
   /** undefined: the controller may not manage ACL users there. */
   guard: SimGuard | undefined;
   savedGuard: SimGuard | undefined;
+  /** A controller has turned its guard off, and not on again. */
+  wasReleased?: boolean;
 }
 
 const off: SimGuard = { isOn: false, admitted: [] };
@@ -36,8 +38,10 @@ export function changeGuard(server: Guarded, change: Partial<SimGuard>): void {
   if (server.guard !== undefined) server.guard = { ...server.guard, ...change };
 }
 
-export const setGuard = (server: Guarded, isOn: boolean): void =>
+export function setGuard(server: Guarded, isOn: boolean): void {
   changeGuard(server, { isOn, needsSave: false });
+  server.wasReleased = !isOn;
+}
 
 /** The controller's CONFIG REWRITE. */
 export function saveGuard(server: Guarded): void {

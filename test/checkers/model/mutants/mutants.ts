@@ -297,6 +297,12 @@ export const mutants: readonly Mutant[] = [
     mutation: { paused: remove },
   },
   {
+    name: 'turns the resync guard off in a paused group',
+    breaks: 'pause',
+    world: after(1, ['pause']),
+    mutation: { 'guard-while-paused': '$cannotAdmit ? $release : $keep -> $release' },
+  },
+  {
     name: 'does not wait for a person where failover is Manual',
     breaks: 'mode',
     world: after(1, ['crash a (disk full)'], { manual: true }),
