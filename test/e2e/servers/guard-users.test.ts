@@ -53,10 +53,13 @@ test('turning the guard on during a replication handshake does not stall the rep
   // Longer than the test waits, so that a stalled handshake does not end by itself.
   const { a, b } = await RealGroup.withoutController(t, { config: { b: ['repl-timeout 3600'] } });
   const handshake = Promise.withResolvers<Passage>();
+  // A full resync of Redis 8 opens a second connection with a handshake of its own.
+  let isHolding = true;
   const relay = await FaultProxy.start(a.port, {
     onConnection: (connection) => {
       connection.onRequest = (data) => {
-        if (!data.includes('listening-port')) return;
+        if (!isHolding || !data.includes('listening-port')) return;
+        isHolding = false;
         connection.hold(true);
         handshake.resolve(connection);
       };
