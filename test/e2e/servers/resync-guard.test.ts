@@ -60,9 +60,24 @@ describe('the resync guard', { concurrency: 3 }, () => {
     assert.deepEqual([await group.a.keys(), await group.b.keys()], [200, 200]);
   });
 
+  test('a standby that returns with the only data takes over from an empty primary, which has waited for it', async (t) => {
+    const group = await guardedGroup(t, { config: { b: ['save 3600 1'] } });
+    const keys = await group.b.keys();
+    await group.killController();
+    await group.b.kill('SIGTERM');
+    await restartEmpty(group.a);
+    group.startController();
+    await group.untilCondition('Ready', 'PrimaryUnverified');
+    await group.b.start();
+    await group.untilPrimary(group.b);
+    await group.untilReady();
+    assert.equal(await group.a.keys(), keys);
+  });
+
   test('a standby that returns from maintenance with the only data is preserved before it resyncs', async (t) => {
     const group = await guardedGroup(t, { hosts: true, config: { b: ['save 3600 1'] } });
     await group.b.kill('SIGTERM');
+    await group.untilCondition('ReplicaInSync', 'NoReplica');
     await restartEmpty(group.a);
     await group.untilPrimary(group.a);
     await group.b.start();
