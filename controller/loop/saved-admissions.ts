@@ -55,7 +55,8 @@ export class SavedAdmissions {
       check.askedAt = now;
       void admittingFiles(node, view, reading).then((answer) => noteAnswer(check, answer));
     }
-    if (found.length === 0) return view;
+    // Where Redis counts saves, unreadable files change no verdict.
+    if (found.length === 0 || (found === 'unreadable' && guard.hidesSaves !== true)) return view;
     return { ...view, guard: { ...guard, admittingFiles: found, ...(needsSave && { needsSave }) } };
   }
 }
