@@ -49,7 +49,7 @@ export class FileStore implements StorePort {
   readonly #watch: FolderWatch;
   #onChange: (key: string) => void = () => undefined;
   #timer: NodeJS.Timeout | undefined;
-  #looking: Promise<void> | undefined;
+  #looking: Promise<unknown> | undefined;
   #lookOnceMore = false;
   #stopped = false;
 
@@ -62,14 +62,19 @@ export class FileStore implements StorePort {
   /** Rejects when the path cannot be read at all. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#folder = (await stat(this.#path)).isDirectory() ? this.#path : dirname(this.#path);
-    await this.#look();
-    // The first look may have met a file in the middle of being written.
-    for (let checks = 0; this.#lookOnceMore && checks < maxStartChecks; checks += 1) {
-      await delay(movingMs);
-      await this.#look();
-    }
+    // While this is set, the watch starts no look of its own.
+    this.#looking = this.#lookUntilSettled();
+    await this.#looking.finally(() => {
+      this.#looking = undefined;
+    });
     this.#onChange = onChange;
-    this.#schedule(pollMs);
+    this.#schedule(this.#lookOnceMore ? movingMs : pollMs);
+  }
+
+  /** The first look may meet a file in the middle of being written. */
+  async #lookUntilSettled(): Promise<void> {
+    for (let checks = 0; (await this.#look()) === 'moving' && checks < maxStartChecks; checks += 1)
+      await delay(movingMs);
   }
 
   keys(): readonly string[] {
@@ -174,15 +179,16 @@ export class FileStore implements StorePort {
     }, milliseconds);
   }
 
-  async #look(): Promise<void> {
+  async #look(): Promise<'moving' | 'settled'> {
     this.#lookOnceMore = false;
+    let isMoving = false;
     for (const file of await this.#listed())
       if (!this.#files.has(file)) this.#files.set(file, new GroupFile(file, this.#dirs));
     const touched = new Set<string>();
     for (const file of [...this.#files.values()]) {
       const before = file.group?.metadata.name;
       const taken = await file.look(performance.now());
-      if (taken === 'lookAgain') this.#lookOnceMore = true;
+      if (taken === 'lookAgain') isMoving = true;
       if (taken === 'gone') {
         this.#files.delete(file.file);
         await file.kept.forget();
@@ -198,6 +204,8 @@ export class FileStore implements StorePort {
     }
     await this.#watch.follow(this.#watched(), [...this.#files.values()].map(({ inode }) => inode).join());
     for (const key of touched) this.#onChange(key);
+    this.#lookOnceMore ||= isMoving;
+    return isMoving ? 'moving' : 'settled';
   }
 
   /** Chooses one file for every group name. A file in use stays in use. Returns the names whose file changed. */

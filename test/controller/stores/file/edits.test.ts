@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import {
   appendFile,
   mkdir,
@@ -194,10 +195,11 @@ test('a file that is bad from the start is not in force and is told of', async (
   await stage.dispose();
 });
 
-test('a file that got a mistake before the restart: what was in force stays so, and the mistake is told of', async () => {
+test('a file that got a mistake before the restart: what was in force stays so, and the mistake is told of', async (t) => {
   const stage = await folderStage();
   const opened = async (): Promise<FileStore> => {
     const store = new FileStore(stage.folder);
+    t.after(() => store.stop());
     await store.start(() => undefined);
     return store;
   };
@@ -217,6 +219,22 @@ test('a file that got a mistake before the restart: what was in force stays so, 
   const third = await opened();
   assert.deepEqual(third.keys(), []);
   await third.stop();
+  await stage.dispose();
+});
+
+test('the start waits for a file to settle, however often something else in its folder changes', async (t) => {
+  const stage = await folderStage();
+  await stage.put(group('one', 'nowhere'));
+  const noise = setInterval(() => writeFileSync(join(stage.folder, 'other.log'), 'line'), 1);
+  t.after(() => clearInterval(noise));
+  for (let round = 0; round < 30; round += 1) {
+    const store = new FileStore(stage.folder);
+    await store.start(() => undefined);
+    const problems = store.problems();
+    await store.stop();
+    assert.equal(problems.length, 1);
+  }
+  clearInterval(noise);
   await stage.dispose();
 });
 
