@@ -95,7 +95,9 @@ function looking(suite: Suite): void {
     await (await primary.startLoading())();
     await primaryView(node);
     refusedWith(await node.admitReplicas(['peer'], runId), 'NotConnected');
-    assert.deepEqual((await primaryView(node)).guard, { isOn: true, admitted: [] });
+    const { guard, version } = await primaryView(node);
+    const hidden = version?.startsWith('Redis 6.') === true ? { hidesSaves: true } : {};
+    assert.deepEqual(guard, { isOn: true, admitted: [], ...hidden });
   });
 
   suite('a pair shows its roles, one history, and each other', async ({ primary, replica, inSync }) => {

@@ -178,6 +178,7 @@ describe('the resync guard', { concurrency: 3 }, () => {
     t.after(() => outside.stop());
     await group.command('pause');
     await group.b.call('REPLICAOF', outside.host, outside.port);
+    await group.b.untilLinked();
     await outside.fill(3);
     assert.equal(await group.b.keys(), 3);
   });
