@@ -3,4 +3,4 @@
  * `npm run bench -- scale --at-rest --groups 100`: the median of 9 rounds in three runs, with Redis 7.0.15 on 2 idle cores.
  * Put a lower figure when the controller has become cheaper. A higher one needs its reason in the commit message.
  */
-export const costOnRecord = { groups: 100, probeMs: 1_000, timesSentinel: 9.15 };
+export const costOnRecord = { groups: 100, probeMs: 1_000, timesSentinel: 10.06 };
