@@ -117,6 +117,7 @@ onShells('copy', (stage) => {
   });
 
   it('that fails in the background says why, until the next one begins', async () => {
+    await stage().useReal('sleep');
     await stage().put('root/var/lib/redis/dump.rdb', 'some data');
     await stage().command('cp', '#!/bin/sh\nexit 1\n');
     const order = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1b2', '17'];
@@ -196,6 +197,7 @@ onShells('copy', (stage) => {
   });
 
   it('is not held up by a FIFO in place of the data, nor by one that comes when the copy begins', async () => {
+    await stage().useReal('sleep');
     await stage().put('root/var/lib/redis/other', '');
     const fifo = join(stage().root, 'var/lib/redis/dump.rdb');
     const order = ['copy', group, '7', '3', '/var/lib/redis/dump.rdb', 'a1', '17'];
