@@ -1,5 +1,5 @@
 import { type History, pingBytes, type Server } from './history.ts';
-import type { Ledger } from './ledger.ts';
+import { entryOf, type Ledger } from './ledger.ts';
 
 /** How the data of a node relates to that of a reference. `extraBytes`: what only the node has. */
 export type Relation =
@@ -85,6 +85,3 @@ function everythingIn(ledger: Ledger, history: History): ReadonlyMap<string, num
   }
   return held;
 }
-
-const entryOf = (ledger: Ledger, id: string): Ledger[number] | undefined =>
-  ledger.find(({ replicationId }) => replicationId === id);

@@ -8,6 +8,9 @@ export type Ledger = readonly LineageEntry[];
 /** For a comparison by the two IDs that each server names itself. */
 export const noLedger: Ledger = [];
 
+export const entryOf = (ledger: Ledger, id: string): LineageEntry | undefined =>
+  ledger.find(({ replicationId }) => replicationId === id);
+
 const mostEntries = 16;
 const mostIncluded = 4;
 
@@ -57,7 +60,7 @@ export function ledgerAfter(
     const equal = comparisons
       .filter(({ state, primary }) => state === 'equal' && primary === name)
       .flatMap(({ replica }) => nodes.find((node) => node.name === replica)?.data ?? []);
-    const known = ledger.find(({ replicationId }) => replicationId === data.replicationId);
+    const known = entryOf(ledger, data.replicationId);
     const blank = known ?? { replicationId: data.replicationId, node: name };
     const entry = [...renamed(run, data), ...equal].reduce(
       (grown, included) => withIncluded(grown, included, data.offset),

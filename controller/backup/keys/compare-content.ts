@@ -3,9 +3,7 @@ import type { BulkReply } from '../../ports/direct-client.ts';
 import type { ComparisonOrder, GroupNode } from '../../ports/group-nodes.ts';
 import { fromPayload, isSameValue } from '../rdb/stored-value.ts';
 import { LiveKeys } from './live-keys.ts';
-
-/** Redis 6.2 reports and replicates TTLs as relative times, so they match only to within this many ms. */
-const relativeSlackMs = 1_000;
+import { relativeSlackMs } from './live-primary.ts';
 
 /**
  * Compares a disconnected replica with its primary, and stops at the first difference. It reads both with SCAN and DUMP, since

@@ -2,7 +2,7 @@ import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
 import { fromPayload, isSameValue } from '../rdb/stored-value.ts';
 import { KeyNames } from './key-names.ts';
 import { type KeySelection, withKeySource } from './key-source.ts';
-import { isRefusal, type LivePrimary } from './live-primary.ts';
+import { isRefusal, type LivePrimary, relativeSlackMs } from './live-primary.ts';
 
 export interface Comparison {
   readonly compared: number;
@@ -13,9 +13,6 @@ export interface Comparison {
   /** The value is the same. */
   readonly otherExpiry: KeyNames;
 }
-
-/** Redis 6.2 reports and replicates TTLs as relative times, so they match only to within this many ms. */
-const relativeSlackMs = 1_000;
 
 /** Compares a copy's keys with the primary's, and keeps up to `most` names of each kind. Throws UnderstudyError. */
 export function compareKeys(

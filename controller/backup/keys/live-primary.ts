@@ -9,6 +9,9 @@ import { limitOf } from '../server-facts.ts';
 export const isRefusal = (reply: BulkReply | undefined): boolean =>
   typeof reply === 'string' && reply[0] === '-';
 
+/** Redis 6.2 reports and replicates TTLs as relative times, so they match only to within this many ms. */
+export const relativeSlackMs = 1_000;
+
 /** A connection that has been idle for this long, in ms, may have been closed by the server's `timeout`. */
 const idleMs = 900;
 
