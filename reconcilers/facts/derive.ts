@@ -11,7 +11,7 @@ import { isBehindGate } from './programs/gate.ts';
 import { heldUnits } from './programs/held-units.ts';
 import { integrityAfter } from './replication/integrity.ts';
 import { hasMoreReplicas } from './replication/outside-replicas.ts';
-import { hears, isInSync } from './replication/replication-link.ts';
+import { hears, isIdle, isInSync } from './replication/replication-link.ts';
 import type { Situation } from './situation.ts';
 
 /** A node that no look reached. */
@@ -108,9 +108,10 @@ function looked(
   const followed = follows === undefined ? undefined : looks.find((look) => look.name === follows)?.redis;
   const hearsPrimary = replica !== undefined && hears(replica, group.failover);
   const isSynced =
-    hearsPrimary &&
+    replica !== undefined &&
     followed?.state === 'answers' &&
     followed.role === 'primary' &&
+    (hearsPrimary || isIdle(replica, followed)) &&
     isInSync(replica, followed, group.failover);
   // safeguard: role-on-disk
   return {

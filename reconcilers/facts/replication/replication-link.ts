@@ -15,6 +15,28 @@ export function hears(replica: ReplicaView, policy: Policy): boolean {
   return replica.link !== 'down' && (replica.lastIoSeconds ?? 0) < unheardAfterSeconds(policy);
 }
 
+/** The size of a PING in the replication stream. Every write is longer. */
+const pingBytes = 14;
+
+/** Redis's default `repl-ping-replica-period`, which holds until the controller's settings take effect. */
+const defaultPingSeconds = 10;
+
+/** A replica acknowledges every second, and INFO rounds to whole seconds. */
+const acknowledgedWithinSeconds = 2;
+
+/**
+ * Whether a link is quiet only because the primary has had nothing to send. Every replica must acknowledge, because
+ * behind NAT an address does not show which one this is.
+ */
+export function isIdle(replica: ReplicaView, primary: PrimaryView): boolean {
+  return (
+    (replica.lastIoSeconds ?? 0) <= defaultPingSeconds + 1 &&
+    lagBytes(replica, primary) <= pingBytes &&
+    primary.replicas.length > 0 &&
+    primary.replicas.every(({ lagSeconds }) => lagSeconds <= acknowledgedWithinSeconds)
+  );
+}
+
 /** Whether a replica that hears this primary holds its data, up to the lag that is tolerated. */
 export function isInSync(replica: ReplicaView, primary: PrimaryView, { maxLagBytes }: Policy): boolean {
   if (replica.link !== 'up' || replica.replicationId !== primary.replicationId) return false;

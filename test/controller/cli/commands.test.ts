@@ -35,7 +35,7 @@ test('a running controller carries out what the commands ask for', async (t) => 
 
   await t.test('status is 0 when the group is ready, and the plan is empty', async () => {
     const status = await command('status', '--json');
-    assert.equal(status.code, 0, status.err);
+    assert.equal(status.code, 0, status.out + status.err);
     const document = documentOf(status);
     assert.equal(document.group, 'stage');
     assert.equal(document.controllerRunning, true);
@@ -155,7 +155,7 @@ test('a running controller carries out what the commands ask for', async (t) => 
     assert.equal(documentOf(ended).reason, 'CandidateUnreachable');
     assert.equal(await readFile(stage.file, 'utf8'), before);
     const status = await command('status');
-    assert.equal(status.code, 1);
+    assert.equal(status.code, 1, status.out + status.err);
     assert.match(status.out, /b has no running Redis: nothing\s+listens\s+on its port/);
   });
 
