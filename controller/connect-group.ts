@@ -1,6 +1,8 @@
 import type { FailoverGroup, NodeSpec } from '../crd/failover-group.ts';
+import type { Status } from '../crd/status.ts';
 import { managedSettings } from '../reconcilers/plan/settings/redis-config.ts';
 import { LocalHost } from './hosts/local/local-host.ts';
+import { PulledSnapshots } from './hosts/local/pulled-snapshots.ts';
 import type { SshReach } from './hosts/ssh/transport/connect-ssh.ts';
 import { isOwnNode } from './leadership/own-node.ts';
 import type { ConnectGroup } from './loop/connected-groups.ts';
@@ -32,6 +34,8 @@ export interface ConnectOptions {
   readonly connectionPrefix: string;
   /** Another controller can take over, so it does not matter on which node's machine this one runs. */
   readonly hasPeers?: boolean | undefined;
+  /** Where snapshots of nodes without a host are preserved. Absent: nowhere. */
+  readonly stateDir?: string | undefined;
 }
 
 /**
@@ -46,7 +50,13 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
       addedHash: status.newPassword?.step === 'Added' ? status.newPassword.hash : undefined,
     };
     const bySsh = await sshReach(group, common, options);
-    const nodes = await Promise.all(group.spec.nodes.map((node) => connectNode(group, node, common, bySsh)));
+    const nodes = await Promise.all(
+      group.spec.nodes.map(async (node) => {
+        const connected = await connectNode(group, node, common, bySsh);
+        const pulled = pulledSnapshots(connected, { group, status, common, stateDir: options.stateDir });
+        return pulled === undefined ? connected : { ...connected, pulled };
+      }),
+    );
     return options.hasPeers === true ? nodes.map(({ hasController: _, ...node }) => node) : nodes;
   };
 }
@@ -97,6 +107,32 @@ async function commonOptions(group: FailoverGroup, options: ConnectOptions): Pro
   source?.respell?.(password);
   const formerPasswords = passwords.formerPasswords.filter((one) => one.reveal() !== password.reveal());
   return { ...common, password, formerPasswords };
+}
+
+interface PullContext extends Pick<ConnectOptions, 'stateDir'> {
+  readonly group: FailoverGroup;
+  readonly status: Status;
+  readonly common: Common;
+}
+
+function pulledSnapshots(
+  node: GroupNode,
+  { group, status: { preserved = [] }, common, stateDir }: PullContext,
+): PulledSnapshots | undefined {
+  if (stateDir === undefined) return undefined;
+  const own = preserved.filter((snapshot) => snapshot.node === node.name && snapshot.onController === true);
+  return new PulledSnapshots({
+    stateDir,
+    group: group.metadata.name,
+    node: node.name,
+    recorded: own.map(({ path }) => path),
+    open: async ({ isDisconnected, runId }, signal) => {
+      // PSYNC needs no permission to read keys, and also brings the data that modules keep outside them.
+      if (!isDisconnected) return openRdbStream({ ...common, ...node.endpoint });
+      const { dumpReplica } = await import('./backup/keys/dump-replica.ts');
+      return dumpReplica(node, { runId, signal });
+    },
+  });
 }
 
 async function connectNode(

@@ -1967,8 +1967,11 @@ spec:
                         description: Name of a node
                         type: string
                       path:
-                        description: Path of the snapshot on its host
+                        description: Path of the snapshot on the node's host, or on the controller's machine
                         type: string
+                      onController:
+                        description: The node had no host, so the snapshot is in the controller's state directory
+                        type: boolean
                       bytes:
                         description: Size of the preserved snapshot
                         type: integer

@@ -162,7 +162,11 @@ const leaseSchema = z
 const preservedSchema = z
   .strictObject({
     node: nodeName,
-    path: z.string().describe('Path of the snapshot on its host'),
+    path: z.string().describe("Path of the snapshot on the node's host, or on the controller's machine"),
+    onController: z
+      .boolean()
+      .optional()
+      .describe("The node had no host, so the snapshot is in the controller's state directory"),
     bytes: bytes.describe('Size of the preserved snapshot'),
     epoch: epoch.describe('The epoch in which the snapshot was preserved'),
     pruning: z

@@ -145,15 +145,16 @@ export type Effect =
   | { readonly kind: 'persistRole'; readonly node: string }
   /**
    * One step towards a copy of the node's data. Every step also makes the node refuse writes. hold: nothing else. save: Redis
-   * begins to write its snapshot. copy: the host begins to copy that file.
+   * begins to write its snapshot. copy: the host begins to copy that file. pull: for a node without a host, the controller
+   * begins to fetch the data through the Redis port.
    */
   | {
       readonly kind: 'preserve';
       readonly node: string;
-      readonly step: 'hold' | 'save' | 'copy';
+      readonly step: 'hold' | 'save' | 'copy' | 'pull';
       /** The data of the node when it was looked at. */
       readonly data: { readonly runId: string; readonly replicationId: string; readonly offset: number };
-      /** Only for `copy`, and only if the disk is short. */
+      /** Only for `copy` and `pull`, and only if the disk is short. */
       readonly prune?: Pruning;
     }
   | {

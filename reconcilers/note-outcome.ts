@@ -110,7 +110,7 @@ function notHeld(memory: Memory, node: string): Memory {
 
 type Preserve = EffectOf<'preserve'>;
 
-const stepUnderWay = { hold: 'held', save: 'saving', copy: 'copying' } as const;
+const stepUnderWay = { hold: 'held', save: 'saving', copy: 'copying', pull: 'copying' } as const;
 
 function notePreserved(
   memory: Memory,

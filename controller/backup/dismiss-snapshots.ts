@@ -2,7 +2,7 @@ import type { PreservedSnapshot } from '../../crd/status.ts';
 import { printed } from '../../reconcilers/facts/advice.ts';
 import { installNode } from '../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
-import type { GroupNode } from '../ports/group-nodes.ts';
+import { type GroupNode, holderOf } from '../ports/group-nodes.ts';
 import type { TaskContext } from '../ports/task.ts';
 
 export interface Dismissal {
@@ -10,7 +10,7 @@ export interface Dismissal {
   readonly failed: readonly { readonly id: string; readonly message: string }[];
 }
 
-type Node = Pick<GroupNode, 'name' | 'host'>;
+type Node = Pick<GroupNode, 'name' | 'host' | 'pulled'>;
 
 interface Context extends Pick<TaskContext, 'status' | 'commandOptions'> {
   readonly signal?: AbortSignal;
@@ -35,12 +35,14 @@ export async function dismissSnapshots(context: Context, ids: readonly string[])
 
 /** Returns why it failed, if it did. */
 async function remove(
-  { node, path }: PreservedSnapshot,
+  snapshot: PreservedSnapshot,
   nodes: readonly Node[],
   context: Context,
 ): Promise<string | undefined> {
-  const outcome = await nodes.find(({ name }) => name === node)?.host?.removeCopy?.(path);
-  if (outcome === undefined) return `The spec gives no host for ${node}. Delete ${path} there yourself.`;
+  const { node, path, onController } = snapshot;
+  const outcome = await holderOf(nodes, snapshot)?.removeCopy?.(path);
+  if (outcome === undefined)
+    return `This group has no access to ${onController === true ? 'that state directory' : `the host of ${node}`}. Delete ${path} there yourself.`;
   if (outcome.kind === 'done') return undefined;
   return outcome.reason === 'NotSupported'
     ? `The node script on ${node} is too old to delete snapshots. To update it, run: ${printed(installNode(context, node))}`

@@ -2,7 +2,7 @@ import { didYouMean } from '../../crd/nearest-name.ts';
 import type { Status } from '../../crd/status.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../reconcilers/report/quantities.ts';
-import type { GroupNode } from '../ports/group-nodes.ts';
+import { type GroupNode, holderOf } from '../ports/group-nodes.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { backupsIn } from './backups.ts';
 import { failureAt } from './failures.ts';
@@ -91,23 +91,24 @@ function storedCopy(terms: StoreTerms, backup: Backup): Copy {
 }
 
 function preservedCopy({ nodes }: Sources, kept: Preserved): Copy {
-  const host = nodes.find(({ name }) => name === kept.node)?.host;
-  const read = host?.readCopy?.bind(host);
+  const holder = holderOf(nodes, kept);
+  const read = holder?.readCopy?.bind(holder);
+  const place = kept.onController === true ? 'the controller' : kept.node;
   if (read === undefined)
     throw new UnderstudyError(
       'NotSupported',
-      `${kept.node} has no host that could be asked for ${kept.path}.`,
+      `${kept.path} is on ${place}, which this command cannot reach.`,
     );
   return {
     id: keptId(kept),
-    about: `${formatBytes(kept.bytes)}, set aside on ${kept.node}`,
+    about: `${formatBytes(kept.bytes)}, set aside on ${place}`,
     memoryBytes: kept.bytes * expansion,
     rdbBytes: kept.bytes,
     async *open() {
       try {
         yield* await read(kept.path);
       } catch (cause) {
-        throw failureAt(`${kept.path} on ${kept.node} cannot be read`, cause);
+        throw failureAt(`${kept.path} on ${place} cannot be read`, cause);
       }
     },
   };

@@ -34,10 +34,16 @@ export async function runTask<Kind extends Task['kind']>(
     }
     // Only a backup has something to clean up after Ctrl-C.
     if (task.kind !== 'backup') release();
-    const { group, secrets, commandOptions, controllerAdvice, hasPeers } = access;
+    const { group, secrets, commandOptions, controllerAdvice, hasPeers, stateDir } = access;
     const { status } = await access.record();
     const context = { group, secrets, commandOptions, status, runBy: 'command', ...control } as const;
-    const result = await performTask(task, context, { to, isControllerRunning, controllerAdvice, hasPeers });
+    const result = await performTask(task, context, {
+      to,
+      isControllerRunning,
+      controllerAdvice,
+      hasPeers,
+      stateDir,
+    });
     return { result: result as TaskResults[Kind], runBy: 'command' };
   } finally {
     release();

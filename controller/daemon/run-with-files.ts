@@ -70,11 +70,12 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
       secrets,
       commandTimeoutMs,
       connectionPrefix: controllerPrefix,
+      stateDir: dirs.current,
     }),
     clock,
     notifier: new Notifier(clock, secrets),
     commandTimeoutMs,
-    performTask,
+    performTask: (task, context) => performTask(task, context, { stateDir: async () => dirs.current }),
     findingSources: [
       skippedFileFindings,
       ({ group }) => passwordFindings(group, secrets),

@@ -1,5 +1,6 @@
 import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
 import { closedToWrites, isClosedToWrites } from '../../reconcilers/facts/closed-to-writes.ts';
+import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { holdMs } from '../../reconcilers/facts/replication/preserving.ts';
 import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import { isStill } from '../../reconcilers/plan/preserve.ts';
@@ -20,21 +21,34 @@ export const lookAgeMs = 5_000;
  */
 export async function preserve(node: GroupNode, action: Preserve, epoch: number): Promise<Outcome> {
   const { host, redis } = node;
-  if (host === undefined)
-    return refused(Reason.PreserveImpossible, `${node.name} has no host to keep a copy on.`);
+  if (host === undefined && node.pulled === undefined) return nowhere(node);
   const claimed = await redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
-  const position = await closeToWrites(node);
+  const view = await redis.observe();
+  const position = await closeToWrites(node, view);
   if (position.kind !== 'done') return position;
   const { offset } = position.value;
-  if (action.step === 'copy') return copy({ node, host, at: position.value }, action, epoch);
-  const begun: Outcome = action.step === 'save' ? await redis.startSave() : { kind: 'done' };
+  if (action.step === 'copy')
+    return host === undefined ? nowhere(node) : copy({ node, host, at: position.value }, action, epoch);
+  const begun = await begin(node, action, { epoch, view });
   return begun.kind === 'done' ? { kind: 'done', detail: { offset } } : begun;
 }
 
+const nowhere = ({ name }: GroupNode): Outcome =>
+  refused(Reason.PreserveImpossible, `${name} has no host to keep a copy on.`);
+
+async function begin(
+  node: GroupNode,
+  { step, data: { runId }, prune }: Preserve,
+  { epoch, view }: { readonly epoch: number; readonly view: RedisView },
+): Promise<Outcome> {
+  if (step !== 'pull') return step === 'save' ? node.redis.startSave() : { kind: 'done' };
+  const isDisconnected = view.state === 'answers' && view.role === 'replica' && view.link !== 'up';
+  return node.pulled?.pull({ epoch, keep: prune?.keep ?? keepAll, runId, isDisconnected }) ?? nowhere(node);
+}
+
 /** Pauses the node's writes, and has it refuse any that get past the pause. Gives the node's position after that. */
-async function closeToWrites({ redis }: GroupNode): Promise<Reply<ReplicationPosition>> {
-  const view = await redis.observe();
+async function closeToWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
   // A replica without a link gets no data anyway. Paused, it would not accept any from its next primary (seen on Redis 7.0).
   if (view.state === 'answers' && isStill(view)) return redis.position();
   const position = await redis.pauseWrites(holdMs);

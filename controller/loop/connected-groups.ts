@@ -220,9 +220,10 @@ export class ConnectedGroups {
   }
 }
 
-export function closeNode({ redis, host, fence }: GroupNode): void {
+export function closeNode({ redis, host, pulled, fence }: GroupNode): void {
   redis.close();
   host?.close();
+  pulled?.close();
   fence?.close();
 }
 

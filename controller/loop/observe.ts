@@ -60,7 +60,16 @@ export class Observer {
       host === undefined ? none : this.#look<HostView>(`${name}/host`, () => host.observe(lease)),
     ]);
     const place = hasController === true ? { hasController } : {};
-    return { name, redis, redisAt, host: machine, ...place, ...this.#files?.take(node, { redis }) };
+    const pulled = node.pulled === undefined ? {} : { pulled: node.pulled.view() };
+    return {
+      name,
+      redis,
+      redisAt,
+      host: machine,
+      ...place,
+      ...pulled,
+      ...this.#files?.take(node, { redis }),
+    };
   }
 
   async #look<T extends { readonly state: string }>(

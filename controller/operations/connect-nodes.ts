@@ -3,7 +3,7 @@ import { connectGroups } from '../connect-group.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 
-type Source = Pick<GroupAccess, 'group' | 'secrets' | 'hasPeers'>;
+type Source = Pick<GroupAccess, 'group' | 'secrets' | 'hasPeers' | 'stateDir'>;
 
 interface ConnectOptions {
   readonly status?: Status;
@@ -11,20 +11,19 @@ interface ConnectOptions {
 }
 
 /** Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws UnderstudyError. */
-export function connectNodes(
-  { group, secrets, hasPeers }: Source,
+export async function connectNodes(
+  { group, secrets, hasPeers, stateDir }: Source,
   { status = {}, commandTimeoutMs = 2_000 }: ConnectOptions = {},
 ): Promise<readonly GroupNode[]> {
-  return connectGroups({ secrets, commandTimeoutMs, hasPeers, connectionPrefix: 'understudy-look' })(
-    group,
-    status,
-  );
+  const options = { secrets, commandTimeoutMs, hasPeers, stateDir: await stateDir?.() };
+  return connectGroups({ ...options, connectionPrefix: 'understudy-look' })(group, status);
 }
 
 export function closeNodes(nodes: readonly GroupNode[]): void {
-  for (const { redis, host, fence } of nodes) {
+  for (const { redis, host, pulled, fence } of nodes) {
     redis.close();
     host?.close();
+    pulled?.close();
     fence?.close();
   }
 }

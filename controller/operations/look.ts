@@ -20,6 +20,7 @@ export type LookSource = Pick<
   | 'group'
   | 'specProblem'
   | 'hasPeers'
+  | 'stateDir'
   | 'location'
   | 'commandOptions'
   | 'controllerAdvice'

@@ -65,6 +65,8 @@ export interface GroupAccess {
   readonly isRemote?: boolean;
   /** Several controllers elect a leader, so one may run beside a node. */
   readonly hasPeers?: boolean;
+  /** The controller's state directory, for a group in a file. */
+  readonly stateDir?: (() => Promise<string | undefined>) | undefined;
   /** The stored spec is invalid, and `group` has the last valid one. */
   readonly specProblem?: string;
   /** Resolves secrets with the caller's rights. */

@@ -1,10 +1,11 @@
+import type { PreservedSnapshot } from '../../crd/status.ts';
 import type { ContentResult } from '../../reconcilers/lineage/content.ts';
 import type { LoadedConfig } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ClientPort } from './client.ts';
 import type { Clock } from './clock.ts';
 import type { BulkClient, DirectClient, OtherLogin } from './direct-client.ts';
 import type { FencePort } from './fence.ts';
-import type { HostPort } from './host.ts';
+import type { HostPort, PulledSnapshotsPort } from './host.ts';
 import type { PresencePort } from './presence.ts';
 import type { RdbStream } from './rdb-stream.ts';
 import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
@@ -34,6 +35,8 @@ export interface GroupNode {
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
   readonly presence?: PresencePort;
   readonly host?: HostPort;
+  /** Absent: the controller has no state directory. */
+  readonly pulled?: PulledSnapshotsPort;
   readonly fence?: FencePort;
   /** The controller runs on this node's machine. */
   readonly hasController?: boolean;
@@ -49,4 +52,13 @@ export interface Reach {
   readonly demoting?: (node: string) => void;
   /** Called as soon as a node is the primary in a handover. */
   readonly promoted?: (node: string) => void;
+}
+
+/** Who can read or delete a snapshot that status lists. */
+export function holderOf(
+  nodes: readonly Pick<GroupNode, 'name' | 'host' | 'pulled'>[],
+  { node, onController }: PreservedSnapshot,
+): Pick<HostPort, 'readCopy' | 'removeCopy'> | undefined {
+  const found = nodes.find(({ name }) => name === node);
+  return onController === true ? found?.pulled : found?.host;
 }

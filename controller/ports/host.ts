@@ -1,6 +1,6 @@
 import type { HostOrder, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
-import type { HostView, RehearsalView } from '../../reconcilers/facts/observation.ts';
+import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
 import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { Endpoint, Reply } from './redis-node.ts';
 import type { HostSource, SignOfLife } from './sign-of-life.ts';
@@ -118,5 +118,21 @@ export interface HostPort {
   signOfLife?(source: HostSource): Promise<Reply<SignOfLife>>;
   /** Called when a unit's state may have changed by itself. */
   onChange(listener: () => void): void;
+  close(): void;
+}
+
+export interface PullOrder extends Pick<CopyOrder, 'epoch' | 'keep'> {
+  readonly runId: string;
+  /** The node is a replica without a link, which refuses PSYNC. */
+  readonly isDisconnected: boolean;
+}
+
+/** The snapshots of one node that the controller preserves on its own disk, because the node has no host. */
+export interface PulledSnapshotsPort extends Required<Pick<HostPort, 'readCopy' | 'removeCopy'>> {
+  /** Without `copies` if the folder cannot be read. */
+  view(): SnapshotDisk;
+  /** Begins to fetch the node's data through its Redis port, and does not wait. `view` shows the result. */
+  pull(order: PullOrder): Promise<Outcome>;
+  /** Abandons a running pull. */
   close(): void;
 }

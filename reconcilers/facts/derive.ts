@@ -98,7 +98,7 @@ interface Surroundings {
 
 /** The facts that follow from the look alone. */
 function looked(
-  { name, redis, redisAt, host, hasController, startsAs, reachesPrimary }: NodeObservation,
+  { name, redis, redisAt, host, pulled, hasController, startsAs, reachesPrimary }: NodeObservation,
   spec: NodeSpec | undefined,
   { looks, spec: group, comparisons }: Surroundings,
 ): NodeFacts {
@@ -120,6 +120,7 @@ function looked(
     redis,
     redisAt,
     host,
+    pulled,
     runsOutsideUnit: false,
     isLeaving: host.state === 'answers' && host.leaving !== undefined,
     hasController: spec?.local !== undefined || hasController === true,

@@ -14,6 +14,7 @@ import type {
   RehearsalView,
   ReplicaView,
   ServerView,
+  SnapshotDisk,
 } from './observation.ts';
 import type { HeldUnit } from './programs/held-units.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
@@ -30,6 +31,8 @@ export interface NodeFacts {
   readonly redisAt: number | undefined;
   /** Without Redis's unit where that does not run it. */
   readonly host: HostView;
+  /** Its snapshots in the controller's state directory. undefined: there is no such directory. */
+  readonly pulled: SnapshotDisk | undefined;
   /** Its Redis is not run by spec.redis.unit, or was not when it last answered. */
   readonly runsOutsideUnit: boolean;
   /** Redis is about to stop there, and may wait for that until another node is primary. */

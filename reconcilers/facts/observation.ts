@@ -253,6 +253,12 @@ export type HostView =
   /** The spec names no way to reach the machine: only its Redis is known. */
   | { readonly state: 'none' };
 
+/** A disk that holds preserved snapshots of one node. */
+export type SnapshotDisk = Pick<
+  Extract<HostView, { state: 'answers' }>,
+  'freeDiskBytes' | 'copies' | 'unlistedCopies' | 'copying'
+>;
+
 export interface NodeObservation {
   readonly name: string;
   /** The controller runs on this node's machine, though the spec does not say so. */
@@ -261,6 +267,8 @@ export interface NodeObservation {
   /** When (ms) that answer had arrived. Absent: by the end of the look. */
   readonly redisAt?: number;
   readonly host: HostView;
+  /** Its snapshots in the controller's state directory. undefined: there is no such directory. */
+  readonly pulled?: SnapshotDisk | undefined;
   /**
    * The last `replicaof` in its Redis's config files, such as '10.0.0.1 6379', or 'no one'. Only in the one look after the
    * host was asked, about once a minute.

@@ -36,7 +36,7 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
   const { transition, history = [] } = group.status;
   return preservedCopies(group)
     .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
-    .map(({ node, path }) => {
+    .map(({ node, path, onController }) => {
       // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
       const isReported =
         transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
@@ -45,7 +45,7 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
         reason: Reason.DataPreserved,
         severity: isReported ? 'info' : 'warning',
         subject: node,
-        ...say`${node} had data that the primary may lack. The preserved snapshot ${path} stays there until you dismiss it. To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nTo delete it, run: ${understudy(group, 'dismiss', id)}`,
+        ...say`${node} had data that the primary may lack. The preserved snapshot ${path} stays ${onController === true ? "on the controller's machine" : 'there'} until you dismiss it. To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nTo delete it, run: ${understudy(group, 'dismiss', id)}`,
       };
     });
 }

@@ -174,7 +174,7 @@ const pruned = (before: Status, after: Status): readonly News[] =>
     kind: 'ActionNeeded',
     subject: `snapshots-deleted-${node}`,
     severity: 'warning',
-    title: `Preserved snapshots were deleted on ${node}`,
+    title: `Preserved snapshots of ${node} were deleted`,
     text: `${message} Free space there, or the next snapshot deletes more.`,
   }));
 

@@ -3,7 +3,7 @@ import type { EffectOf } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf } from '../facts/group-facts.ts';
-import type { HostView, ServerView } from '../facts/observation.ts';
+import type { HostView, ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
 import type { Preserving } from '../facts/replication/preserving.ts';
@@ -34,20 +34,28 @@ export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): 
   const { name, data: view, host } = node;
   if (view === undefined || copyHolding(group, view) !== undefined) return undefined;
   const under = underWay(group, node, view);
-  const why = whyNoCopy(name, { host, view, under });
+  const disk = diskFor(node);
+  const why = whyNoCopy(name, { host, disk, view, under });
   if (why !== undefined && isAccepted(group, primary)) return undefined;
   const finding =
-    why === undefined ? copying(group, name, primary) : notCopied(group, { node: name, primary, why });
-  if (host.state !== 'answers' || lacksRoom(host, view)) return { finding };
+    why === undefined ? copying(group, node, primary) : notCopied(group, { node: name, primary, why });
+  if (disk === undefined || lacksRoom(disk, view)) return { finding };
   const pauseMs = under?.step === 'failed' ? retryAt(under) - group.now : 0;
   if (pauseMs > 0) return { finding, retryInMs: pauseMs };
-  const step = nextStep({ view, host, under, now: group.now });
+  const step = nextStep({ view, host, disk, under, now: group.now });
   if (step === undefined) return { finding, retryInMs: lookAgainInMs(group.now, under) };
   // Extending the pause of writes does not change which data is being copied.
   const { runId, replicationId, offset } = step === 'hold' ? (under ?? view) : view;
   const action: Preserve = { kind: 'preserve', node: name, step, data: { runId, replicationId, offset } };
-  const prune = step === 'copy' ? pruningFor({ name, host, view }, group.status) : undefined;
+  const prune =
+    step === 'copy' || step === 'pull' ? pruningFor({ name, disk, view }, group.status) : undefined;
   return { finding, action: prune === undefined ? action : { ...action, prune } };
+}
+
+/** Where a node's snapshot would go. A host that is only unreachable is waited for. */
+function diskFor({ host, pulled }: NodeFacts): SnapshotDisk | undefined {
+  if (host.state === 'answers') return host;
+  return host.state === 'none' ? pulled : undefined;
 }
 
 /** The copy in progress, if it is of the data that the node has now. */
@@ -64,18 +72,21 @@ const renewMs = 20_000;
 function nextStep({
   view,
   host,
+  disk,
   under,
   now,
 }: {
   readonly view: ServerView;
-  readonly host: Extract<HostView, { state: 'answers' }>;
+  readonly host: HostView;
+  readonly disk: SnapshotDisk;
   readonly under: Preserving | undefined;
   readonly now: number;
 }): Preserve['step'] | undefined {
-  if (view.isSaving === true || host.copying?.state === 'running') {
+  if (view.isSaving === true || disk.copying?.state === 'running') {
     const isHeld = under !== undefined && under.heldUntil - now > renewMs;
     return isHeld || isStill(view) ? undefined : 'hold';
   }
+  if (host.state === 'none') return 'pull';
   return under?.step === 'saving' ? 'copy' : 'save';
 }
 
@@ -91,28 +102,29 @@ function whyNoCopy(
   node: string,
   {
     host,
+    disk,
     view,
     under,
   }: {
     readonly host: HostView;
+    readonly disk: SnapshotDisk | undefined;
     readonly view: ServerView;
     readonly under: Preserving | undefined;
   },
 ): string | undefined {
-  if (host.state === 'none')
-    return `${hostTrouble(node, host)}, so its data cannot be copied there. Save it yourself with redis-cli --rdb.`;
-  if (host.state !== 'answers')
-    return `${hostTrouble(node, host)}, so its data cannot be copied there. Bring that host back.`;
-  if (lacksRoom(host, view))
-    return "its host's disk has no room for a copy. Free space there (df -h), or dismiss its older snapshots.";
+  if (disk === undefined) {
+    const remedy = host.state === 'none' ? 'Save it yourself with redis-cli --rdb.' : 'Bring that host back.';
+    return `${hostTrouble(node, host)}, so its data cannot be copied there. ${remedy}`;
+  }
+  if (lacksRoom(disk, view))
+    return `${host.state === 'none' ? "the controller's" : "its host's"} disk has no room for a copy. Free space there (df -h), or dismiss its older snapshots.`;
   return under === undefined || under.failures === 0
     ? undefined
     : `copying it aside failed: ${under.message}`;
 }
 
-function lacksRoom(host: HostView, { usedMemoryBytes }: ServerView): boolean {
-  if (host.state !== 'answers' || host.freeDiskBytes === undefined) return false;
-  return host.freeDiskBytes < usedMemoryBytes / mostCompressed;
+function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerView): boolean {
+  return freeDiskBytes !== undefined && freeDiskBytes < usedMemoryBytes / mostCompressed;
 }
 
 /**
@@ -143,9 +155,9 @@ function isAccepted(
   return answer?.node === primary && answer.epoch === epochOf(status);
 }
 
-const copying = ({ whyIdle }: GroupFacts, node: string, primary: string): Finding => ({
+const copying = ({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, primary: string): Finding => ({
   reason: Reason.PreservingData,
-  message: `${node} has data that ${primary} does not have. ${whyIdle === undefined ? `The controller copies that data on ${node}'s host, then makes ${node} a replica of ${primary}.` : `Nobody copies it: ${whyIdle}.`}`,
+  message: `${node} has data that ${primary} does not have. ${whyIdle === undefined ? `The controller copies that data ${host.state === 'none' ? 'to its state directory' : `on ${node}'s host`}, then makes ${node} a replica of ${primary}.` : `Nobody copies it: ${whyIdle}.`}`,
 });
 
 function notCopied(

@@ -1,6 +1,6 @@
 import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import type { Action, Pruning } from '../action.ts';
-import type { HostCopy, HostView, ServerView } from '../facts/observation.ts';
+import type { HostCopy, ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { oldestListed } from '../facts/replication/kept-copies.ts';
 
 /** A snapshot may be much smaller than the data is in memory, but hardly ever by more than this. */
@@ -16,13 +16,14 @@ type Snapshot = Pick<HostCopy, 'path' | 'bytes' | 'replicationId'> & { readonly 
  * undefined: the disk has room, and all stay.
  */
 export function pruningFor(
-  { name, host, view }: { name: string; host: Extract<HostView, { state: 'answers' }>; view: ServerView },
+  { name, disk, view }: { name: string; disk: SnapshotDisk; view: ServerView },
   { preserved = [] }: Status,
 ): Pruning | undefined {
-  const { freeDiskBytes, unlistedCopies = 0 } = host;
+  const { freeDiskBytes, unlistedCopies = 0 } = disk;
   if (freeDiskBytes === undefined) return undefined;
   // The first release's node script keeps no index.
-  const listed: readonly Snapshot[] = host.copies ?? preserved.filter(({ node }) => node === name);
+  const listed: readonly Snapshot[] =
+    disk.copies ?? preserved.filter(({ node, onController }) => node === name && onController !== true);
   const isReplaced = ({ replicationId, offset = 0 }: Snapshot): boolean =>
     replicationId === view.replicationId && offset <= view.offset;
   const others = listed.filter((snapshot) => !isReplaced(snapshot));
@@ -52,7 +53,9 @@ export function withPruningMarks(
   snapshots: readonly PreservedSnapshot[],
   actions: readonly Action[],
 ): PreservedSnapshot[] {
-  const copies = actions.filter((action) => action.kind === 'preserve').filter(({ step }) => step === 'copy');
+  const copies = actions
+    .filter((action) => action.kind === 'preserve')
+    .filter(({ step }) => step === 'copy' || step === 'pull');
   return snapshots.map((snapshot) => {
     const copy = copies.find(({ node }) => node === snapshot.node);
     if (copy === undefined) return snapshot;

@@ -102,10 +102,10 @@ export function prunedSnapshots(
 ): readonly { readonly node: string; readonly message: string }[] {
   const gone = before.filter((old) => old.pruning === true && !after.some((one) => isSameSnapshot(one, old)));
   return [...new Set(gone.map(({ node }) => node))].map((node) => {
-    const names = gone
-      .filter((snapshot) => snapshot.node === node)
-      .map((snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)})`);
-    const message = `The disk of ${node} ran short. To leave Redis room, its oldest preserved snapshots were deleted, with any writes that only they had: ${names.join(', ')}.`;
+    const own = gone.filter((snapshot) => snapshot.node === node);
+    const names = own.map((snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)})`);
+    const place = own[0]?.onController === true ? 'the controller' : node;
+    const message = `The disk of ${place} ran short. To keep room there, the oldest preserved snapshots of ${node} were deleted, with any writes that only they had: ${names.join(', ')}.`;
     return { node, message };
   });
 }

@@ -9,6 +9,7 @@ import type {
   PrimaryView,
   RedisView,
   ReplicaView,
+  SnapshotDisk,
   UnitState,
 } from '../../reconcilers/facts/observation.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
@@ -62,6 +63,7 @@ export const machine = (
 export interface NodeTerms {
   readonly redis?: RedisView;
   readonly host?: HostView;
+  readonly pulled?: SnapshotDisk;
   readonly reachesPrimary?: boolean;
   /** What its comparison with ct100 has found. */
   readonly content?: ContentResult;
@@ -141,6 +143,7 @@ export function groupOf(terms: GroupTerms = {}): GroupFacts {
         name,
         redis: nodes[name]?.redis ?? (isFirst(name) ? primaryView() : replicaOf('ct100')),
         host: nodes[name]?.host ?? machine(isFirst(name) ? 'running' : 'stopped'),
+        pulled: nodes[name]?.pulled,
         reachesPrimary: nodes[name]?.reachesPrimary === true,
       })),
       comparisons: Object.entries(nodes).flatMap(([replica, { content }]) =>

@@ -6,6 +6,7 @@ import type { GroupAccess, GroupChoice, SpecEdit } from '../../ports/group-acces
 import { fileAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { unitText } from '../../secrets/service-credentials.ts';
+import { findStateDir } from '../../stores/file/find-state.ts';
 import { changeRequest } from '../../stores/file/requests.ts';
 import { isLookedAfter } from './controller-probe.ts';
 import { editGroupFile } from './edit-group-file.ts';
@@ -24,6 +25,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
     commandOptions,
     controllerAdvice: fileAdvice(path),
     secrets,
+    stateDir: () => findStateDir(file, choice.stateDir),
     read: async () => (await readGroup({ ...choice, file, group: group.metadata.name })).group,
     record: () => readRecordedStatus(file, choice.stateDir, group),
     watch: (onChange) => watchFolder(dirname(file), onChange),

@@ -80,7 +80,10 @@ export class LiveKeys {
     this.#signal.throwIfAborted();
     this.#bulk ??= this.#node.bulk?.();
     const replies = await (await this.#bulk)?.send(keys.map((key) => [command, key]));
-    if (replies === undefined || replies.some(isRefusal)) throw new Error(`${command} was refused`);
+    if (replies === undefined) throw new Error('no access to keys');
+    // The rest of a refusal may name a key.
+    const code = replies.find(isRefusal)?.toString().slice(1).split(' ')[0];
+    if (code !== undefined) throw new Error(`${command} was refused (${code})`);
     return replies;
   }
 

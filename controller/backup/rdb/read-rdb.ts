@@ -30,7 +30,9 @@ export interface Entry extends StoredValue {
 export const hasExpired = (entry: Entry, now: number): boolean =>
   (entry.expiresAt !== undefined && entry.expiresAt <= now) || hasOnlyExpiredFields(entry, now);
 
-const Opcode = {
+export const Opcode = {
+  /** Value types are below this. */
+  lowest: 240,
   library: 245,
   moduleAux: 247,
   idle: 248,
@@ -49,7 +51,7 @@ const skipped: Readonly<Record<number, readonly number[]>> = {
   [Opcode.resize]: [Token.length, Token.length],
 };
 
-const checksumBytes = 8;
+export const checksumBytes = 8;
 
 /** Splits an RDB file into keys as it streams by, without a server. */
 export class RdbReader {

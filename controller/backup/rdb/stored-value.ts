@@ -12,7 +12,7 @@ export interface StoredValue {
 }
 
 /** A payload ends with the RDB version and a checksum. */
-const footerBytes = 10;
+export const footerBytes = 10;
 
 export const fromPayload = (payload: Buffer): StoredValue => ({
   type: payload.readUInt8(),

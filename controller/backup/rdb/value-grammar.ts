@@ -29,7 +29,7 @@ export const ValueType = {
 } as const;
 
 /** Valkey's RDB versions begin here. Its types above stream3 are not Redis's. */
-const firstValkeyVersion = 80;
+export const firstValkeyVersion = 80;
 
 export const typeOf = (byte: number, version: number): number =>
   version >= firstValkeyVersion && byte > ValueType.stream3 ? byte + 256 : byte;

@@ -1,3 +1,5 @@
+import type { Outcome } from '../../../reconcilers/action.ts';
+
 /** Why the local host did not do something. */
 export type HostFaultCode =
   /** The folder, or what is kept in it, cannot be used. */
@@ -28,4 +30,10 @@ export class HostFault extends Error {
 /** `ENOSPC: no space left on device, write`: the words of an error of Node, for a message. */
 export function wordsOf(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause);
+}
+
+export function failureOf(cause: unknown): Exclude<Outcome, { kind: 'done' }> {
+  if (!(cause instanceof HostFault) || cause.code === 'OutcomeUnknown')
+    return { kind: 'unknown', reason: 'OutcomeUnknown', message: wordsOf(cause) };
+  return { kind: 'refused', reason: cause.code, message: cause.message };
 }

@@ -1,14 +1,25 @@
-import { constants, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { HostCopy, HostView } from '../../../reconcilers/facts/observation.ts';
+import type { HostCopy, SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import type { CopiedFile, CopyOrder } from '../../ports/host.ts';
 import { HostFault, wordsOf } from './host-fault.ts';
 
 /** A copy that takes longer than this (ms) goes on in the background. */
 const patienceMs = 1_000;
+
+export type Position = Pick<CopyOrder, 'replicationId' | 'offset'>;
+type Terms = Pick<CopyOrder, 'epoch' | 'keep'>;
+
+interface Source {
+  /** Names the snapshot, and appears in messages. */
+  readonly path: string;
+  /** Writes the data to a new file, and returns its replication position. */
+  write(target: string): Promise<Position>;
+}
 
 /**
  * The copies of diverged data in one folder, `<date>-epoch<N>-<name>`, and an index of them. Only one copy is made at a
@@ -20,23 +31,29 @@ export class KeptCopies {
 
   /** Begins a copy. Throws PreserveImpossible when it fails at once. A failed copy leaves no partial file. */
   async begin(folder: string, order: CopyOrder): Promise<CopiedFile | 'underway'> {
+    const { path, replicationId, offset } = order;
+    const write = (target: string) => copyWhole(path, target).then(() => ({ replicationId, offset }));
+    const running = this.start(folder, order, { path, write });
+    const waited = new AbortController();
+    const late = delay(patienceMs, 'underway' as const, { signal: waited.signal, ref: false });
+    late.catch(() => undefined);
+    return Promise.race([running, late]).finally(() => waited.abort());
+  }
+
+  /** Throws HostBusy at once if another copy is running. */
+  start(folder: string, terms: Terms, source: Source): Promise<CopiedFile> {
     if (this.#running !== undefined)
       throw new HostFault('HostBusy', `${folder}: another copy is still being made.`);
     this.#failure = undefined;
-    const running = copyInto(folder, order);
-    this.#running = running;
-    const ended = running
+    this.#running = copyInto(folder, terms, source)
       .catch((cause) => {
         this.#failure = wordsOf(cause);
+        throw cause;
       })
       .finally(() => {
         this.#running = undefined;
       });
-    const waited = new AbortController();
-    const late = delay(patienceMs, 'underway' as const, { signal: waited.signal, ref: false });
-    late.catch(() => undefined);
-    void ended.then(() => waited.abort());
-    return Promise.race([running, late]);
+    return this.#running;
   }
 
   /** The index is left to the next copy, which may be running in another process; a probe skips entries without a file. */
@@ -46,9 +63,7 @@ export class KeptCopies {
     await rm(path, { force: true });
   }
 
-  view(
-    folder: string,
-  ): Pick<Extract<HostView, { state: 'answers' }>, 'copies' | 'unlistedCopies' | 'copying'> {
+  view(folder: string): SnapshotDisk {
     const index = indexed(folder);
     return {
       ...(index === undefined ? {} : listedCopies(existing(index, folder))),
@@ -63,7 +78,7 @@ const snapshotName = /^\d{4}-[\dT.-]+Z-epoch\d+-/;
 const indexIn = (folder: string): string => join(folder, 'index');
 
 function indexed(folder: string): HostCopy[] | undefined {
-  if (!existsSync(indexIn(folder))) return undefined;
+  if (statSync(indexIn(folder), { throwIfNoEntry: false }) === undefined) return undefined;
   const lines = readFileSync(indexIn(folder), 'utf8').split('\n');
   return lines.map((line) => copyOfLine(line, folder)).filter((copy) => copy !== undefined);
 }
@@ -73,14 +88,16 @@ function existing(index: readonly HostCopy[], folder: string): HostCopy[] {
   return index.filter(({ path }) => names.has(basename(path)));
 }
 
-async function copyInto(folder: string, order: CopyOrder): Promise<CopiedFile> {
-  const { path: source, epoch, replicationId, offset, keep } = order;
+async function copyInto(folder: string, { epoch, keep }: Terms, source: Source): Promise<CopiedFile> {
   const time = new Date().toISOString();
-  const path = join(folder, `${time.replaceAll(':', '-')}-epoch${epoch}-${basename(source)}`);
-  const partial = join(folder, `.partial-${process.pid}-${basename(source)}`);
+  const path = join(folder, `${time.replaceAll(':', '-')}-epoch${epoch}-${basename(source.path)}`);
+  const partial = join(folder, `.partial-${randomUUID()}`);
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    await copyWhole(source, partial);
+    // A killed controller leaves its partial file behind.
+    for (const name of await readdir(folder))
+      if (name.startsWith('.partial-')) await rm(join(folder, name), { force: true });
+    const { replicationId, offset } = await source.write(partial);
     const bytes = await flushed(partial);
     const made = { path, bytes, epoch, replicationId, offset, time };
     const { kept, surplus } = divide(made, await copiesIn(folder), keep);
@@ -92,7 +109,7 @@ async function copyInto(folder: string, order: CopyOrder): Promise<CopiedFile> {
     return { path, bytes };
   } catch (cause) {
     await rm(partial, { force: true }).catch(() => undefined);
-    const message = `${source} could not be copied to ${folder}: ${wordsOf(cause)}`;
+    const message = `${source.path} could not be copied to ${folder}: ${wordsOf(cause)}`;
     throw new HostFault('PreserveImpossible', message, { cause });
   }
 }

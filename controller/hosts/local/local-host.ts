@@ -16,7 +16,7 @@ import { acceptEpoch, readEpoch } from './accepted-epoch.ts';
 import { bootId, uptimeSeconds } from './boot.ts';
 import { declarationsOf } from './declarations.ts';
 import { holdingFolder } from './folder-lock.ts';
-import { HostFault, wordsOf } from './host-fault.ts';
+import { failureOf, HostFault, wordsOf } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
 import { LocalGate } from './local-gate.ts';
 import { checkIn, digestOf } from './local-rehearsal.ts';
@@ -45,12 +45,6 @@ export interface LocalHostOptions {
 
 /** A fenced Redis gets at most this long (s) to stop, whatever its unit says: it often hangs, and writers are waiting. */
 const fenceSeconds = 3;
-
-function failureOf(cause: unknown): Exclude<Outcome, { kind: 'done' }> {
-  if (!(cause instanceof HostFault) || cause.code === 'OutcomeUnknown')
-    return { kind: 'unknown', reason: 'OutcomeUnknown', message: wordsOf(cause) };
-  return { kind: 'refused', reason: cause.code, message: cause.message };
-}
 
 interface CachedUnit {
   /** Identifies the version of the file that was parsed. */

@@ -4,7 +4,7 @@ import type { Dismissal } from '../../backup/dismiss-snapshots.ts';
 import type { BackupResult } from '../../backup/manual-backup.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { SinkTest } from '../../notify/test-sinks.ts';
-import type { ControllerAdvice } from '../../ports/group-access.ts';
+import type { ControllerAdvice, GroupAccess } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { closeNodes, connectNodes } from '../connect-nodes.ts';
@@ -17,7 +17,7 @@ export interface TaskResults {
 }
 
 /** What a request cannot choose. */
-export interface LocalOptions {
+export interface LocalOptions extends Pick<GroupAccess, 'stateDir'> {
   /** A directory of the caller's for the backup. */
   readonly to?: string | undefined;
   readonly isControllerRunning?: boolean;
@@ -34,8 +34,8 @@ export async function performTask(
   options: LocalOptions = {},
 ): Promise<TaskResults[Task['kind']]> {
   const { secrets, signal } = base;
-  const { over = (connect) => connect, hasPeers = false } = options;
-  const open = over((group, status) => connectNodes({ group, secrets, hasPeers }, { status }));
+  const { over = (connect) => connect, hasPeers = false, stateDir } = options;
+  const open = over((group, status) => connectNodes({ group, secrets, hasPeers, stateDir }, { status }));
   let nodes: Promise<readonly GroupNode[]> | undefined;
   const connect: TaskContext['connect'] = () => {
     nodes ??= open(base.group, base.status);

@@ -1,7 +1,7 @@
 import type { PreservedSnapshot } from '../../../crd/status.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
-import type { HostCopy, ServerView } from '../observation.ts';
+import type { HostCopy, ServerView, SnapshotDisk } from '../observation.ts';
 import { epochOf } from '../situation.ts';
 import type { ClosedData } from './preserving.ts';
 
@@ -15,17 +15,22 @@ interface KeptCopy extends HostCopy {
 /** How far (ms) the clock of a host may be behind the controller's. */
 const clockSlackMs = 60_000;
 
+const madeAt = ({ time }: HostCopy): number => (time === undefined ? 0 : Date.parse(time) - clockSlackMs);
+
 /** The copies on one node, the newest first, from the index on its disk. Without an index: the copy that its host reported. */
 function copiesAt({ name, memory: { preserved: own }, host }: NodeFacts, epoch: number): KeptCopy[] {
   if (host.state === 'answers' && host.copies !== undefined)
     return host.copies.map((copy) => ({
       ...copy,
-      at: copy.time === undefined ? 0 : Date.parse(copy.time) - clockSlackMs,
+      at: madeAt(copy),
       ...(copy.path === own?.path ? own : {}),
       node: name,
     }));
   return own === undefined ? [] : [{ ...own, node: name, epoch }];
 }
+
+const pulledFrom = ({ name, pulled }: NodeFacts): KeptCopy[] =>
+  (pulled?.copies ?? []).map((copy) => ({ ...copy, at: madeAt(copy), node: name }));
 
 type Look = Pick<GroupFacts, 'nodes' | 'now'>;
 
@@ -68,7 +73,7 @@ export function copyHolding(look: Look & Pick<GroupFacts, 'status'>, view: Serve
   const epoch = epochOf(look.status);
   // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
   return look.nodes
-    .flatMap((node) => copiesAt(node, epoch))
+    .flatMap((node) => [...copiesAt(node, epoch), ...pulledFrom(node)])
     .find((copy) => isReplicaWithin(view, copy) || isWithin(look, view, copy));
 }
 
@@ -93,37 +98,51 @@ export function preservedCopies({
   nodes,
   status,
 }: Pick<GroupFacts, 'nodes' | 'status'>): PreservedSnapshot[] {
-  return nodes.reduceRight(
-    (known, node) => withSnapshotsOf(node, known, epochOf(status)),
-    status.preserved ?? [],
-  );
+  const folders = nodes.flatMap((node): Folder[] => [
+    {
+      node,
+      found: copiesAt(node, epochOf(status)),
+      disk: node.host.state === 'answers' ? node.host : undefined,
+    },
+    { node, found: pulledFrom(node), disk: node.pulled, onController: true },
+  ]);
+  return folders.reduceRight(withFolder, status.preserved ?? []);
 }
 
-function withSnapshotsOf(
-  node: NodeFacts,
-  known: readonly PreservedSnapshot[],
-  now: number,
-): PreservedSnapshot[] {
-  const { name, host } = node;
-  const found = copiesAt(node, now).map(({ path, bytes, epoch }) => ({ node: name, path, bytes, epoch }));
-  const all = merged(known, found);
-  const own = all.filter((snapshot) => snapshot.node === name);
+/** The snapshots of one node on its host, or on the controller. */
+interface Folder extends Pick<PreservedSnapshot, 'onController'> {
+  readonly node: NodeFacts;
+  readonly found: readonly HostCopy[];
+  /** undefined: it cannot be seen. */
+  readonly disk: SnapshotDisk | undefined;
+}
+
+function withFolder(known: readonly PreservedSnapshot[], folder: Folder): PreservedSnapshot[] {
+  const { node, found, disk, onController } = folder;
+  const place = { node: node.name, ...(onController && { onController }) };
+  const all = merged(
+    known,
+    found.map(({ path, bytes, epoch }) => ({ ...place, path, bytes, epoch })),
+  );
+  const own = all.filter((snapshot) => snapshot.node === node.name && snapshot.onController === onController);
   // Without an index, a finished copy is the only sign that the host has pruned.
   const left =
-    host.state === 'answers' && host.copies !== undefined
-      ? own.filter((snapshot) => found.some(({ path }) => path === snapshot.path))
-      : own
+    disk?.copies === undefined
+      ? own
           .filter(({ pruning }) => pruning !== true || all.length === known.length)
-          .slice(0, newestListed + oldestListed);
-  return all
-    .filter((snapshot) => snapshot.node !== name || left.includes(snapshot))
-    .map((snapshot) => (snapshot.node === name && !mayPrune(node) ? unmarked(snapshot) : snapshot));
+          .slice(0, newestListed + oldestListed)
+      : own.filter((snapshot) => found.some(({ path }) => path === snapshot.path));
+  return all.flatMap((snapshot) => {
+    if (!own.includes(snapshot)) return snapshot;
+    if (!left.includes(snapshot)) return [];
+    return mayPrune(folder) ? snapshot : unmarked(snapshot);
+  });
 }
 
-/** Whether a copy that was planned for this node may still finish. */
-function mayPrune({ host, memory }: NodeFacts): boolean {
-  if (host.state !== 'answers' || host.copies === undefined) return true;
-  return host.copying === undefined ? memory.preserving !== undefined : host.copying.state === 'running';
+/** Whether a copy that was planned for this folder may still finish. */
+function mayPrune({ disk, node }: Folder): boolean {
+  if (disk?.copies === undefined) return true;
+  return disk.copying === undefined ? node.memory.preserving !== undefined : disk.copying.state === 'running';
 }
 
 const unmarked = ({ pruning: _planned, ...snapshot }: PreservedSnapshot): PreservedSnapshot => snapshot;

@@ -1,13 +1,13 @@
 import { backoffMs } from '../../backoff.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
 import { isClosedToWrites } from '../closed-to-writes.ts';
-import type { HostView, RedisView } from '../observation.ts';
+import type { HostView, NodeObservation, RedisView } from '../observation.ts';
 
 /** The progress of copying data that only one node has. If the controller ends, the copy begins again. */
 export interface Preserving {
   /**
    * held: the node refuses writes, and another save has to end first. saving: Redis writes its snapshot. copying: the host
-   * copies that file. failed: nothing is running; the copy is tried again later.
+   * copies that file, or the controller pulls the data. failed: nothing is running; the copy is tried again later.
    */
   readonly step: 'held' | 'saving' | 'copying' | 'failed';
   /** The Redis process, and its position when it began to refuse writes. */
@@ -73,10 +73,14 @@ export function closedNow(
 /** The progress after a look. The host copies in the background, so only a look shows that a copy failed. */
 export function preservingAfterLook(
   before: Preserving | undefined,
-  { host }: { readonly host: HostView },
+  { host, pulled }: Pick<NodeObservation, 'host' | 'pulled'>,
   now: number,
 ): Preserving | undefined {
-  if (before?.step !== 'copying' || host.state !== 'answers') return before;
+  if (before?.step !== 'copying') return before;
+  // A pull may change the node's replication ID, so its snapshot is not looked for here.
+  if (host.state === 'none' && pulled?.copying?.state === 'failed')
+    return failed(before, pulled.copying.message ?? 'The snapshot was not pulled.', now);
+  if (host.state !== 'answers') return before;
   if (host.copying?.state === 'running' || hasCopy(host, before)) return before;
   return failed(before, host.copying?.message ?? 'The copy ended before it was whole.', now);
 }

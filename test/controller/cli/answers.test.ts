@@ -47,7 +47,7 @@ test('what the controller asks is answered by the command that status prints', a
   await t.test('the same command gives an expired answer again', async () => {
     const isUsed = ({ expiredOverrides, epoch }: Status) =>
       expiredOverrides?.some((word) => word.endsWith(`accept-data-of=b@${epoch}`));
-    // The first gives up what only a holds, which nobody can copy aside here. The second finds it used up.
+    // Each finds the answer before it used up.
     for (const _time of [1, 2]) {
       const { code, err } = await stage.command('accept-data-of', 'b');
       assert.equal(code, 0, err);

@@ -8,7 +8,7 @@ export interface GroupOptions {
   readonly config?: Partial<Record<'all' | 'a' | 'b' | 'c', readonly string[]>>;
   /** Extra fields of the spec. */
   readonly spec?: Readonly<Record<string, unknown>>;
-  /** Gives each node a local host, so that snapshots can be preserved. */
+  /** Gives each node a local host, on which its snapshots are then preserved. */
   readonly hosts?: boolean;
 }
 

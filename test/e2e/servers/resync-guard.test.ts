@@ -94,7 +94,7 @@ describe('the resync guard', { concurrency: 3 }, () => {
   });
 
   test('a replica that can neither take over nor be preserved waits for the operator, even through a pause', async (t) => {
-    const group = await guardedGroup(t, { config: { b: ['replica-priority 0'] } });
+    const group = await guardedGroup(t, { config: { b: ['replica-priority 0', 'rename-command DUMP ""'] } });
     await restartEmpty(group.a);
     assert.match((await group.untilCondition('Ready', 'PreserveImpossible')).message, /accept-data-of a/);
     await group.command('pause');

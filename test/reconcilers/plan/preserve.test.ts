@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { groupOf, machine, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
 
 /** a took writes that nobody got, and crashed; b is primary, and a is back with all its data. */
 async function returned(): Promise<SimGroup> {
@@ -42,3 +44,41 @@ test('no copy of diverged data is begun where the disk has no room for it, and s
   const message = full.status.conditions?.find(({ type }) => type === 'ReplicaInSync')?.message ?? '';
   assert.match(message, /no room for a copy\. Free space there .*accept-data-of b$/);
 });
+
+const own = { replicationId: 'own', usedMemoryBytes: 1e9 };
+const hostless = { redis: primaryView(own), host: { state: 'none' }, pulled: { copies: [] } } as const;
+const withoutHost: readonly (readonly [string, NodeTerms, string, string | undefined])[] = [
+  ['a second primary has no host', hostless, 'PreservingData', 'pull'],
+  ['it has a host', { ...hostless, host: machine('stopped') }, 'PreservingData', 'save'],
+  [
+    'its host is only unreachable',
+    { ...hostless, host: { state: 'silent' } },
+    'PreserveImpossible',
+    undefined,
+  ],
+  [
+    'the controller has no state directory',
+    { redis: hostless.redis, host: hostless.host },
+    'PreserveImpossible',
+    undefined,
+  ],
+  [
+    "the controller's disk is full",
+    { ...hostless, pulled: { freeDiskBytes: 1 } },
+    'PreserveImpossible',
+    undefined,
+  ],
+  [
+    'it is a replica without a link',
+    { ...hostless, redis: replicaOf('ct100', { ...own, link: 'down' }) },
+    'PreservingData',
+    'pull',
+  ],
+];
+
+for (const [what, ct101, reason, step] of withoutHost)
+  test(`the controller ${step === 'pull' ? 'pulls a' : 'pulls no'} snapshot when ${what}`, () => {
+    const group = groupOf({ nodes: { ct101 } });
+    const keeping = whatKeeps(group, group.nodes[1] ?? assert.fail(), 'ct100');
+    assert.deepEqual([keeping?.finding.reason, keeping?.action?.step], [reason, step]);
+  });

@@ -74,6 +74,12 @@ const limits: readonly Limit[] = [
     'reconcilers/facts/replication/kept-copies.ts',
     'oldestListed',
   ],
+  [
+    'Free disk that a snapshot must leave in the state directory',
+    '# bytes',
+    'controller/hosts/local/pulled-snapshots.ts',
+    'statusReserveBytes',
+  ],
 ];
 
 export async function limitsPage(root: string): Promise<string> {

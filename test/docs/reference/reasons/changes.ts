@@ -66,7 +66,8 @@ export const changes: Section = {
       remedy: 'Check the new figure.',
     },
     DataPreserved: {
-      meaning: 'A snapshot of data that only one node had was preserved on its host.',
+      meaning:
+        'A snapshot of data that only one node had was preserved on its host, or else on the controller.',
       remedy:
         'Inspect it with `understudy diff kept`; recover keys with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.',
     },

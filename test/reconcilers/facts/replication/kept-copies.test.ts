@@ -108,3 +108,18 @@ test('the snapshots of one node push none of another out of status', () => {
   });
   assert.equal(preservedCopies(group).length, 51);
 });
+
+test('a snapshot on the controller stays listed when its node gets a host', () => {
+  const pulled = { copies: [{ ...copy, path: '/state/1' }] };
+  const before = preservedCopies(groupOf({ nodes: { ct101: { host: { state: 'none' }, pulled } } }));
+  const after = preservedCopies(
+    groupOf({ nodes: { ct101: { ...onDisk(), pulled } }, status: { preserved: before } }),
+  );
+  assert.deepEqual(
+    after.map(({ path, onController }) => [path, onController]),
+    [
+      ['/copies/3', undefined],
+      ['/state/1', true],
+    ],
+  );
+});
