@@ -18,6 +18,12 @@ const copyOf = (stage: RestartStage, role: Role, when: 'old' | 'survived'): stri
 /** The content of each node's redis.conf before the controller has touched it. */
 export type OriginalConfigs = Readonly<Record<Role, Buffer>>;
 
+/** Without hosts, the controller cannot verify the guard on Redis 6.2. */
+const isGuarded = ({ case: { server, hosts } }: RestartStage, status: Status): boolean =>
+  server === 'redis-6.2' && hosts === 'none'
+    ? status.conditions?.some(({ reason }) => reason === 'ResyncGuardUnverified') === true
+    : isTrue(status, 'ResyncGuarded');
+
 /** Brings up a healthy, guarded group with the roles that the case needs. */
 export async function startGroup(stage: RestartStage): Promise<OriginalConfigs> {
   await stage.startServers({ inSync: true });
@@ -34,7 +40,12 @@ export async function startGroup(stage: RestartStage): Promise<OriginalConfigs> 
   }
   await stage.untilStatus(
     'the guard to be on and saved',
-    (status) => isTrue(status, 'ResyncGuarded') && (status.configNotSaved ?? []).length === 0,
+    (status) => isGuarded(stage, status) && (status.configNotSaved ?? []).length === 0,
+  );
+  await stage.until('the guard in both config files', async () =>
+    (await Promise.all(roles.map(read))).every((config) =>
+      /^(master|primary)user "?understudy-replica-/m.test(String(config)),
+    ),
   );
   await stage.until('the files of the first sync', async () => {
     const sections = await Promise.all(stage.nodes.map((node) => node.call('INFO', 'persistence')));
