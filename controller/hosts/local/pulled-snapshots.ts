@@ -24,8 +24,6 @@ const statusReserveBytes = 67_108_864;
 /** The file is flushed in steps of this size, so that a status write never waits behind much of it. */
 const stepBytes = 8_388_608;
 
-const noSnapshots: SnapshotDisk = { copies: [] };
-
 /** Streams snapshots of one node into the controller's state directory. */
 export class PulledSnapshots implements PulledSnapshotsPort {
   readonly #options: PullOptions;
@@ -33,8 +31,8 @@ export class PulledSnapshots implements PulledSnapshotsPort {
   readonly #previousFolders: readonly string[];
   readonly #copies = new KeptCopies();
   readonly #closed = new AbortController();
-  /** Only `pull` adds snapshots, so a group that has none costs no disk access. */
-  #isEmpty = false;
+  /** The view while there is no snapshot. Only `pull` adds one, so until then a probe needs no disk access. */
+  #emptyView: SnapshotDisk | undefined;
 
   constructor(options: PullOptions) {
     this.#options = options;
@@ -44,13 +42,15 @@ export class PulledSnapshots implements PulledSnapshotsPort {
   }
 
   view(): SnapshotDisk {
-    if (this.#isEmpty) return noSnapshots;
+    if (this.#emptyView !== undefined) return this.#emptyView;
     try {
       const own = this.#copies.view(this.#folder);
       const previous = this.#previousFolders.flatMap((folder) => this.#copies.view(folder).copies ?? []);
       const copies = [...(own.copies ?? []), ...previous];
-      this.#isEmpty = copies.length === 0 && own.copying === undefined;
-      if (this.#isEmpty) return noSnapshots;
+      if (copies.length === 0 && own.copying?.state !== 'running') {
+        this.#emptyView = { ...own, copies };
+        return this.#emptyView;
+      }
       const { bavail, bsize } = statfsSync(this.#options.stateDir);
       return { ...own, copies, freeDiskBytes: bavail * bsize };
     } catch {
@@ -64,7 +64,7 @@ export class PulledSnapshots implements PulledSnapshotsPort {
       const source = { path: 'dump.rdb', write: (target: string) => this.#fetch(order, target) };
       // `view` reports a failure.
       this.#copies.start(this.#folder, order, source).catch(() => undefined);
-      this.#isEmpty = false;
+      this.#emptyView = undefined;
       return { kind: 'done' };
     } catch (cause) {
       return failureOf(cause);
