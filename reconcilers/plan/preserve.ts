@@ -113,7 +113,8 @@ function whyNoCopy(
   },
 ): string | undefined {
   if (disk === undefined) {
-    const remedy = host.state === 'none' ? 'Save it yourself with redis-cli --rdb.' : 'Bring that host back.';
+    const remedy =
+      host.state === 'none' ? 'Run BGSAVE there and copy the file yourself.' : 'Bring that host back.';
     return `${hostTrouble(node, host)}, so its data cannot be copied there. ${remedy}`;
   }
   if (lacksRoom(disk, view))

@@ -6,6 +6,7 @@ import { preservedCopies } from '../../../reconcilers/facts/replication/kept-cop
 import { changeNotices } from '../../../reconcilers/notices/change-notices.ts';
 import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
 import { withPruningMarks } from '../../../reconcilers/plan/snapshot-retention.ts';
+import { prunedSnapshots } from '../../../reconcilers/report/change-lines.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { groupOf, machine, now, replicaOf } from '../group-of.ts';
 
@@ -105,4 +106,22 @@ test('status stands in for the index that the oldest node script lacks', () => {
   assert.deepEqual(reported(status), []);
   const made = { path: snapshot(4).path, bytes: gb, replicationId: 'own', offset: 5_000, at: now };
   assert.match(reported(status, { ct101: { memory: { preserved: made } } })[0] ?? '', /ct101\/epoch1 \(/);
+});
+
+test('a short disk of the controller costs the oldest pulled snapshot, and the notification names that disk', () => {
+  const redis = replicaOf('ct109', { replicationId: 'own', link: 'down', usedMemoryBytes: 2 * gb });
+  const hostless = (copies: HostCopy[], status: Status = {}) =>
+    groupOf({
+      nodes: { ct101: { redis, host: { state: 'none' }, pulled: { copies, freeDiskBytes: 2.5 * gb } } },
+      status,
+    });
+  const group = hostless(snapshots(2));
+  const action = whatKeeps(group, group.nodes[1] ?? assert.fail(), 'ct100')?.action ?? assert.fail();
+  assert.deepEqual([action.step, action.prune], ['pull', { keep: 2, paths: [snapshot(1).path] }]);
+  const before = withPruningMarks(preservedCopies(group), [action]);
+  const after = preservedCopies(hostless([snapshot(3), snapshot(2)], { preserved: before }));
+  assert.match(
+    prunedSnapshots({ preserved: before }, { preserved: after })[0]?.message ?? '',
+    /disk of the controller.*ct101\/epoch1 /,
+  );
 });

@@ -67,6 +67,18 @@ test('a store that found no snapshot lists the one that it pulls later', async (
   assert.equal((await ended()).copies?.length, 1);
 });
 
+test('a pull deletes the oldest snapshots beyond the number to keep', async (t) => {
+  const { options, folder } = await storeOf(t, someData);
+  for (const epoch of [1, 2, 3]) {
+    const open = async () => ({ replicationId: `id${epoch}`, offset: 1, content: someData() });
+    const store = new PulledSnapshots({ ...options, open });
+    await store.pull({ ...order, epoch, keep: 2 });
+    await until('the end of the pull', async () => store.view().copying === undefined);
+  }
+  const epochs = (await readdir(folder)).flatMap((name) => /epoch(\d)/.exec(name)?.[1] ?? []);
+  assert.deepEqual(epochs.sort(), ['2', '3']);
+});
+
 test('closing the store abandons its pull', async (t) => {
   const { store, ended, folder } = await storeOf(t, someData);
   await store.pull(order);
