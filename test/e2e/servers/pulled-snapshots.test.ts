@@ -4,9 +4,15 @@ import { type TestContext, test } from 'node:test';
 import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
 
+/** The controller sets this delay itself, and each snapshot and resync would wait 5 s. */
+const syncDelay = (seconds: string) => ({ redis: { config: { 'repl-diskless-sync-delay': seconds } } });
+
+const start = (t: TestContext, options: GroupOptions = {}): Promise<RealGroup> =>
+  RealGroup.start(t, { ...options, spec: { ...syncDelay('0'), ...options.spec } });
+
 /** A group without host access whose standby was promoted by hand, and has accepted one write. */
 async function secondPrimary(t: TestContext, options: GroupOptions = {}): Promise<RealGroup> {
-  const group = await RealGroup.start(t, options);
+  const group = await start(t, options);
   await promoteAndWrite(group);
   return group;
 }
@@ -44,7 +50,7 @@ test('without host access the controller preserves a second primary, and diff, r
 });
 
 test('a replica that the guard holds back is preserved key by key, and a new controller still lists that snapshot', async (t) => {
-  const group = await RealGroup.start(t, { config: { b: ['replica-priority 0'] } });
+  const group = await start(t, { config: { b: ['replica-priority 0'] } });
   await group.untilGuard(true);
   await group.a.fill(1, { prefix: 'order' });
   await group.a.kill();
@@ -63,7 +69,7 @@ test('a replica that the guard holds back is preserved key by key, and a new con
 
 test('an old primary that returns from its AOF is preserved once, though its replication ID changes meanwhile', async (t) => {
   const config = { all: ['appendonly yes', 'appendfsync always'] };
-  const group = await RealGroup.start(t, { config, spec: { failover: { stoppedGraceSeconds: 1 } } });
+  const group = await start(t, { config, spec: { failover: { stoppedGraceSeconds: 1 } } });
   await group.a.fill(10);
   await group.a.call('EVAL', "redis.set_repl(redis.REPL_AOF) redis.call('SET', 'order:1', 'filled')", 0);
   await group.a.kill();
@@ -80,12 +86,10 @@ test('an old primary that returns from its AOF is preserved once, though its rep
 });
 
 test('a controller that is killed while it waits for the snapshot leaves the node alone, and the next one preserves it', async (t) => {
-  const group = await RealGroup.start(t, { config: { all: ['repl-diskless-sync yes'] } });
-  const setting = 'repl-diskless-sync-delay';
-  const delaySnapshots = (seconds: string) => group.writeGroup({ redis: { config: { [setting]: seconds } } });
-  delaySnapshots('600');
+  const group = await start(t, { config: { all: ['repl-diskless-sync yes'] } });
+  group.writeGroup(syncDelay('600'));
   await group.until('the delay', async () =>
-    String(await group.b.call('CONFIG', 'GET', setting)).endsWith('600'),
+    String(await group.b.call('CONFIG', 'GET', 'repl-diskless-sync-delay')).endsWith('600'),
   );
   await promoteAndWrite(group);
   await group.until(
@@ -94,7 +98,7 @@ test('a controller that is killed while it waits for the snapshot leaves the nod
   );
   await group.killController();
   assert.equal(await group.b.call('GET', 'order:1'), 'filled');
-  delaySnapshots('0');
+  group.writeGroup(syncDelay('0'));
   group.startController();
   await untilReplica(group, 'b');
   await group.untilReady();
