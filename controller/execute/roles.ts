@@ -232,5 +232,7 @@ export function setGuard(
     () => node.redis.claim(epoch),
     () => node.redis.setGuard(on),
     ...(isSavedLater === true ? [] : [() => persist(node)]),
+    // No pass may follow that would delete the start record.
+    ...(on ? [] : [() => Promise.resolve(node.host?.recordStart?.(undefined, epoch)).then(() => done)]),
   ]);
 }

@@ -12,6 +12,7 @@ import type {
   RehearsalQuestion,
   Rehearsed,
   RoleAtStart,
+  StartRecord,
 } from '../ports/host.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { HostSource, SignOfLife } from '../ports/sign-of-life.ts';
@@ -238,6 +239,10 @@ class GuardedHost implements HostPort {
 
   async reaches(peer: Endpoint): Promise<boolean> {
     return this.#inner.reaches?.(peer) ?? false;
+  }
+
+  async recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {
+    if (this.#barred() === undefined) await this.#inner.recordStart?.(record, epoch);
   }
 
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {

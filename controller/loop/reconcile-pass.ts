@@ -14,6 +14,7 @@ import type { LeaseTerms } from '../ports/host.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import type { Observer } from './observe.ts';
 import { overridesOf } from './overrides.ts';
+import { updateStartRecords } from './start-records.ts';
 import type { ProgramLook } from './watches/program-watch.ts';
 
 /** The parts that one pass uses. */
@@ -103,6 +104,7 @@ export async function reconcilePass(
   const lookedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
   tell({ kind: 'decided', decision, situation });
+  if (decision.actions.length === 0) updateStartRecords(nodes, situation);
   const keep: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
   await renewLate(nodes, { leases: accepted(leases, observation), kept }, decision.actions);

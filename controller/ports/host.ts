@@ -35,6 +35,17 @@ export interface RoleAtStart {
   readonly declared?: readonly Declaration[];
 }
 
+/** How a node's Redis must start, whatever its config file says (docs/design/start-hook.md). It holds no secret. */
+export interface StartRecord {
+  /** The node's user of the resync guard. */
+  readonly user: string;
+  /** Absent: the node is the primary. */
+  readonly replicaOf?: Endpoint;
+  readonly isWriteFenced: boolean;
+  readonly hasPassword: boolean;
+  readonly peers: readonly (Endpoint & { readonly name: string })[];
+}
+
 export interface CopyOrder {
   readonly path: string;
   readonly epoch: number;
@@ -114,6 +125,11 @@ export interface HostPort {
    * when there is none. undefined: the host cannot say. Hosts of older versions lack this call, or cannot say 'no one'.
    */
   roleAtStart?(configFile: string): Promise<RoleAtStart | undefined>;
+  /**
+   * Stores how Redis must start, or deletes that record. It costs nothing if the host has it already or has no start hook,
+   * so callers repeat it instead of checking an outcome. Never rejects.
+   */
+  recordStart?(record: StartRecord | undefined, epoch: number): Promise<void>;
   /** When a program last touched a file there, or whether its page answers now. Hosts of older versions lack this call. */
   signOfLife?(source: HostSource): Promise<Reply<SignOfLife>>;
   /** Called when a unit's state may have changed by itself. */

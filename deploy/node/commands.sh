@@ -109,6 +109,7 @@ main() {
       need path "$1" 'the path'
       remove_copy "$1"
       ;;
+    record-start) record_start "$@" ;;
     role-at-start)
       [ $# = 1 ] || bad 'role-at-start needs the path of redis.conf'
       need path "$1" 'the path'

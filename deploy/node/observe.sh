@@ -25,7 +25,7 @@ check_data() { # PID: $data, a line when it is another one
 observe() { # REDISUNIT UNIT... [--lease UNTIL BOOT EPOCH]
   local strange names count properties shown place n watches watch_pid data mains environments
   local cpu blocks lease terms watched refusing_pid timely_pid deadline taken ended free line copies gate_lines
-  local address
+  local address start_line
   need unit "${1-}" 'the unit of Redis'
   strange=''
   allowed redis-unit "$1" || strange=" $1"
@@ -100,6 +100,7 @@ END
   taken=''
   [ ! -r "$run/address-taken" ] || read -r taken <"$run/address-taken" || :
   list_copies
+  look_at_record
   look_at_gates $names
   ended=''
   [ ! -r "$run/ended" ] || { read -r ended <"$run/ended" && ended="ended $ended$newline"; }
@@ -107,5 +108,5 @@ END
   tell_leaving
   free_bytes "$place" || free=-
   printf 'boot %s\nuptime %s\nepoch %s\ndisk %s\ncpu %s\nlease %s\n%s%s' \
-    "$boot" "$up" "$epoch_here" "$free" "$cpu" "$lease" "${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}$data$ended$gate_lines$copies" "$blocks"
+    "$boot" "$up" "$epoch_here" "$free" "$cpu" "$lease" "${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}$data$start_line$ended$gate_lines$copies" "$blocks"
 }

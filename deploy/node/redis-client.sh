@@ -1,9 +1,11 @@
 # Sends commands to the Redis at $redis_host and $redis_port.
 
 redis_client=ask_by_cli
+# Where the credentials are, if not in $run.
+login_folder=''
 
 read_login() { # from stdin: user, password and, with TLS, a certificate; one empty line for the system's
-  local user password line
+  local user password line run="${login_folder:-$run}"
   IFS= read -r user || :
   IFS= read -r password || :
   printf '%s\n' "$user" "$password" >"$run/login.$$" && mv "$run/login.$$" "$run/login"
@@ -15,7 +17,7 @@ read_login() { # from stdin: user, password and, with TLS, a certificate; one em
 }
 
 ask_redis() { # COMMAND...: prints the reply, within a second
-  local user='' password=''
+  local user='' password='' run="${login_folder:-$run}"
   [ ! -r "$run/login" ] || { IFS= read -r user || :; IFS= read -r password || :; } <"$run/login"
   if [ -n "$password" ]; then
     local REDISCLI_AUTH="$password"

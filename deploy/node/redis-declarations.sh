@@ -58,6 +58,8 @@ redis_options() ( # CONFIG_FILE
   named=$(sed -n 's/^redis-unit //p' "$root/etc/understudy/$group.conf" 2>/dev/null)
   argv=$(timeout 1 systemctl show --property=ExecStart -- "${named:-redis*.service}" 'valkey*.service' 2>/dev/null |
     sed -n 's/.* argv\[\]=\([^;]*\);.*/\1/p' | grep -F -m 1 -e "redis-server $1 " -e "valkey-server $1 ")
+  # The start hook's options declare nothing.
+  argv=${argv%\$UNDERSTUDY_REDIS_OPTIONS }
   case $argv in '' | *'$'*) echo 'unread -' ;; esac
   printf '%s\n' "$argv" | sed "s/ --/\\$newline/g"
 )

@@ -1,8 +1,19 @@
 # Returns this node's Redis to replication that works without a controller (reconcilers/facts/replication/resync-guard.ts).
 
 guard_prefix=understudy-replica-
+# As masterauth in a group without a password.
+placeholder=understudy-no-password
+
+# Deletes the start record, which would turn the guard on again at the next start of Redis.
+forget_start() {
+  local folder="$root/var/lib/understudy/$group"
+  [ -d "$folder/start" ] || return 0
+  rm -rf "$folder/start"
+  sync "$folder" 2>/dev/null || :
+}
 
 restore_replication() {
+  forget_start
   release_resync_guard ||
     echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, run in redis-cli on each node: CONFIG SET masteruser \"\" (or your own user), and save that in redis.conf"
 }
@@ -21,7 +32,7 @@ release_resync_guard() {
   done
   [ ! -r "$run/login" ] || IFS= read -r login <"$run/login"
   [ "$(ask_redis config set masteruser "$login")" = OK ] || return 1
-  if [ "$(ask_redis config get masterauth)" = "masterauth${newline}understudy-no-password" ]; then
+  if [ "$(ask_redis config get masterauth)" = "masterauth$newline$placeholder" ]; then
     [ "$(ask_redis config set masterauth '')" = OK ] || return 1
   fi
   # Fails where Redis has no ACL file.

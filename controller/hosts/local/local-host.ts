@@ -8,13 +8,13 @@ import type {
   RehearsalQuestion,
   Rehearsed,
   RoleAtStart,
+  StartRecord,
 } from '../../ports/host.ts';
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
 import { acceptEpoch, readEpoch } from './accepted-epoch.ts';
 import { bootId, uptimeSeconds } from './boot.ts';
-import { declarationsOf } from './declarations.ts';
 import { holdingFolder } from './folder-lock.ts';
 import { failureOf, HostFault, wordsOf } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
@@ -22,8 +22,10 @@ import { LocalGate } from './local-gate.ts';
 import { checkIn, digestOf } from './local-rehearsal.ts';
 import { answers, touched } from './local-sign.ts';
 import { RecordWatch } from './record-watch.ts';
+import { declarationsOf } from './redis/declarations.ts';
+import { roleAtStart } from './redis/role-at-start.ts';
+import { LocalStartRecord } from './redis/start-record.ts';
 import { answersOutsideUnit } from './redis-outside-unit.ts';
-import { roleAtStart } from './role-at-start.ts';
 import { stopTermsOf } from './unit-control.ts';
 import type { ParsedUnit } from './unit-file.ts';
 import { parseUnitFile } from './unit-file.ts';
@@ -57,6 +59,7 @@ export class LocalHost implements HostPort {
   readonly #options: LocalHostOptions;
   readonly #watch = new RecordWatch();
   readonly #copies = new KeptCopies();
+  readonly #startRecord = new LocalStartRecord();
   readonly #cache = new Map<string, CachedUnit>();
   /** Units that are being stopped in the background. */
   readonly #ending = new Set<string>();
@@ -243,6 +246,15 @@ export class LocalHost implements HostPort {
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
     const role = roleAtStart(configFile);
     return role && { ...role, declared: declarationsOf(configFile, this.#redisCommand()) };
+  }
+
+  recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {
+    return this.#startRecord.store(record, () => {
+      const folder = this.#open();
+      const place = folder.place(this.#options.redisUnit);
+      const isOurs = this.#parsed(place) !== undefined && epoch >= readEpoch(folder.epochFile);
+      return isOurs ? place.startRecord : undefined;
+    });
   }
 
   #redisCommand(): readonly string[] | undefined {

@@ -14,6 +14,8 @@ export interface UnitPlace {
   readonly log: string;
   /** While this is a FIFO, its program waits (local-gate.ts). */
   readonly gate: string;
+  /** For the unit of Redis: how it must start (redis/start-record.ts). */
+  readonly startRecord: string;
   /** In the environment of every process of the unit. */
   readonly marker: string;
 }
@@ -55,6 +57,7 @@ export class UnitFolder {
       record: recordFile(this.directory, name),
       log: logFile(this.directory, name),
       gate: join(unitFolders(this.directory).own, 'gates', name),
+      startRecord: join(unitFolders(this.directory).own, 'start-records', name),
       marker: `UNDERSTUDY_UNIT=${file}`,
     };
   }

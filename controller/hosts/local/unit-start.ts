@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { HostFault, wordsOf } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
+import { startOptions } from './redis/start-record.ts';
 import { environmentOf, expandWords } from './unit-environment.ts';
 import type { UnitDefinition } from './unit-file.ts';
 import { parseUnitFile } from './unit-file.ts';
@@ -56,7 +57,9 @@ export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): Start
   } catch (cause) {
     throw new HostFault('UnitInvalid', `${place.file}: ${wordsOf(cause)}`, { cause });
   }
-  return { place, definition, command, environment };
+  // The supervisor would repeat these options at each restart, however old they are by then.
+  const options = definition.restart === 'no' ? startOptions(place.startRecord, command) : [];
+  return { place, definition, command: [...command, ...options], environment };
 }
 
 /**

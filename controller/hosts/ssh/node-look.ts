@@ -22,6 +22,8 @@ export interface NodeLook {
   /** See HostView. */
   readonly addressSetUp?: string;
   readonly addressTaken?: string;
+  /** The line of the start record, or `none`. Absent: the host has no start hook. */
+  readonly startRecord?: string | undefined;
   /** How long ago the watch there last stopped units. */
   readonly stoppedByWatchSeconds?: number;
   /** `terms`: the name of the terms that the watch there has. */
@@ -74,6 +76,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     ...(leaving === 'waits' || leaving === 'goes' ? { leaving } : {}),
     ...(facts.has('address') ? { addressSetUp: remoteText(facts.get('address') ?? '') } : {}),
     ...(facts.has('address-taken') ? { addressTaken: remoteText(facts.get('address-taken') ?? '') } : {}),
+    ...(facts.has('start-record') && { startRecord: facts.get('start-record') }),
     ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
     lease,
   };

@@ -38,13 +38,19 @@ export class NodeWitness {
   readonly #commands: NodeCommands;
   readonly #options: WitnessOptions;
   readonly #refused = new RefusedUnits();
+  readonly #onStartRecord: (line: string | undefined) => void;
   readonly #time = new NodeTime();
   /** The password is not part of the terms: a watch that somebody else armed may have an older one. */
   #isToldByUs = false;
   /** Units that can only be looked at there, as of the last look. */
   #notSetUp: ReadonlySet<string> = new Set();
 
-  constructor(commands: NodeCommands, options: WitnessOptions) {
+  constructor(
+    commands: NodeCommands,
+    options: WitnessOptions,
+    onStartRecord: (line: string | undefined) => void,
+  ) {
+    this.#onStartRecord = onStartRecord;
     this.#commands = commands;
     this.#options = options;
   }
@@ -64,6 +70,7 @@ export class NodeWitness {
         ? undefined
         : { terms, askedAt, lease: options };
     const first = await this.#ask(renewal, deadline);
+    this.#onStartRecord('state' in first ? undefined : first.look.startRecord);
     if ('state' in first)
       return first.state === 'silent' ? { state: 'silent' } : { ...first, state: 'unusable' };
     if (terms?.seconds === 0 && first.look.lease.state !== 'absent')
@@ -150,7 +157,7 @@ export class NodeWitness {
   }
 
   #view(look: NodeLook, { terms: _terms, ...lease }: NodeLook['lease']): HostView {
-    const { uptime: _time, lease: _before, ...facts } = look;
+    const { uptime: _time, lease: _before, startRecord: _record, ...facts } = look;
     return {
       state: 'answers',
       ...facts,

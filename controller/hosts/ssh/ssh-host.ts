@@ -10,6 +10,7 @@ import type {
   RehearsalQuestion,
   Rehearsed,
   RoleAtStart,
+  StartRecord,
 } from '../../ports/host.ts';
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
@@ -19,17 +20,21 @@ import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { connectedPrograms } from './connected-programs.ts';
 import { declarationsIn } from './declarations.ts';
+import type { RedisAccess } from './lease-order.ts';
 import { NodeCommands } from './node-commands.ts';
 import type { ScriptCall } from './node-script.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
 import { rehearsedIn } from './rehearsed.ts';
 import { remoteText } from './remote-text.ts';
 import { isEpoch, isPlainPath, isUnitName } from './script-words.ts';
+import { StartRecorder } from './start-recorder.ts';
 import { SshConnection } from './transport/ssh-connection.ts';
 import type { SshLogin } from './transport/ssh-login.ts';
 
 export interface SshHostOptions extends WitnessOptions {
   readonly login: SshLogin;
+  /** Without it, the host gets no start record. */
+  readonly redis?: RedisAccess;
 }
 
 interface SavedPassword {
@@ -47,6 +52,7 @@ const limits = {
   reach: 2,
   readCopy: 3_600,
   role: 1,
+  record: 1,
   sign: 5,
   rehearsal: 20,
 } as const;
@@ -64,13 +70,17 @@ export class SshHost implements HostPort {
   readonly #connection: SshConnection;
   readonly #commands: NodeCommands;
   readonly #witness: NodeWitness;
+  readonly #recorder: StartRecorder | undefined;
 
   constructor(options: SshHostOptions) {
-    const { login, script } = options;
+    const { login, script, redis } = options;
     this.#options = options;
     this.#connection = new SshConnection(login);
     this.#commands = new NodeCommands(this.#connection, script, login.user);
-    this.#witness = new NodeWitness(this.#commands, options);
+    this.#recorder =
+      redis &&
+      new StartRecorder(redis, (words, input) => this.#ask('record-start', words, limits.record, input));
+    this.#witness = new NodeWitness(this.#commands, options, (line) => this.#recorder?.noteReported(line));
   }
 
   async observe(lease?: LeaseTerms): Promise<HostView> {
@@ -173,6 +183,10 @@ export class SshHost implements HostPort {
     return file === undefined || replicaOf === undefined
       ? undefined
       : { file, replicaOf, ...declarationsIn(asked.reply.value) };
+  }
+
+  async recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {
+    await this.#recorder?.record(record, epoch);
   }
 
   async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {

@@ -6,6 +6,9 @@ export const guardUser = (node: string): string => `${prefix}${node}`;
 
 export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;
 
+/** Redis sends masteruser only together with a password. The node script knows this value, too. */
+export const placeholderPassword = 'understudy-no-password';
+
 /** Valkey's dual-channel replication sends SYNC. `reset` alone leaves the channels to `acl-pubsub-default`. */
 const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '+ping'];
 

@@ -9,14 +9,11 @@ import { type SaveKind, stampOfInfo, unsafeCount } from '../save-stamp.ts';
 import { type Answer, type Command, textOf } from '../transport/connection.ts';
 import { type GuardProbe, isDenial } from './guard-probe.ts';
 import { countCommands, GuardState, listUsers } from './guard-state.ts';
-import { guardUser, switchUser } from './guard-users.ts';
+import { guardUser, placeholderPassword, switchUser } from './guard-users.ts';
 import type { ReplicationLogin } from './replication-login.ts';
 
 /** Pipelines commands on one claimed connection, and so to one server process. An error reply counts as an answer. */
 export type Pipeline = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
-
-/** Redis sends masteruser only together with a password. The node script knows this value, too. */
-const placeholder = 'understudy-no-password';
 
 const saveCommands: Readonly<Record<SaveKind, Command>> = {
   configRewrites: ['config', 'REWRITE'],
@@ -68,7 +65,7 @@ export class ResyncGuard {
       const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
       const password: Command[] =
         this.#login === undefined && !mustWait
-          ? [['config', 'SET', 'masterauth', on ? placeholder : '']]
+          ? [['config', 'SET', 'masterauth', on ? placeholderPassword : '']]
           : [];
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];

@@ -74,6 +74,7 @@ guard_all() { # REDISUNIT DATADIR UNIT...
   [ "$(in_conf warm)" = "$(wanted_warm)" ] || { put_conf "$(wanted_warm)" "$@" && label "$conf"; }
   unlock_group
   put_handover
+  put_start_hook
   rm -f "$root$conf.begun"
 }
 
@@ -103,6 +104,7 @@ remove_all() {
 
 remove_group() {
   take_handover
+  take_start_hook
   take_old_address ''
   # Without it, Redis would not start after the next boot.
   [ ! -e "$root/etc/sysctl.d/60-understudy-$group.conf" ] ||

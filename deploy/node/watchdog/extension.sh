@@ -47,6 +47,7 @@ extend_lease() {
   hundredths "$up"
   asked_at=$hundredths
   read_offsets || return 1
+  [ "$acknowledged" != 0 ] || readmit_in_background
   [ "$id" = "$sampled_id" ] || samples='' sampled_id=$id
   for sample in $samples; do
     end_of_extension "${sample#*:}"

@@ -89,7 +89,7 @@ watch_once() { # $rest: the pause (s) before the next check
 }
 watch() {
   local limiter=within patience=1 aliases='' stop_accepted close_failed rest
-  local state=none redis_host=127.0.0.1 learn_at=0 extended_to=0 samples='' sampled_id=''
+  local state=none redis_host=127.0.0.1 learn_at=0 readmit_at=0 extended_to=0 samples='' sampled_id=''
   # For observe: a watch that an older script started is another process.
   note refuses-all "$$"
   note kills-on-time "$$"

@@ -51,8 +51,15 @@ onShells('the installer', (stage) => {
     await stage().unit(crypto);
     await stage().unit('other.service');
     for (const name of [group, 'other']) await stage().unit(`understudy-keepalive-${name}.service`);
-    await stage().unit('redis-server.service', 'active', { MainPID: '12' });
+    for (const name of [group, 'other']) await stage().unit(`understudy-redis-${name}.service`);
+    await redisRunsWith(' $UNDERSTUDY_REDIS_OPTIONS');
   };
+  /** The stand-in for systemd runs no generator. */
+  const redisRunsWith = (options: string) =>
+    stage().unit('redis-server.service', 'active', {
+      MainPID: '12',
+      ExecStart: `{ path=redis-server ; argv[]=/usr/bin/redis-server /etc/redis.conf${options} ; pid=12 }`,
+    });
   const begin = async (changed: readonly string[] = words, withKey = key) =>
     stage().install(changed, withKey);
   /** As the command line does it: the guards last. */
@@ -82,6 +89,20 @@ onShells('the installer', (stage) => {
       (await install([...words, 'heartbeat=shadow'])).stderr,
       /not a valid place of a heartbeat: shadow/,
     );
+  });
+
+  it('keeps the start hook only if systemd confirms that it just adds options, and removes it with the group', async () => {
+    await set();
+    const generator = `root/etc/systemd/system-generators/understudy-${group}`;
+    await redisRunsWith('');
+    assert.match((await install()).stdout, /^note: redis-server.service has no start hook/m);
+    assert.equal(await stage().get(generator), undefined);
+    await redisRunsWith(' $UNDERSTUDY_REDIS_OPTIONS');
+    assert.doesNotMatch((await install()).stdout, /no start hook/);
+    assert.equal(await mode(generator), '755');
+    assert.equal(await stage().stateOf(`understudy-redis-${group}.service`), 'active');
+    await install(['--remove', ...words]);
+    assert.equal(await stage().get(generator), undefined);
   });
 
   it('installs a group without units', async () => {
@@ -410,6 +431,7 @@ onShells('the installer', (stage) => {
       'restorecon -R /var/lib/understudy-login/.ssh',
       `restorecon -R /etc/systemd/system/${equity}.d/understudy.conf`,
       `restorecon -R /etc/systemd/system/${crypto}.d/understudy.conf`,
+      `restorecon -R /etc/systemd/system-generators/understudy-${group}`,
     ]);
     await install(['--remove', ...words]);
     assert.equal((await selinux()).at(-1), `semanage fcontext -d ${rule}`);

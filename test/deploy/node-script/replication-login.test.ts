@@ -5,6 +5,7 @@ import { type Ended, group } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
 const run = `root/run/understudy/${group}`;
+const record = `root/var/lib/understudy/${group}/start/record`;
 
 onShells('leaving the controller', (stage) => {
   const atConsole =
@@ -33,10 +34,12 @@ onShells('leaving the controller', (stage) => {
       for (const node of ['a', 'b']) await admin.acl('SETUSER', `understudy-replica-${node}`, 'off');
       await admin.config('SET', 'masteruser', 'understudy-replica-a');
       await stage().useReal('redis-cli');
+      await stage().put(record, 'understudy-replica-a - 0 6379 -\n');
       const { stdout, stderr } = await leave(redis);
       assert.deepEqual(await admin.config('GET', 'masteruser'), ['masteruser', ''], stdout + stderr);
       assert.match(String(await admin.acl('LIST')), /replica-a off .*replica-b on /);
       assert.equal(await stage().get(`${run}/login`), undefined);
+      assert.equal(await stage().get(record), undefined);
     });
 
   it('uninstall goes on when Redis is down, and says what is left to do', async () => {

@@ -12,6 +12,7 @@ import * as ordinary from './cases/ordinary-days.ts';
 import * as programs from './cases/programs.ts';
 import * as reboots from './cases/reboots.ts';
 import * as redis from './cases/redis.ts';
+import * as startHook from './cases/start-hook.ts';
 import * as store from './cases/two-machines.ts';
 import * as warm from './cases/warm-programs.ts';
 import type { Scenario, ShippedWay, Way } from './scenario.ts';
@@ -108,6 +109,8 @@ export const catalogue: readonly Row[] = [
   [controller.cutOffFromBoth, gate],
   [redis.redisHung, gate],
   [redis.redisRestarted, 'variant'],
+  [startHook.oldConfigFiles, 'variant', gate],
+  [startHook.withoutController, 'variant'],
   [hosts.hostFrozen, gate],
   [hosts.sshdDead, 'variant'],
   [programs.unitCrashLoops],

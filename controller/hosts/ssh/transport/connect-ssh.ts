@@ -67,7 +67,13 @@ export async function reachBySsh(
     host: (node) => {
       if (node.ssh === undefined) return undefined;
       const lease = leaseOf(group, node, redisLogin);
-      return new SshHost({ ...common, login: login(node.ssh), ...(lease === undefined ? {} : { lease }) });
+      const redis = { ...redisLogin, redisPort: node.redis.port };
+      return new SshHost({
+        ...common,
+        redis,
+        login: login(node.ssh),
+        ...(lease === undefined ? {} : { lease }),
+      });
     },
     fence: ({ fence }) =>
       fence &&

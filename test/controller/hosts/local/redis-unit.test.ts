@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { startUnit, stopUnit } from '../../../../controller/hosts/local/unit-control.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { redisBinary } from '../../../support/redis/redis-binary.ts';
+import { RedisServer } from '../../../support/redis/redis-server.ts';
 import { until } from '../../../support/redis/until.ts';
 import { UnitFolderStage } from './unit-folder-stage.ts';
 
@@ -61,4 +63,25 @@ test('a Redis that has written its title over its environment, and lost its supe
   const closed = ended(socket);
   assert.deepEqual(await host.order('stopRedis', 2), { kind: 'done' });
   await closed;
+});
+
+test('a Redis unit starts as its start record says, and as its config file says once that is deleted', async (context) => {
+  const stage = await UnitFolderStage.set();
+  context.after(() => stage.strike());
+  const server = await RedisServer.prepare();
+  context.after(() => server.stop());
+  await stage.write('redis.service', `ExecStart=${server.binary} ${server.configFile}`);
+  const afterRestart = async () => {
+    await startUnit(stage.directory, 'redis.service');
+    const seen = [await server.info('role'), await server.call('CONFIG', 'GET', 'masteruser')].flat();
+    await stopUnit(stage.directory, 'redis.service');
+    return seen;
+  };
+  const host = stage.host();
+  const user = 'understudy-replica-a';
+  const replicaOf = { host: server.host, port: await freePort() };
+  await host.recordStart({ user, replicaOf, isWriteFenced: false, hasPassword: true, peers: [] }, 1);
+  assert.deepEqual(await afterRestart(), ['slave', 'masteruser', user]);
+  await host.recordStart(undefined, 1);
+  assert.deepEqual(await afterRestart(), ['master', 'masteruser', '']);
 });

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import type { RoleAtStart } from '../../ports/host.ts';
+import type { RoleAtStart } from '../../../ports/host.ts';
 
 /** How deep files may include each other. */
 const deepest = 8;

@@ -1,11 +1,11 @@
 import { globSync, readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { guardUserPrefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
+import { guardUserPrefix } from '../../../../reconcilers/facts/replication/resync-guard.ts';
 import {
   commandLine,
   type Declaration,
   declarationKinds,
-} from '../../../reconcilers/plan/settings/config-rewrite.ts';
+} from '../../../../reconcilers/plan/settings/config-rewrite.ts';
 
 const maxIncludeDepth = 8;
 

@@ -1,0 +1,76 @@
+# A systemd generator that adds Understudy's start hook to the unit of Redis. A drop-in can append to ExecStart only by
+# repeating it. This one is made anew at each boot and daemon-reload, so it follows package upgrades and your own drop-ins.
+# It needs $group, $script and $names, the names of the unit with the main one first.
+# shellcheck shell=dash disable=SC2154,SC2086
+set -u
+LC_ALL=C
+PATH=/usr/sbin:/usr/bin:/sbin:/bin
+root=${UNDERSTUDY_ROOT-}
+folders="/etc/systemd/system /run/systemd/system /usr/local/lib/systemd/system /usr/lib/systemd/system /lib/systemd/system"
+unit=${names%% *}
+case $unit in *@*) names="$names ${unit%%@*}@.service" ;; esac
+
+first_of() { # PATH...: prints the file that systemd would take
+  for path; do
+    for folder in $folders; do
+      [ ! -e "$root$folder/$path" ] || { printf '%s\n' "$root$folder/$path"; return; }
+    done
+  done
+}
+drop_in_names() {
+  for folder in $folders; do
+    for name in $names; do
+      for file in "$root$folder/$name.d"/*.conf; do [ ! -e "$file" ] || printf '%s\n' "${file##*/}"; done
+    done
+  done | sort -u
+}
+unit_files() {
+  first_of $names
+  drop_in_names | while IFS= read -r file; do
+    set --
+    for name in $names; do set -- "$@" "$name.d/$file"; done
+    first_of "$@"
+  done
+}
+# The last ExecStart, without comments and with its continuation lines.
+start_command() {
+  unit_files | while IFS= read -r file; do cat "$file" && echo; done | tr -d '\r' | sed '/^[[:space:]]*[#;]/d' |
+    sed -e :more -e '/\\$/{N;s/\\\n/ /;b more' -e '}' | sed -n 's/^[[:space:]]*ExecStart[[:space:]]*=[[:space:]]*//p' | tail -n 1
+}
+
+# An older release does not know this file, and leaves it behind when it uninstalls the node or replaces the script.
+[ -e "$root/etc/understudy/$group.conf" ] || exit 0
+[ ! -e "$root$script" ] || grep -q before-redis-start "$root$script" || exit 0
+out=$1 command=$(start_command)
+set -f
+set -- $command
+# A wrapper or a container may not pass options on.
+case "${1-} ${2-}" in *redis-server\ /* | *valkey-server\ /*) ;; *) exit 0 ;; esac
+mkdir -p "$out/$unit.d"
+cat >"$out/$unit.d/zz-understudy.conf" <<END
+[Unit]
+Wants=understudy-redis-$group.service
+
+[Service]
+ExecStartPre=-+/bin/rm -f /run/understudy/$group/redis-options
+ExecStartPre=-+/bin/sh $script before-redis-start $group $2
+EnvironmentFile=-/run/understudy/$group/redis-options
+ExecStart=
+ExecStart=$command \$UNDERSTUDY_REDIS_OPTIONS
+ExecStopPost=-+/bin/sh $script after-redis-stop $group
+END
+# It stops after the handover and before Redis, so it sees the role with which Redis exits.
+cat >"$out/understudy-redis-$group.service" <<END
+[Unit]
+Description=Understudy: lets replicas reconnect after a clean restart of Redis ($group)
+PartOf=$unit
+After=$unit
+Before=understudy-handover-$group.service
+StartLimitIntervalSec=0
+
+[Service]
+RemainAfterExit=yes
+ExecStart=-/bin/sh $script after-redis-start $group
+ExecStop=-/bin/sh $script before-redis-stop $group
+TimeoutStopSec=5
+END

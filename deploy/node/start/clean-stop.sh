@@ -1,0 +1,61 @@
+# Proves that a server has restarted with all its data: it saved everything, exited in order, and finds the same files.
+#
+# The proof passes through three files. Each has the replication ID in its first line and the storage settings in its second.
+#   $run/last-state        before the stop
+#   $lib/start/clean-stop  after the exit, with the sizes and times of the data files
+#   $run/restarted-whole   before the next start
+
+# Prints which files Redis would load: "rdb PATH" or "aof PATTERN".
+storage_settings() {
+  local value dir
+  setting dir && dir=$value && setting appendonly || return 1
+  [ "$value" = yes ] || { setting dbfilename && echo "rdb $dir/$value"; return; }
+  # Since Redis 7.
+  ! setting appenddirname || dir=$dir/$value
+  setting appendfilename && echo "aof $dir/$value*"
+}
+
+will_save_everything() { # STORAGE
+  local info value name
+  # Since Redis 7.
+  ! setting shutdown-on-sigterm || case $value in *nosave* | *force*) return 1 ;; esac
+  case $1 in rdb\ *) setting save && [ -n "$value" ]; return ;; esac
+  # An AOF that was turned on at run time, or follows a full resync, is incomplete until its first rewrite has succeeded.
+  info=$(ask_redis info persistence) || return 1
+  for name in aof_rewrite_in_progress:0 aof_rewrite_scheduled:0 aof_last_bgrewrite_status:ok aof_last_write_status:ok; do
+    field "${name%:*}" && [ "$value" = "${name#*:}" ] || return 1
+  done
+  # Redis goes on writing to a file that was deleted or replaced.
+  field aof_current_size && [ "$value" -le $(($(data_files "$1" | sed 's/ .*/+/' | tr -d '\n')0)) ]
+}
+
+note_last_state() { # $info: INFO replication
+  local storage
+  storage=$(storage_settings) && will_save_everything "$storage" && field master_replid || return 0
+  mkdir -p "$run" && replace "$run/last-state" "$value$newline$storage"
+}
+
+data_files() { # STORAGE: prints the size, time and name of each
+  local path="${1#* }"
+  find "${path%/*}" -maxdepth 1 -name "${path##*/}" -exec stat -L -c '%s %y %n' {} + 2>/dev/null | sort
+}
+
+# systemd sets SERVICE_RESULT, EXIT_CODE and EXIT_STATUS.
+after_redis_stop() {
+  local history storage files
+  { read -r history && read -r storage; } 2>/dev/null <"$run/last-state" || return 0
+  files=$(data_files "$storage")
+  # An RDB from before the stop shows that Redis did not save.
+  case $storage in rdb\ *) [ ! "$run/last-state" -nt "${storage#* }" ] || files='' ;; esac
+  rm -f "$run/last-state"
+  [ "${SERVICE_RESULT-} ${EXIT_CODE-} ${EXIT_STATUS-}" = 'success exited 0' ] && [ -n "$files" ] || return 0
+  replace "$lib/start/clean-stop" "$history$newline$storage$newline$files" && durable "$lib/start/clean-stop"
+}
+
+# A proof serves for one start: after a later crash the files may be unchanged, and lack the newest writes.
+check_clean_stop() {
+  local history storage files
+  { read -r history && read -r storage && files=$(cat); } 2>/dev/null <"$lib/start/clean-stop" || return 0
+  rm -f "$lib/start/clean-stop" && durable "$lib/start" || return 0
+  [ -z "$files" ] || [ "$files" != "$(data_files "$storage")" ] || replace "$run/restarted-whole" "$history$newline$storage"
+}

@@ -1,0 +1,98 @@
+/** Redis restarts under the start hook while no controller runs. */
+import assert from 'node:assert/strict';
+import { until } from '../../../support/redis/until.ts';
+import { groupName, nodeNames, redisUnit } from '../group-document.ts';
+import type { Scenario } from '../scenario.ts';
+import type { Stage } from '../stage.ts';
+
+const config = '/etc/redis/redis.conf';
+const group = { user: 'understudy', failover: { leaseSeconds: 15 } };
+
+const onBoth = (stage: Stage, command: string): Promise<string[]> =>
+  Promise.all(nodeNames.map((node) => stage.on(node, command)));
+
+/** Waits until both hosts have recorded that node as the primary. */
+async function recorded(stage: Stage, primary: string): Promise<void> {
+  await until('the start records', async () => {
+    const records = await onBoth(stage, `cat /var/lib/understudy/${groupName}/start/record || :`);
+    return records.every((line, at) => line !== '' && / - /.test(line) === (nodeNames[at] === primary));
+  });
+}
+
+/** A write on the primary is accepted, and reaches the standby. */
+async function works(stage: Stage, primary: string, standby: string): Promise<void> {
+  const value = String(performance.now());
+  await until(
+    `a write on ${primary} to reach ${standby}`,
+    async () => {
+      await stage.lab.redis(primary, 'SET', 'start-hook', value).catch(() => undefined);
+      return (await stage.lab.redis(standby, 'GET', 'start-hook').catch(() => '')).includes(value);
+    },
+    { timeoutMs: 60_000, everyMs: 250 },
+  );
+}
+
+export const oldConfigFiles: Scenario = {
+  name: 'old-config-files',
+  about:
+    'After a switchover, both nodes get their first redis.conf back and restart with no controller: the primary keeps its role and its data.',
+  group,
+  before: async (stage) => {
+    await onBoth(stage, `cp -p ${config} /root/original.conf`);
+    await stage.install();
+  },
+  run: async (stage) => {
+    await stage.switchOver('ct101');
+    await recorded(stage, 'ct101');
+    await stage.stopController();
+    await onBoth(stage, `systemctl stop ${redisUnit}`);
+    // Plain Redis would now copy the empty node.
+    await stage.on('ct100', 'rm /var/lib/redis/dump.rdb');
+    await onBoth(stage, `cat /root/original.conf >${config} && systemctl start ${redisUnit}`);
+    const keys = Number(await stage.lab.redis('ct101', 'DBSIZE'));
+    assert.ok(keys > 0);
+    await stage.redisSays('ct100', 'role:slave');
+    await until('ct101 to be rejected', async () =>
+      /WRONGPASS/.test(await stage.on('ct101', 'tail -n 5 /var/log/redis/redis-server.log')),
+    );
+    stage.startController();
+    await works(stage, 'ct101', 'ct100');
+    await stage.settled('ct101');
+    assert.ok(Number(await stage.lab.redis('ct100', 'DBSIZE')) >= keys);
+    return { primary: 'ct101' };
+  },
+};
+
+export const withoutController: Scenario = {
+  name: 'restarts-without-controller',
+  about: 'With no controller, replication comes back after ACL LOAD, a restart of the primary, and a reboot.',
+  group,
+  before: async (stage) => {
+    const user = `user default on >$(cat /etc/quantshift/redis-password) ~* &* +@all`;
+    await onBoth(
+      stage,
+      `echo "${user}" >/etc/redis/users.acl && chown redis: /etc/redis/users.acl &&
+       echo 'aclfile /etc/redis/users.acl' >>${config} && systemctl restart ${redisUnit}`,
+    );
+    await stage.install();
+  },
+  run: async (stage) => {
+    await recorded(stage, 'ct100');
+    await stage.stopController();
+    // The watchdog must do it alone, as on a node whose Redis has run for long.
+    await stage.on('ct100', `systemctl kill understudy-redis-${groupName} || :`);
+    await stage.lab.redis('ct100', 'ACL', 'LOAD');
+    await stage.lab.redis('ct100', 'CLIENT', 'KILL', 'TYPE', 'replica');
+    await works(stage, 'ct100', 'ct101');
+    await stage.on('ct100', `systemctl restart ${redisUnit}`);
+    await works(stage, 'ct100', 'ct101');
+    await stage.lab.shutdown('ct100');
+    await stage.lab.boot('ct100');
+    await works(stage, 'ct100', 'ct101');
+    const started = stage.logged('programs that are started', ({ action }) => action === 'startUnits');
+    stage.startController();
+    await started;
+    await stage.settled('ct100');
+    return { primary: 'ct100' };
+  },
+};

@@ -1,0 +1,183 @@
+/** The node script's hooks around real servers, called as systemd calls them. No controller runs. */
+import assert from 'node:assert/strict';
+import { readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { group, NodeStage, verdict } from '../../deploy/node-script/node-stage.ts';
+import { RedisServer, type RedisServerOptions } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
+
+const userOf = (node: string): string => `understudy-replica-${node}`;
+const exitedInOrder = { SERVICE_RESULT: 'success', EXIT_CODE: 'exited', EXIT_STATUS: '0' };
+const killed = { SERVICE_RESULT: 'signal', EXIT_CODE: 'killed', EXIT_STATUS: 'KILL' };
+const rdb = { save: '3600 1' };
+const aof = { appendonly: true };
+
+/** A loop's second pause ends it, so it runs one round. Longer pauses last until the file `hold` is gone. */
+const sleep = `#!/bin/sh
+state=\${0%/*}/../state
+if [ "$1" != 1 ]; then while [ -e "$state/hold" ]; do /bin/sleep 0.05; done
+elif rm "$state/paused" 2>/dev/null; then kill $PPID
+else : >"$state/paused"; fi
+`;
+
+class HookedNode {
+  readonly redis: RedisServer;
+  readonly host: NodeStage;
+
+  constructor(redis: RedisServer, host: NodeStage) {
+    this.redis = redis;
+    this.host = host;
+  }
+
+  async hook(verb: string, env: Readonly<Record<string, string>> = {}): Promise<void> {
+    const { stderr } = await this.host.run([verb, group, '/redis.conf'], { env });
+    assert.equal(stderr, '');
+  }
+
+  async stop(how: 'clean' | 'killed' = 'clean'): Promise<void> {
+    await this.hook('before-redis-stop');
+    await this.redis.kill(how === 'clean' ? 'SIGTERM' : 'SIGKILL');
+    await this.hook('after-redis-stop', how === 'clean' ? exitedInOrder : killed);
+  }
+
+  async start(): Promise<void> {
+    const options = `root/run/understudy/${group}/redis-options`;
+    await this.host.put('root/redis.conf', await readFile(this.redis.configFile, 'utf8'));
+    await this.host.put(options, '');
+    await this.hook('before-redis-start');
+    await this.redis.start((await this.host.get(options))?.match(/(?<=[= ])\S+/g) ?? []);
+  }
+
+  async admits(node: string): Promise<boolean> {
+    await this.hook('after-redis-start');
+    return String(await this.redis.call('ACL', 'LIST')).includes(`user ${userOf(node)} on `);
+  }
+}
+
+/** A guarded primary a and its replica b. Their config files know nothing of that. */
+async function pair(t: TestContext, options: RedisServerOptions): Promise<[HookedNode, HookedNode]> {
+  const common = { password: 'secret', ...options, settings: { 'repl-diskless-sync-delay': '0' } };
+  const { password } = common;
+  const a = await RedisServer.start(common);
+  t.after(() => a.stop());
+  const b = await RedisServer.start({ ...common, replicaOf: a.endpoint });
+  t.after(() => b.stop());
+  await b.untilLinked();
+  await a.fill(10);
+  await until('the first AOF of the replica', async () => {
+    return !/aof_rewrite_(in_progress|scheduled):1/.test(String(await b.call('INFO', 'persistence')));
+  });
+  const hooked = async (redis: RedisServer, name: string, words: readonly string[]): Promise<HookedNode> => {
+    const host = await NodeStage.set(['dash']);
+    t.after(() => host.strike());
+    await host.useReal('redis-cli');
+    await host.command('sleep', sleep);
+    await redis.call('CONFIG', 'SET', 'masteruser', userOf(name));
+    const record = ['record-start', group, '1', userOf(name), ...words];
+    assert.equal(verdict(await host.run(record, { stdin: `\n${password}\n` })), 'done');
+    return new HookedNode(redis, host);
+  };
+  await a.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
+  return [
+    await hooked(a, 'a', ['-', '1', `${a.port}`, `b=${b.host}:${b.port}`]),
+    await hooked(b, 'b', [`${a.host}:${a.port}`, '0', `${b.port}`, `a=${a.host}:${a.port}`]),
+  ];
+}
+
+async function assertWorks(a: HookedNode, b: HookedNode): Promise<void> {
+  assert.equal(await a.admits('b'), true);
+  await until('a write to be accepted', () => a.redis.call('SET', 'later', 1).catch(() => undefined));
+  await until('the replica to have it', async () => (await b.redis.keys().catch(() => 0)) === 11);
+}
+
+test('after a clean restart, the host of the primary admits the replica again', async (t) => {
+  const [a, b] = await pair(t, { ...rdb, password: '' });
+  await a.stop();
+  await a.start();
+  await assert.rejects(a.redis.call('SET', 'early', 1), /NOREPLICAS/);
+  await assertWorks(a, b);
+});
+
+test('both nodes come back from their AOF, though a config file makes the primary a replica', async (t) => {
+  const [a, b] = await pair(t, aof);
+  for (const node of [a, b]) await node.stop();
+  await writeFile(a.redis.configFile, `replicaof ${b.redis.host} ${b.redis.port}\n`, { flag: 'a' });
+  for (const node of [a, b]) await node.start();
+  await b.host.put('state/hold', '');
+  const showing = b.hook('after-redis-start');
+  await until('the replica to show its history', async () =>
+    String(await b.redis.call('CLIENT', 'LIST')).includes('name=understudy-history:'),
+  );
+  await assertWorks(a, b);
+  await rm(join(b.host.folder, 'state/hold'));
+  await showing;
+});
+
+type Doubt = readonly [string, RedisServerOptions, (a: HookedNode, b: HookedNode) => Promise<unknown>];
+const doubts: readonly Doubt[] = [
+  ['it was killed', aof, (a) => a.stop('killed')],
+  ['it has no persistence, only an old snapshot', {}, (a) => a.redis.call('SAVE').then(() => a.stop())],
+  ['its AOF has changed', aof, (a) => a.stop().then(async () => truncate(await a.redis.appendOnlyFile()))],
+  [
+    'its AOF was replaced while it ran',
+    aof,
+    async (a) => {
+      const file = await a.redis.appendOnlyFile();
+      await rm(file);
+      await writeFile(file, '');
+      await a.stop();
+    },
+  ],
+  [
+    'it now loads an AOF instead of its snapshot',
+    rdb,
+    (a) => a.stop().then(() => writeFile(a.redis.configFile, 'appendonly yes\n', { flag: 'a' })),
+  ],
+  [
+    'it has crashed since its clean restart',
+    rdb,
+    async (a) => {
+      await a.stop();
+      await a.start();
+      await a.redis.kill();
+    },
+  ],
+  [
+    'the replica was promoted meanwhile, and has its own writes',
+    rdb,
+    async (a, { redis }) => {
+      await a.stop();
+      await redis.call('REPLICAOF', 'NO', 'ONE');
+      await redis.call('SET', 'own', 1);
+      await redis.call('REPLICAOF', a.redis.host, a.redis.port);
+    },
+  ],
+];
+for (const [why, options, stop] of doubts)
+  test(`a restarted primary admits no replica if ${why}`, async (t) => {
+    const [a, b] = await pair(t, options);
+    await stop(a, b);
+    await a.start();
+    assert.equal(await a.admits('b'), false);
+  });
+
+test('the host admits nobody while a controller is connected', async (t) => {
+  const [a] = await pair(t, rdb);
+  const controller = await a.redis.admin();
+  await controller.client('SETNAME', `understudy:${group}`);
+  const probing = setInterval(() => void controller.ping(), 100);
+  assert.equal(await a.admits('b').finally(() => clearInterval(probing)), false);
+  await controller.client('SETNAME', 'other');
+  assert.equal(await a.admits('b'), true);
+});
+
+test('a clean stop records what was changed by hand: the role, or a guard that is off', async (t) => {
+  const [a, b] = await pair(t, rdb);
+  const record = (node: HookedNode) => node.host.get(`root/var/lib/understudy/${group}/start/record`);
+  await b.redis.call('REPLICAOF', 'NO', 'ONE');
+  await a.redis.call('CONFIG', 'SET', 'masteruser', '');
+  for (const node of [a, b]) await node.stop();
+  assert.equal(await record(a), undefined);
+  assert.match((await record(b)) ?? '', /^understudy-replica-b - 0 /);
+});
