@@ -1,11 +1,21 @@
 import { z } from 'zod';
+import { lastSeenSchema } from './last-seen-status.ts';
 
 const offset = z.int().min(0);
+
+const restartSchema = z
+  .strictObject({
+    replicationId: z.string().describe('The replication ID that the node had before'),
+    offset: offset.describe('Its offset at the last probe'),
+    lostBytes: offset.describe('An estimate of how much of that data it lacked when it was back'),
+    aofBytes: offset.optional().describe('Size of its AOF when it was back'),
+  })
+  .describe('The restart that began this ID, if Redis does not name the previous one. It proves nothing');
 
 const entrySchema = z
   .strictObject({
     replicationId: z.string().describe('The replication ID'),
-    node: z.string().describe('The node on which it was first seen'),
+    node: z.string().describe('The node that was its primary or, if none was seen, that had it'),
     parent: z
       .strictObject({
         replicationId: z.string().describe('The previous replication ID'),
@@ -25,8 +35,24 @@ const entrySchema = z
       )
       .optional()
       .describe('Data that it was proved to have, although Redis names no shared history'),
+    restart: restartSchema.optional(),
+    endedBy: z.enum(['Restart', 'Demotion']).optional().describe('How its primary stopped extending it'),
+    last: lastSeenSchema.optional().describe('The last probe of its primary, once it has ended'),
+    lastOnReplica: lastSeenSchema
+      .pick({
+        replicationId: true,
+        offset: true,
+        previousReplicationId: true,
+        previousEndOffset: true,
+        keys: true,
+        aofBytes: true,
+        idleFrom: true,
+        time: true,
+      })
+      .optional()
+      .describe('The last probe of a replica that had it when its primary did not'),
   })
-  .describe('A replication ID and its origin');
+  .describe('A replication ID, its origin and its end');
 
 export const lineageSchema = z
   .array(entrySchema)

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
+import { lastSeenSchema } from './last-seen-status.ts';
 import { lineageSchema } from './lineage-status.ts';
 import { noticesSchema } from './notice-status.ts';
 import { newPasswordStatus } from './requests/password-request.ts';
@@ -36,40 +37,6 @@ const conditionSchema = z.strictObject({
   observedGeneration: z.int().min(0).describe('The generation of the spec that the condition is based on'),
   lastTransitionTime: time,
 });
-
-const lastSeenSchema = z
-  .strictObject({
-    replicationId: z.string().describe('Its replication ID'),
-    offset: bytes.describe('Its replication offset'),
-    aofBytes: bytes.optional().describe('Size of its AOF, if it has one'),
-    replicaFiles: z
-      .array(
-        z
-          .strictObject({
-            runId: z.string().describe('run_id of the replica'),
-            offset: bytes.describe('Its replication offset'),
-            aofBytes: bytes.describe('Size of its AOF, if it has one'),
-            aofBaseBytes: bytes.describe('Size of that file after its last rewrite'),
-          })
-          .describe('The append-only file of a replica'),
-      )
-      .optional()
-      .describe(
-        "The replicas' append-only files then. Their growth shows whether the primary's lost its tail",
-      ),
-    previousReplicationId: z.string().optional().describe('Its previous replication ID'),
-    previousEndOffset: bytes
-      .optional()
-      .describe('First offset that does not belong to the previous replication ID'),
-    keys: z.int().min(0).optional().describe('How many keys it held'),
-    syncedOffset: bytes.optional().describe('Its replication offset when a replica was last in sync'),
-    bytesPerSecond: seconds
-      .optional()
-      .describe('Peak growth of its replication stream in the preceding minute'),
-    refusesAlone: z.boolean().optional().describe('It refuses writes without a replica that acknowledges'),
-    time,
-  })
-  .describe('Last observation of the old primary; lost bytes are counted from it');
 
 const unreplicatedSeconds = seconds
   .optional()

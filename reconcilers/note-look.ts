@@ -1,5 +1,5 @@
 import type { GroupFacts, NodeFacts } from './facts/group-facts.ts';
-import { ledgerOf, othersThan } from './facts/group-facts.ts';
+import { othersThan } from './facts/group-facts.ts';
 import { roleName, withRole } from './facts/known-role.ts';
 import { sightsNow } from './facts/last-seen.ts';
 import type { Memory, NodeMemory } from './facts/memory.ts';
@@ -12,8 +12,8 @@ import { isHeld } from './facts/programs/held-units.ts';
 import { rehearsalAfter } from './facts/programs/rehearsal.ts';
 import { rolloutAt } from './facts/programs/rolling-out.ts';
 import { runAfter, runWhileHeld } from './facts/programs/unit-run.ts';
-import { heldByReplicas } from './facts/replication/held-by-replicas.ts';
 import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
+import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { cpuNow, processNow } from './facts/witness-memory.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
 import { lastRenewalNow, watchDoubtNow } from './fencing/lease.ts';
@@ -21,13 +21,13 @@ import { receptionNow } from './fencing/reception.ts';
 import { replicaContactNow } from './fencing/replica-contact.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastOutOfMemory } from './findings/redis-limits.ts';
-import { ledgerAfter, processAfter } from './lineage/ledger.ts';
+import { processAfter } from './lineage/run.ts';
 import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
 
 /** Updates memory after one look: since when each state has lasted, and how each node was last seen. */
 export function noteLook(probed: GroupFacts): Memory {
-  const group = withLedger(probed);
+  const group = withProbedLedger(probed);
   const { memory, nodes } = group;
   const expected = expectedPrimary(group);
   const primary = expected.kind === 'none' ? undefined : expected.node;
@@ -39,17 +39,6 @@ export function noteLook(probed: GroupFacts): Memory {
     nodes: Object.fromEntries(nodes.map((node) => [node.name, noteNode(group, node, primary)])),
     poweredOff: memory.poweredOff.filter(isStillOff),
   };
-}
-
-function withLedger(group: GroupFacts): GroupFacts {
-  const before = ledgerOf(group);
-  const nodes = group.nodes.map(({ name, data, memory }) => ({ name, data, run: memory.run }));
-  const ledger = ledgerAfter(
-    before,
-    nodes,
-    group.nodes.flatMap(({ content }) => content ?? []),
-  );
-  return ledger === before ? group : { ...group, memory: { ...group.memory, ledger } };
 }
 
 /** What is kept of each program's signs of life. Absent in a group without heartbeats. */
@@ -80,10 +69,11 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const isAlone = others.every((other) => other.data !== undefined && other.follows !== node.name);
   const says = processEvidence(host);
   const bootId = host.state === 'answers' ? host.bootId : before.bootId;
+  const run = processAfter(before.run, data, now);
   return {
     ...before,
-    ...sightsNow(group, node),
-    run: processAfter(before.run, data, now),
+    ...sightsNow(group, node, run),
+    run,
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
     redisSilentAt: silentAt(node, begunAt),
@@ -124,7 +114,6 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     reception: receptionNow(node, others, now),
     lostSince: lostSince(group, node),
     quietAt: lastQuiet(node, now),
-    heldByReplicas: heldByReplicas(group, node),
     hadKeys: hadKeys(group, node),
     integrity: node.integrity,
     previousView: data,

@@ -151,12 +151,14 @@ export async function repoint(
   const claimed = await node.redis.claim(terms.epoch);
   if (claimed.kind !== 'done') return claimed;
   const leading = await to.redis.position();
-  if (leading.kind !== 'done') return leading;
-  if (terms.beforePromotion === true) {
+  if (terms.whileDown === true) {
+    if (leading.kind === 'done') return refused(Reason.RoleChanged, `${to.name} is back.`);
+  } else if (leading.kind !== 'done') return leading;
+  else if (terms.beforePromotion === true) {
     if (hearsItsPrimary(await node.redis.observe())) return refusedAsHeard(node);
   } else if (leading.value.role !== 'primary')
     return refused(Reason.RoleChanged, `${to.name} is not a primary.`);
-  const unseen = await holdsUnseen(node, leading.value, terms);
+  const unseen = await holdsUnseen(node, leading.kind === 'done' ? leading.value : undefined, terms);
   if (unseen.kind !== 'done') return unseen;
   const release = [() => node.redis.resumeWrites(), () => node.redis.dropClients()];
   return inOrder([
@@ -176,7 +178,7 @@ export async function repoint(
  */
 async function holdsUnseen(
   node: GroupNode,
-  leading: ReplicationPosition,
+  leading: ReplicationPosition | undefined,
   {
     expectedOffset,
     wasPrimary,
@@ -194,7 +196,7 @@ async function holdsUnseen(
   const position = isPrimary ? await node.redis.pauseWrites(demotionPauseMs) : seen;
   if (position.kind !== 'done') return position;
   const { replicationId, offset } = position.value;
-  if (replicationId === leading.replicationId || offset <= expectedOffset) return done;
+  if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, lookAgeMs)) return done;
   // The data of a closed node was copied, so its writes stay paused: new ones would not be in the copy.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();

@@ -117,7 +117,7 @@ export class Controller {
   async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
     await this.#queue.close();
     this.#tasks?.stop();
-    if (why === 'exit') await this.#retirement.releasePaused(this.#timers);
+    if (why === 'exit') await this.#retirement.beforeExit(this.#timers);
     await this.#options.store.stop();
     this.#owners.stop();
     this.#groups.releaseAll();

@@ -1,4 +1,5 @@
 import { emptyMemory } from '../../reconcilers/facts/memory.ts';
+import { statusAtExit } from '../../reconcilers/report/primary-sight.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import type { Timers } from '../ports/timers.ts';
 import { type ConnectedGroups, type Connecting, closeNode } from './connected-groups.ts';
@@ -8,7 +9,7 @@ import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases }
 /** How long an unreachable node may delay the deletion of its group (ms). */
 const longestRetirementMs = 60_000;
 
-/** How long unreachable nodes may delay the controller's exit (ms). */
+/** How long unreachable nodes or the store may delay the controller's exit (ms). */
 const longestReleaseMs = 5_000;
 
 /** Releases the nodes of groups that were deleted, and of paused groups whose controller exits. */
@@ -65,14 +66,21 @@ export class Retirement {
     for (const node of held.nodes.values()) void endWatch(node).finally(() => closeNode(node));
   }
 
-  /** Paused groups return to ordinary replication, since no controller may follow to admit their replicas. */
-  async releasePaused(timers: Timers): Promise<void> {
+  /**
+   * Records each primary's last position, so that the next controller can tell what a restart has cost. Paused groups return
+   * to ordinary replication, since no controller may follow to admit their replicas.
+   */
+  async beforeExit(timers: Timers): Promise<void> {
     const { store, clock } = this.#options;
-    const releases = store.keys().flatMap((key) => {
+    const releases = store.keys().flatMap((key): Promise<unknown>[] => {
       const [stored, held] = [store.get(key), this.#groups.get(key)];
-      if (stored?.group.spec.paused !== true || held === undefined) return [];
-      if (this.#owners.of(stored).isWaiting) return [];
-      return [releaseGuards({ ...held, status: stored.status }, 'paused', clock.now())];
+      if (stored === undefined || held === undefined || this.#owners.of(stored).isWaiting) return [];
+      const { status, version, group } = stored;
+      const last = statusAtExit(status, held.memory);
+      return [
+        ...(last === undefined ? [] : [store.writeStatus(key, last, version)]),
+        ...(group.spec.paused ? [releaseGuards({ ...held, status }, 'paused', clock.now())] : []),
+      ];
     });
     if (releases.length === 0) return;
     const { promise: timeout, resolve } = Promise.withResolvers<void>();

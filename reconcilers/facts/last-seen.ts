@@ -1,13 +1,14 @@
 import type { LastSeen, Status } from '../../crd/status.ts';
-import { compare } from '../lineage/compare.ts';
+import { isShortOf } from '../lineage/compare.ts';
 import { type History, historyOf } from '../lineage/history.ts';
-import type { Ledger } from '../lineage/ledger.ts';
+import { entryOf } from '../lineage/ledger.ts';
+import { idleFrom, type Run } from '../lineage/run.ts';
 import { refusesAlone } from './closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from './group-facts.ts';
 import { ledgerOf } from './group-facts.ts';
 import { isoTime } from './iso-time.ts';
-import type { NodeMemory, Pace } from './memory.ts';
-import type { PrimaryView } from './observation.ts';
+import type { NodeMemory } from './memory.ts';
+import type { PrimaryView, ServerView } from './observation.ts';
 import { measured } from './pace.ts';
 
 /** The position of the recorded primary, if that is the node. It may be hours old. */
@@ -24,90 +25,83 @@ export const lastSightOf = (status: Status, { name, lastSeen }: Pick<NodeFacts, 
 export function sightAheadOf(status: Status, node: string, copy: History): LastSeen | undefined {
   const sight = sightOnRecord(status, node);
   // safeguard: recorded-position
-  return sight?.replicationId === copy.replicationId && sight.offset > copy.offset ? sight : undefined;
+  return sight !== undefined && isShortOf(copy, sight) ? sight : undefined;
 }
 
-type Sights = Pick<
-  NodeMemory,
-  'lastSeen' | 'seenBefore' | 'emptiedAfter' | 'pace' | 'returnedAofBytes' | 'wholeReturns'
->;
+/** Whether the probe is later than that of the recorded primary: then a loss of its data is not recorded either. */
+const isUnrecorded = (status: Status, { time }: Pick<LastSeen, 'time'>): boolean =>
+  time > (status.primaryLastSeen?.time ?? '');
 
-/** What a primary was seen with ends when it has copied the data of another one. */
-const nothing = {
-  lastSeen: undefined,
-  seenBefore: undefined,
-  emptiedAfter: undefined,
-  returnedAofBytes: undefined,
-  wholeReturns: undefined,
-} as const;
+type Recorded = Pick<GroupFacts, 'status' | 'memory'>;
+
+const latestFirst = (one: LastSeen, other: LastSeen): number => other.time.localeCompare(one.time);
+
+/** The last probes of the node's ended histories that status has not accounted for, latest first. */
+export function endedHistories(group: Recorded, name: string): LastSeen[] {
+  const { status } = group;
+  return ledgerOf(group)
+    .flatMap(({ node, last }) => (node === name && last !== undefined ? [last] : []))
+    .filter((last) => last.replicationId === status.primaryReplicationId || isUnrecorded(status, last))
+    .sort(latestFirst);
+}
+
+/** The same for data that its replicas had while the node was down or lacked it, unless that was older data from their disks. */
+export function heldByReplicas(group: Recorded, name: string): LastSeen[] {
+  return ledgerOf(group)
+    .filter(({ restart }) => (restart?.lostBytes ?? 0) === 0)
+    .flatMap(({ node, lastOnReplica: held }) => (node === name && held !== undefined ? [held] : []))
+    .filter((held) => isUnrecorded(group.status, held))
+    .sort(latestFirst);
+}
+
+/** The best that is known of the recorded primary from before its restart. */
+export function sightBeforeRestart(group: Recorded): LastSeen | undefined {
+  const { currentPrimary = '', primaryReplicationId = '' } = group.status;
+  return entryOf(ledgerOf(group), primaryReplicationId)?.last ?? sightOnRecord(group.status, currentPrimary);
+}
 
 /**
- * The memory of a primary that answers: its present position and, if it restarted, its position before that. While it is on
- * record as the primary, the memory is kept: a promotion by hand is compared with it.
+ * The memory of a primary that answers. It ends when the node has copied another primary, unless the node is still on record
+ * as the primary: a promotion by hand is compared with it.
  */
 export function sightsNow(
-  group: Pick<GroupFacts, 'status' | 'now' | 'nodes' | 'memory'>,
+  { status, now, nodes }: Pick<GroupFacts, 'status' | 'now' | 'nodes'>,
   node: NodeFacts,
-): Partial<Sights> {
-  const { status, now, nodes } = group;
+  run: Run | undefined,
+): Pick<NodeMemory, 'lastSeen' | 'pace'> {
   const { memory: before, primary, replica, hasOutsideReplica } = node;
   if (primary === undefined)
-    return replica?.link === 'up' && status.currentPrimary !== node.name ? nothing : {};
+    return replica?.link === 'up' && status.currentPrimary !== node.name ? { lastSeen: undefined } : {};
   const pace = measured(before.pace, primary, now);
-  // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
-  const refuses = refusesAlone(primary) && !hasOutsideReplica;
-  const lastSeen = { ...seen(primary, pace, now), ...replicaFiles(primary, nodes), refusesAlone: refuses };
-  if (before.lastSeen === undefined || before.lastSeen.replicationId === lastSeen.replicationId)
-    return { lastSeen, pace };
-  const { aofBytes } = primary;
-  return {
-    lastSeen,
-    seenBefore: before.lastSeen,
-    emptiedAfter: cameBackWithout(ledgerOf(group), before.lastSeen, primary)
-      ? before.lastSeen
-      : before.emptiedAfter,
-    returnedAofBytes: aofBytes ?? before.returnedAofBytes,
-    wholeReturns: wholeReturns(before, aofBytes),
-    pace,
+  const lastSeen: LastSeen = {
+    ...probeOf(primary, run, now),
+    ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
+    ...replicaFiles(primary, nodes),
+    // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
+    refusesAlone: refusesAlone(primary) && !hasOutsideReplica,
   };
+  return { lastSeen, pace };
 }
 
 function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<LastSeen, 'replicaFiles'> {
   if (primary.aofBytes === undefined) return {};
-  const files = nodes.flatMap(({ replica }) => {
+  const files = nodes.flatMap(({ name: node, replica }) => {
     if (replica?.replicationId !== primary.replicationId) return [];
     const { runId, offset, aofBytes, aofBaseBytes } = replica;
     return aofBytes === undefined || aofBaseBytes === undefined
       ? []
-      : [{ runId, offset, aofBytes, aofBaseBytes }];
+      : [{ node, runId, offset, aofBytes, aofBaseBytes }];
   });
   return files.length === 0 ? {} : { replicaFiles: files };
 }
 
-/** It came back without most of its data. */
-export const isMostGone = ({ keys = 0 }: LastSeen, { keys: left }: Pick<PrimaryView, 'keys'>): boolean =>
-  2 * left < keys;
-
-/** Where its history shows that it has every write, the missing keys expired or were deleted. */
-const cameBackWithout = (ledger: Ledger, seen: LastSeen, primary: PrimaryView): boolean =>
-  isMostGone(seen, primary) && compare(ledger, seen, primary).kind !== 'behind';
-
-const keptReturns = 8;
-
-function wholeReturns(
-  { lastSeen, wholeReturns: former = [] }: NodeMemory,
-  aofBytes: number | undefined,
-): NonNullable<NodeMemory['wholeReturns']> {
-  if (lastSeen?.aofBytes === undefined || aofBytes === undefined || aofBytes < lastSeen.aofBytes) return [];
-  return [...former, { replicationId: lastSeen.replicationId, aofBytes }].slice(-keptReturns);
-}
-
-function seen(view: PrimaryView, pace: Pace, now: number): LastSeen {
+export function probeOf(view: ServerView, run: Run | undefined, now: number): LastSeen {
+  const idle = idleFrom(run, now);
   return {
     ...historyOf(view),
     keys: view.keys,
     ...(view.aofBytes === undefined ? {} : { aofBytes: view.aofBytes }),
-    ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
+    ...(idle === undefined ? {} : { idleFrom: idle }),
     time: isoTime(now),
   };
 }

@@ -1,6 +1,7 @@
 import type { LastSeen } from '../../crd/status.ts';
 import type { History } from '../lineage/history.ts';
-import type { Ledger, Run } from '../lineage/ledger.ts';
+import type { Ledger } from '../lineage/ledger.ts';
+import type { Run } from '../lineage/run.ts';
 import type { ServerView } from './observation.ts';
 import type { HeartbeatMemory } from './programs/heartbeat.ts';
 import type { RehearsalMemory } from './programs/rehearsal.ts';
@@ -141,20 +142,8 @@ export interface NodeMemory extends WitnessMemory {
   readonly run?: Run | undefined;
   /** The node as it was last seen as a primary. */
   readonly lastSeen?: LastSeen | undefined;
-  /** If the node came back with another history: the node as last seen in the previous one. */
-  readonly seenBefore?: LastSeen | undefined;
   /** It has keys, or had some when an operator accepted its data. */
   readonly hadKeys?: boolean | undefined;
-  /** If the node came back without most of its data: the node as last seen with that data. */
-  readonly emptiedAfter?: LastSeen | undefined;
-  /** Data that its replicas were seen with, but the node itself was not: by history, the latest last. */
-  readonly heldByReplicas?: readonly LastSeen[] | undefined;
-  /** Size of its append-only file at the first look after it came back. */
-  readonly returnedAofBytes?: number | undefined;
-  /** The last restarts after which its append-only file was no smaller than before: the history that ended, and the size. */
-  readonly wholeReturns?:
-    | readonly { readonly replicationId: string; readonly aofBytes: number }[]
-    | undefined;
   /** The highest epoch in whose name its Redis refused an order of ours. */
   readonly newerEpoch?: number | undefined;
   /** Settings that we applied: Redis may show one otherwise than asked, though it took it. */

@@ -23,6 +23,16 @@ export function compare(ledger: Ledger, node: History, reference: History): Rela
   return { kind: bytesBeyond(ledger, reference, node) === 0 ? 'contains' : 'diverged', extraBytes };
 }
 
+type Position = { readonly replicationId?: string | undefined; readonly offset: number };
+
+/** Whether `holder` is at the position, or later in the same history. */
+export const hasReached = (holder: Position, position: Position): boolean =>
+  holder.replicationId === position.replicationId && holder.offset >= position.offset;
+
+/** Whether `holder` is earlier in the same history. */
+export const isShortOf = (holder: Position, position: Position): boolean =>
+  holder.replicationId === position.replicationId && holder.offset < position.offset;
+
 /** The bytes that only the node is known to have. */
 export const extraBytesOf = (relation: Relation): number =>
   'extraBytes' in relation ? relation.extraBytes : 0;
@@ -74,7 +84,7 @@ function firstParent(ledger: Ledger, history: History): Prefix | undefined {
 }
 
 /** By replication ID, the offset up to which the data set has its writes. */
-function everythingIn(ledger: Ledger, history: History): ReadonlyMap<string, number> {
+export function everythingIn(ledger: Ledger, history: History): ReadonlyMap<string, number> {
   const held = new Map<string, number>();
   const open = ancestry(ledger, history);
   for (const { replicationId, offset } of open) {

@@ -1,3 +1,4 @@
+import type { LastSeen } from '../../crd/status.ts';
 /**
  * A position in a replication history: one ID and an offset, and the ID that it continued from up to `previousEndOffset`
  * (exclusive). Offsets compare only within one ID and its ancestors.
@@ -17,7 +18,11 @@ export interface Server extends History {
   readonly keys: number;
   readonly link?: 'up' | 'down' | 'syncing';
   readonly resyncFailed?: boolean;
+  readonly linkDownSeconds?: number;
   readonly hasNoBacklog?: boolean;
+  readonly aofBytes?: number;
+  readonly aofBaseBytes?: number;
+  readonly version?: string;
 }
 
 /** The history of a server, without the rest of its view. */
@@ -31,6 +36,18 @@ export const historyOf = ({
   offset,
   ...(previousReplicationId === undefined ? {} : { previousReplicationId }),
   ...(previousEndOffset === undefined ? {} : { previousEndOffset }),
+});
+
+/** The last position that a history shares with its previous one. */
+export const branchOf = ({ previousReplicationId, previousEndOffset = 0 }: History) => ({
+  replicationId: previousReplicationId,
+  offset: previousEndOffset - 1,
+});
+
+/** The position of a probe without the PINGs since its last write. */
+export const lastWriteOf = ({ replicationId, offset, idleFrom = offset }: LastSeen): History => ({
+  replicationId,
+  offset: idleFrom,
 });
 
 /** A replica keeps its replication ID while it flushes its data for a full resync. */
@@ -48,3 +65,17 @@ export function isMovedByPings(from: number, to: number, withinMs: number): bool
   const grown = to - from;
   return grown <= 0 || (grown % pingBytes === 0 && grown / pingBytes <= Math.ceil(withinMs / 1000) + 1);
 }
+
+/** A clean stop sends this to the replicas: `REPLCONF GETACK *`. */
+const getAckBytes = 37;
+
+/** Whether the PINGs of so many seconds, and the GETACK of a clean stop, add up to exactly this many bytes. */
+export function isOnlyProtocol(bytes: number, seconds: number): boolean {
+  return [bytes, bytes - getAckBytes].some(
+    (rest) => rest >= 0 && rest % pingBytes === 0 && rest / pingBytes <= Math.ceil(seconds + 1),
+  );
+}
+
+/** A replica that has had no link since its start has copied nothing: its data is from its own files. */
+export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean =>
+  role === 'replica' && link === 'down' && linkDownSeconds === undefined;

@@ -19,6 +19,9 @@ function restsOn(later: Action, failed: Action): boolean {
       return later.kind === 'promote' || later.kind === 'repoint'
         ? later.node === failed.node
         : later.kind === 'setGuard' || later.kind === 'handOver';
+    case 'setGuard':
+      // Without its guard, a demoted node would copy an unchecked primary.
+      return later.kind === 'repoint' && later.node === failed.node && later.whileDown === true;
     case 'preserve':
     case 'repoint':
       return 'node' in later && later.node === failed.node && later.kind !== 'stopUnits';

@@ -3,6 +3,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayLoseData } from '../lineage/compare.ts';
+import { holdsLostDeletions } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { Keeping } from './preserve.ts';
 import { isStill, whatKeeps } from './preserve.ts';
@@ -13,8 +14,10 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping 
   if (data === undefined || source.data === undefined) return undefined;
   // A server loses data only by a restart or as a replica, and neither a restart nor a failover keeps an admission.
   const isAdmitted = node.follows === source.name && admittedBy(source).includes(node.name);
-  if (isAdmitted || !mayLoseData(ledgerOf(group), data, source.data)) return undefined;
+  if (isAdmitted) return undefined;
   if (node.content?.state === 'running') return { finding: comparing(node, source) };
+  if (!mayLoseData(ledgerOf(group), data, source.data) && !holdsLostDeletions(group, node, source))
+    return undefined;
   // safeguard: preserve-before-resync
   return whatKeeps(group, node, source.name);
 }

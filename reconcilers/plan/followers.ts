@@ -3,7 +3,9 @@ import type { Effect, EffectOf } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import { closedIds, copyHolding } from '../facts/replication/kept-copies.ts';
+import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayLoseData } from '../lineage/compare.ts';
+import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -89,6 +91,27 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     actions.push(demotion(group, node, { to: primary.name, isGivenUp }));
   }
   return { actions, notFollowing, ...(waits.length === 0 ? {} : { retryInMs: Math.min(...waits) }) };
+}
+
+/**
+ * While no primary serves, nodes have restarted from config files that are older than the resync guard. One would copy the
+ * other within milliseconds of its start. As guarded replicas they keep their data, and serve none.
+ */
+export function restoreGuards({ nodes, status }: GroupFacts, primary: NodeFacts): Effect[] {
+  const wasGuarded = status.conditions?.some(
+    ({ type, status: is }) => type === 'ResyncGuarded' && is !== 'False',
+  );
+  if (wasGuarded !== true || status.transition !== undefined || nodes.some(cannotAdmit)) return [];
+  return nodes.flatMap((node): Effect[] => {
+    const { name, data, follows, memory } = node;
+    if (data === undefined || isGuarded(node)) return [];
+    const guard: Effect = { kind: 'setGuard', node: name, on: true };
+    if (data.role === 'replica') return follows !== undefined && hasOnlyItsDisk(data) ? [guard] : [];
+    const isUnused = data.replicas.length === 0 && memory.run?.hasChanged !== true;
+    if (primary.redis.state !== 'refused' || !isUnused) return [];
+    const terms = { wasPrimary: true, whileDown: true, expectedOffset: data.offset };
+    return [guard, { kind: 'repoint', node: name, to: primary.name, ...terms }];
+  });
 }
 
 /** `isGivenUp`: an operator has given up data that only the node has. It may have more by now: its clients still write. */

@@ -1,4 +1,5 @@
 import { lacksKeys } from '../facts/replication/integrity.ts';
+import { hasReached } from '../lineage/compare.ts';
 import { Reason } from '../reasons.ts';
 
 /**
@@ -175,7 +176,7 @@ const afterPoll: Advance = (state, reply, now) => {
   if (position.role !== 'replica')
     return rollBack(state, refusal(Reason.RoleChanged, 'The new primary is no longer a replica.'));
   // safeguard: caught-up
-  const reached = position.replicationId === target.replicationId && position.offset >= target.offset;
+  const reached = hasReached(position, target);
   // safeguard: rejected-last-write
   const hasRejected = (position.errorReplies ?? 0) > (state.knownErrorReplies ?? 0);
   if ((position.evictedKeys ?? 0) > (state.knownEvictedKeys ?? Number.POSITIVE_INFINITY))

@@ -6,6 +6,7 @@ import { Reason } from '../reasons.ts';
 import { separatePrimaries } from './admission.ts';
 import { allowStop } from './allow-stop.ts';
 import { changePrimary } from './change-primary.ts';
+import { restoreGuards } from './followers.ts';
 import { withoutRescue } from './no-rescue.ts';
 import { guardWhilePaused } from './paused-guard.ts';
 import type { Plan } from './plan.ts';
@@ -40,7 +41,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     ...stopDuplicates(nodes, current ?? spec.primary),
     ...nodes.flatMap((node) => endUnits(node, held, group.now)),
     ...openReplicas(nodes),
-    ...(current === undefined ? separatePrimaries(group) : []),
+    ...(current === undefined ? separatePrimaries(group) : restoreGuards(group, nodeOf(group, current))),
   ];
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
   if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {

@@ -2,6 +2,7 @@ import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import type { Action, Pruning } from '../action.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { oldestListed } from '../facts/replication/kept-copies.ts';
+import { hasReached } from '../lineage/compare.ts';
 
 /** A snapshot may be much smaller than the data is in memory, but hardly ever by more than this. */
 export const mostCompressed = 10;
@@ -25,7 +26,7 @@ export function pruningFor(
   const listed: readonly Snapshot[] =
     disk.copies ?? preserved.filter(({ node, onController }) => node === name && onController !== true);
   const isReplaced = ({ replicationId, offset = 0 }: Snapshot): boolean =>
-    replicationId === view.replicationId && offset <= view.offset;
+    hasReached(view, { replicationId, offset });
   const others = listed.filter((snapshot) => !isReplaced(snapshot));
   let missing = neededBytes(listed, view) - freeDiskBytes - bytesOf(listed.filter(isReplaced));
   const paths: string[] = [];

@@ -11,7 +11,7 @@ import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isCurrentOverride } from '../facts/situation.ts';
 import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
-import { compare, mayLoseData } from '../lineage/compare.ts';
+import { compare, hasReached, mayLoseData } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { handedTo } from '../transition/handed-over.ts';
@@ -19,6 +19,7 @@ import type { Candidacy, Succession } from './candidacy.ts';
 import { appliedEveryWrite, wasNotEmptied } from './complete-data.ts';
 import { heardEnough, isCloseBehind, orGiveUp } from './enough-data.ts';
 import { tooSmallFor } from './memory-limit.ts';
+import { hasLostLeast } from './newer-standby.ts';
 import { howToStart, howToWake } from './remedy.ts';
 import { branchedOff, followsOlderData, holdsLostData, isStale } from './stale-primary.ts';
 
@@ -108,8 +109,7 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   if (!planned || data.role !== 'replica' || data.link !== 'down') return undefined;
   // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.
   if (from.primary?.diskFailing === true) {
-    const { replicationId, offset } = from.primary;
-    if (data.replicationId === replicationId && data.offset >= offset) return undefined;
+    if (hasReached(data, from.primary)) return undefined;
     const advice = say`${node.name} is behind and disconnected: ${from.name} cannot write to its disk, and may refuse replicas (MISCONF). Free space there. If only snapshots fail, you can instead run on ${from.name}: ${redisCommand(group.spec, from, ['CONFIG', 'SET', 'stop-writes-on-bgsave-error', 'no'])}`;
     return { reason: Reason.CandidateLinkDown, ...advice };
   }
@@ -164,7 +164,9 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const lost = isStale(group, from) ? from.primary : undefined;
   const hasLostData =
     lost !== undefined && (mayLoseData(ledgerOf(group), data, lost) || holdsLostData(group, node, from));
-  const rescues = !planned && (hasLostData || (name === from.name && followsOlderData(group, node)));
+  const rescues =
+    !planned &&
+    (hasLostData || hasLostLeast(group, data) || (name === from.name && followsOlderData(group, node)));
   const candidacy = { ...succession, data, accepted, isStale: lost !== undefined, rescues };
   // In a failover writes come first: units that cannot start there are reported, and do not keep the group down.
   return firstFinding(checks, candidacy) ?? (planned ? whyNotRunUnits(group, node) : undefined);

@@ -2,10 +2,14 @@ import type { Status } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { compare } from '../lineage/compare.ts';
+import { compare, isShortOf } from '../lineage/compare.ts';
+import { seemsFurther } from '../lineage/estimate.ts';
+import { hasOnlyItsDisk } from '../lineage/history.ts';
+import { hasLostMostKeys } from '../lineage/restart.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
+import { leadInBytes } from './newer-standby.ts';
 
 /**
  * The best node to take over from a dead `from` (or `from` itself, if it was only demoted). First counts who has the most
@@ -45,8 +49,7 @@ export function chooseSuccessor(
  * long script, Redis says that its link was lost just now.
  */
 function isBehind({ data: one }: NodeFacts, { data: other }: NodeFacts): boolean {
-  if (one === undefined || other === undefined) return false;
-  return one.replicationId === other.replicationId && one.offset < other.offset;
+  return one !== undefined && other !== undefined && isShortOf(one, other);
 }
 
 function withMostData(group: GroupFacts, [first, ...rest]: readonly NodeFacts[]): NodeFacts | undefined {
@@ -61,11 +64,13 @@ function holdsMore(group: GroupFacts, node: NodeFacts, than: NodeFacts): boolean
   if (one === undefined || other === undefined) return one !== undefined;
   const relation = compare(ledgerOf(group), one, other);
   if (relation.kind === 'unknown') {
+    const lead = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(group, one, other) : 0;
+    if (lead !== 0) return lead > 0;
     if (other.keys === 0 || one.keys === 0) return one.keys > 0;
     // A server that still names the recorded history has its acknowledged writes. The other one began a new history.
     return isRecorded(group.status, node.name, one) && !isRecorded(group.status, than.name, other);
   }
-  return relation.kind === 'contains' || (relation.kind === 'diverged' && one.offset > other.offset);
+  return relation.kind === 'contains' || (relation.kind === 'diverged' && seemsFurther(one, other));
 }
 
 function isRecorded(status: Status, name: string, data: ServerView): boolean {
@@ -73,7 +78,7 @@ function isRecorded(status: Status, name: string, data: ServerView): boolean {
   if (own === undefined) return false;
   // The target of the open change came back from its snapshot, which names only the history that it began as the primary.
   const held = open?.to === name ? open.lastSeen : undefined;
-  const wentOn = held !== undefined && data.offset >= held.offset && 2 * data.keys >= (held.keys ?? 0);
+  const wentOn = held !== undefined && !seemsFurther(held, data) && !hasLostMostKeys(held, data);
   return data.replicationId === own || data.previousReplicationId === own || wentOn;
 }
 

@@ -2,6 +2,7 @@ import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { redisCommands } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
+import { hasMoreKeys } from '../lineage/estimate.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Candidacy } from './candidacy.ts';
 import { orGiveUp } from './enough-data.ts';
@@ -24,7 +25,7 @@ export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   const fault = node.integrity?.fault;
   if (fault === undefined || node.name === from.name || (accepted && !planned)) return undefined;
   // An incomplete replica is still better than a primary that came back with even less.
-  if (rescues && data.keys > (from.data?.keys ?? 0)) return undefined;
+  if (rescues && hasMoreKeys(data, from.data)) return undefined;
   const fact =
     fault === 'RejectedWrites'
       ? `${node.name} rejected writes from its primary, so it lacks data. The log of its Redis names the commands; check its modules, version and rename-command.`

@@ -1,4 +1,3 @@
-import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -8,6 +7,9 @@ import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
+import { hasWholeAof, seemsFurther } from '../lineage/estimate.ts';
+import { hasOnlyItsDisk } from '../lineage/history.ts';
+import { hasLostMostKeys } from '../lineage/restart.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
@@ -61,10 +63,10 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
 function holdsWhatItWasPromotedFor(
   { status, progress }: Pick<GroupFacts, 'status' | 'progress'>,
   name: string,
-  { keys, offset }: ServerView,
+  data: ServerView,
 ): boolean {
   const held = progress?.promotedWith;
-  return status.transition?.to === name && held !== undefined && keys > 0 && offset >= held.offset;
+  return status.transition?.to === name && held !== undefined && data.keys > 0 && !seemsFurther(held, data);
 }
 
 /** The old primary's present data; undefined when it came back as a replica with other data than before. */
@@ -77,10 +79,6 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
     : data;
 }
 
-/** A replica that never had a link has copied nothing from another primary. */
-const hasOnlyItsDisk = (data: ServerView): boolean =>
-  data.role === 'replica' && data.link === 'down' && data.linkDownSeconds === undefined;
-
 /** The old primary restarted as a replica. It has the data of its last snapshot, which may be much less than it was seen with. */
 function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
@@ -90,7 +88,7 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
     lastSeen !== undefined && extraBytesOf(compare(ledgerOf(group), lastSeen, data)) > maxLagBytes;
   const isAsBefore =
     dataIfContinuous(group, node) !== undefined ||
-    fileIsWhole(lastSeen, data) ||
+    hasWholeAof(data, lastSeen) ||
     hasJustHandedOver(group, node, data);
   if (!lacks && isAsBefore && !lostWhatItWasHanded(group, node, data)) return undefined;
   const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
@@ -108,33 +106,26 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
 function hasJustHandedOver(
   { status, spec, now }: Pick<GroupFacts, 'status' | 'spec' | 'now'>,
   { name, follows }: NodeFacts,
-  { offset }: ServerView,
+  data: ServerView,
 ): boolean {
   const { transition: open } = status;
   if (open?.from !== name || !isPlanned(open) || follows !== open.to || open.lastSeen === undefined)
     return false;
-  return offset >= open.lastSeen.offset && now - Date.parse(open.startTime) <= toleratedMs(spec);
+  return !seemsFurther(open.lastSeen, data) && now - Date.parse(open.startTime) <= toleratedMs(spec);
 }
 
 /** For how long (ms) the old primary may have accepted writes that the new one did not get. */
 const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
   (longestUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
 
-/**
- * An append-only file names no history, but it does not shrink by a crash: its size shows that nothing is missing. The record
- * may be from a time when there was no data yet, so an empty server proves nothing.
- */
-const fileIsWhole = (lastSeen: LastSeen | undefined, { aofBytes, keys }: ServerView): boolean =>
-  lastSeen?.aofBytes !== undefined && aofBytes !== undefined && aofBytes >= lastSeen.aofBytes && keys > 0;
-
 /** The node died right after a handover, before anybody saw it as the primary, and came back without most of its data. */
 function lostWhatItWasHanded(
   group: Pick<GroupFacts, 'status' | 'progress'>,
   { name, lastSeen }: NodeFacts,
-  { keys }: ServerView,
+  data: ServerView,
 ): boolean {
   const handed = latestSight(group, name, lastSeen);
-  return handed !== undefined && handed !== lastSeen && 2 * keys < (handed.keys ?? 0);
+  return handed !== undefined && handed !== lastSeen && hasLostMostKeys(handed, data);
 }
 
 /** Adds the operator's choices to the finding. While the primary is alive there are none: its replica will catch up. */

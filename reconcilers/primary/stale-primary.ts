@@ -3,9 +3,9 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
-import { compare, mayLoseData } from '../lineage/compare.ts';
-import { type History, mayBeFlushed } from '../lineage/history.ts';
-import { seemsNewer } from './newer-standby.ts';
+import { compare, hasReached, mayLoseData } from '../lineage/compare.ts';
+import { branchOf, type History, mayBeFlushed } from '../lineage/history.ts';
+import { leadInBytes, seemsNewer } from './newer-standby.ts';
 
 /** The server was a replica of the recorded primary `name` and is a primary now: its history continues the recorded one. */
 export function branchedOff(status: Status, view: ServerView, name: string): boolean {
@@ -47,13 +47,13 @@ export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   if (source?.primary === undefined || replica.linkDownSeconds !== undefined) return false;
   const continues = branchedOff(group.status, source.primary, name) || admittedBy(source).includes(name);
   if (continues && (isGuarded(node) || cannotAdmit(source))) return false;
-  return mayLoseData(ledgerOf(group), replica, source.primary);
+  const lead = leadInBytes(group, replica, source.primary);
+  return lead > 0 || (lead === 0 && mayLoseData(ledgerOf(group), replica, source.primary));
 }
 
 /** The primary continues the history that this process promoted it with: it has lost nothing since. */
 function goesOnAs(held: History | undefined, primary: PrimaryView): boolean {
-  const { previousReplicationId, previousEndOffset: end } = primary;
-  return held !== undefined && held.replicationId === previousReplicationId && (end ?? 0) > held.offset;
+  return held !== undefined && hasReached(branchOf(primary), held);
 }
 
 /** After a failover, another node may have more of the old history than the new primary. That is no loss by a restart. */
@@ -68,8 +68,7 @@ function isLeftBehind(
   // The old one came back just before, and the new one took up that life of it: what came before is in there.
   const returned = nodes.find(({ name }) => name === open.from)?.data;
   if (returned === undefined || returned.replicationId !== primary.previousReplicationId) return false;
-  const { previousReplicationId, previousEndOffset: end } = returned;
-  return previousReplicationId === old && end !== undefined && view.offset < end;
+  return hasReached(branchOf(returned), view);
 }
 
 /** Whether the standby has data that the primary `node` had before its restart. History decides; an estimate, where it cannot. */
@@ -89,6 +88,12 @@ export function holdsLostData(group: GroupFacts, standby: NodeFacts, node: NodeF
   const { maxLagBytes } = group.spec.failover;
   return mayLoseData(ledger, view, primary) && !isLeftBehindBy(own, view, { primary, maxLagBytes });
 }
+
+/** An empty standby has no key to lose, but it may be the only node that has the deletions. */
+export const holdsLostDeletions = (group: GroupFacts, standby: NodeFacts, node: NodeFacts): boolean =>
+  standby.data?.keys === 0 &&
+  node.name === group.status.currentPrimary &&
+  holdsLostData(group, standby, node);
 
 /**
  * Whether the server left the recorded history too early to take over. The primary never had the writes that this server

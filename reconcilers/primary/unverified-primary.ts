@@ -3,13 +3,15 @@ import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
-import { isMostGone, sightOnRecord } from '../facts/last-seen.ts';
+import { endedHistories, sightOnRecord } from '../facts/last-seen.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { isCurrentOverride } from '../facts/situation.ts';
-import { compare, extraBytesOf } from '../lineage/compare.ts';
+import { compare } from '../lineage/compare.ts';
+import { missingBytes } from '../lineage/estimate.ts';
 import type { Advice } from '../reasons.ts';
+import { leadInBytes } from './newer-standby.ts';
 import { isStale } from './stale-primary.ts';
 
 /** How long (ms) the choice of primary waits for a comparison. After that an estimate chooses, and the comparison goes on. */
@@ -32,7 +34,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
     return { message: `The controller compares its keys with those of ${compared.name}.` };
-  const away = others.find((other) => isAwaited(group, other));
+  const away = others.find((other) => isAwaited(group, other, primary));
   // A replica that has the data takes over, whoever else is away.
   if (away === undefined || isStale(group, node)) return undefined;
   // Once clients write, waiting only puts more of their writes at risk.
@@ -42,23 +44,27 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   return say`No program starts for up to ${String(seconds)} s while ${away.name}, which was in sync, does not answer. To continue with the data of ${name} now, run: ${acceptDataOf(group, name)}`;
 }
 
-const isAwaited = (group: GroupFacts, node: NodeFacts): boolean =>
-  node.data === undefined &&
-  node.recorded?.inSync === true &&
-  node.off === undefined &&
-  !isDrained(group, node);
+function isAwaited(group: GroupFacts, node: NodeFacts, primary: PrimaryView): boolean {
+  const { data, off, recorded, memory } = node;
+  if (data !== undefined || off !== undefined || recorded?.inSync === undefined || isDrained(group, node))
+    return false;
+  if (recorded.inSync) return true;
+  // It may have stopped a moment before its primary, as when a whole site shuts down.
+  const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};
+  return leadInBytes(group, memory.run?.position ?? { replicationId, offset }, primary) > 0;
+}
 
-/** The record may be hours old, so only a probe by this process can show that nothing is missing. */
+/** The record may be hours old, so only a controller that saw the history end can show that nothing is missing. */
 function lossAtRestart(
   group: GroupFacts,
-  { name, memory: { seenBefore } }: NodeFacts,
+  { name }: NodeFacts,
   primary: PrimaryView,
 ): keyof typeof standbyWaitSeconds {
-  const seen = seenBefore ?? sightOnRecord(group.status, name);
+  const [last] = endedHistories(group, name);
+  const seen = last ?? sightOnRecord(group.status, name);
   if (seen === undefined) return 'possible';
-  const relation = compare(ledgerOf(group), seen, primary);
-  if (extraBytesOf(relation) > 0) return 'evident';
-  if (relation.kind === 'behind') return seenBefore === undefined ? 'possible' : 'none';
-  const isEmptied = isMostGone(seen, primary) || (primary.keys === 0 && seenBefore === undefined);
-  return isEmptied ? 'evident' : 'possible';
+  const ledger = ledgerOf(group);
+  if (compare(ledger, seen, primary).kind === 'behind') return last === undefined ? 'possible' : 'none';
+  const isEmptied = primary.keys === 0 && last === undefined;
+  return isEmptied || (missingBytes(ledger, seen, primary) ?? 0) > 0 ? 'evident' : 'possible';
 }

@@ -1,5 +1,8 @@
 import type { Condition, LastSeen, Status } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
+import type { Memory } from '../facts/memory.ts';
+import { isShortOf } from '../lineage/compare.ts';
+import { lastWriteOf } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
 /**
@@ -20,6 +23,19 @@ export function primarySight(
   const known = before?.replicationId === seen.replicationId ? before.syncedOffset : undefined;
   const syncedOffset = isSynced ? seen.offset : known;
   return { primaryLastSeen: { ...seen, ...(syncedOffset === undefined ? {} : { syncedOffset }) } };
+}
+
+/** The status that a controller leaves on exit: with the primary's last position, if there have been writes since it was recorded. */
+export function statusAtExit(status: Status, memory: Memory): Status | undefined {
+  const { currentPrimary = '', primaryLastSeen: known } = status;
+  const seen = memory.nodes[currentPrimary]?.lastSeen;
+  if (seen === undefined || seen.replicationId !== known?.replicationId) return undefined;
+  const hasWrites = isShortOf(known, lastWriteOf(seen));
+  const hasGoneIdle = seen.idleFrom !== undefined && known.idleFrom === undefined && seen.keys !== 0;
+  if (!hasWrites && !hasGoneIdle && seen.keys === known.keys) return undefined;
+  const isSynced = Object.values(memory.nodes).some(({ inSyncSince }) => inSyncSince !== undefined);
+  const syncedOffset = isSynced ? seen.offset : known.syncedOffset;
+  return { ...status, primaryLastSeen: { ...seen, ...(syncedOffset === undefined ? {} : { syncedOffset }) } };
 }
 
 const shortestMs = 1_000;

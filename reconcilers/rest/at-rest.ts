@@ -1,5 +1,4 @@
 import type { Status } from '../../crd/status.ts';
-import type { NodeMemory } from '../facts/memory.ts';
 import type { NodeObservation } from '../facts/observation.ts';
 import { isInSync } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
@@ -8,7 +7,7 @@ import type { Decision } from '../reconcile.ts';
 /** Whether a full pass found the group healthy and converged, with no request, no recorded work and nothing to wait for. */
 export function isAtRest(situation: Situation, decision: Decision): boolean {
   const { spec, overrides, problem } = situation;
-  const { verdict, actions, status, memory, lookAgainInMs } = decision;
+  const { verdict, actions, status, lookAgainInMs } = decision;
   return (
     actions.length === 0 &&
     lookAgainInMs === undefined &&
@@ -19,7 +18,6 @@ export function isAtRest(situation: Situation, decision: Decision): boolean {
     spec.units.every(({ heartbeat }) => heartbeat === undefined) &&
     isHealthy(status) &&
     !hasOpenWork(status) &&
-    !Object.values(memory.nodes).some(mayHaveLostData) &&
     hasMargins(situation)
   );
 }
@@ -33,10 +31,6 @@ function hasOpenWork(status: Status): boolean {
   const open = [transition, failedAttempt, passwordRotation, drills?.open, rollouts?.open, restores?.open];
   return open.some((work) => work !== undefined) || (notices?.outbox ?? []).length > 0;
 }
-
-/** After a restart of the primary, decisions compare offsets and key counts with those from before it. */
-const mayHaveLostData = ({ seenBefore, emptiedAfter, heldByReplicas }: NodeMemory): boolean =>
-  seenBefore !== undefined || emptiedAfter !== undefined || heldByReplicas !== undefined;
 
 /** Whether every value that may differ between two probes at rest is on the healthy side of its limit. */
 export function hasMargins({ spec, status, observation: { nodes } }: Situation): boolean {

@@ -1,9 +1,10 @@
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { derive } from '../facts/derive.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isSame } from '../facts/is-same.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
+import { isShortOf } from '../lineage/compare.ts';
 import { noteLook } from '../note-look.ts';
 import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
@@ -56,8 +57,7 @@ function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   if (!hasSameInputs(rest.situation, situation)) return undefined;
   const facts = derive(situation);
   const memory = noteLook(facts);
-  if (facts.nodes.some(({ name, data }) => (data?.offset ?? 0) < lastOffset(situation, name)))
-    return undefined;
+  if (facts.nodes.some(hasGoneBack)) return undefined;
   if (!hasSameMemory(decision.memory, memory)) return undefined;
   const sight = primarySight({ status: facts.status, nodes: facts.nodes, memory }, decision.verdict.current);
   return {
@@ -67,8 +67,8 @@ function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   };
 }
 
-const lastOffset = ({ memory }: Situation, node: string): number =>
-  memory.nodes[node]?.previousView?.offset ?? 0;
+const hasGoneBack = ({ data, memory: { previousView } }: NodeFacts): boolean =>
+  data !== undefined && previousView !== undefined && isShortOf(data, previousView);
 
 function figures({ nodes = [], currentPrimary }: Status, facts: GroupFacts): NodeStatus[] {
   const primary = facts.nodes.find(({ name }) => name === currentPrimary)?.primary;

@@ -1,10 +1,8 @@
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
-import { nodeOf, withMemory, withStatus } from '../facts/derive.ts';
+import { nodeOf, withStatus } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import type { Memory } from '../facts/memory.ts';
-import { withNodeMemory } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { withRecord } from '../transition/history.ts';
@@ -27,7 +25,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): GroupFacts {
   const status = { ...group.status, restores: { last, ...(undo === undefined ? {} : { undo }) } };
   if (restore.step !== 'Replicate') return withStatus(group, status);
   const changed = loaded === undefined ? {} : newPrimary(group, restore, loaded.node);
-  return withMemory(withStatus(group, { ...status, ...changed }), withoutReplacedData(group, restore));
+  return withStatus(group, { ...status, ...changed });
 }
 
 function newPrimary(group: GroupFacts, { original, startTime }: Restore, to: string): Status {
@@ -50,10 +48,4 @@ function newPrimary(group: GroupFacts, { original, startTime }: Restore, to: str
     demoting: [...new Set([...(status.demoting ?? []), from])],
     ...withRecord(status, record),
   };
-}
-
-/** Data that was replaced on purpose must not be reported as lost later. */
-function withoutReplacedData({ memory }: GroupFacts, { members }: Restore): Memory {
-  const forgotten = { seenBefore: undefined, emptiedAfter: undefined, heldByReplicas: undefined };
-  return members.reduce((known, name) => withNodeMemory(known, name, forgotten), memory);
 }

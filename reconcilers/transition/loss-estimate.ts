@@ -1,9 +1,11 @@
-import type { Transition } from '../../crd/status.ts';
+import type { LastSeen, Transition } from '../../crd/status.ts';
+import type { NodeFacts } from '../facts/group-facts.ts';
 import { shortestMeasureMs } from '../facts/pace.ts';
 import { maxLagSeconds } from '../fencing/isolated-writes.ts';
-import { compare, extraBytesOf } from '../lineage/compare.ts';
-import type { History } from '../lineage/history.ts';
-import { noLedger } from '../lineage/ledger.ts';
+import { compare, extraBytesOf, isShortOf } from '../lineage/compare.ts';
+import { missingBytes } from '../lineage/estimate.ts';
+import { branchOf, type History, isOnlyProtocol } from '../lineage/history.ts';
+import { type Ledger, noLedger } from '../lineage/ledger.ts';
 import { Reason } from '../reasons.ts';
 import { type LostBytes, lostBytes } from './lost-bytes.ts';
 
@@ -13,15 +15,34 @@ import { type LostBytes, lostBytes } from './lost-bytes.ts';
  * measured speed. The estimate is rather too high than too low, unless clients wrote faster at the end: a false alarm is
  * better than a loss that nobody mentions. undefined when the old primary was never seen.
  */
-export function estimateLoss(open: Ended, current: History): LostBytes | undefined {
+export function estimateLoss(ledger: Ledger, open: Ended, current: History): LostBytes | undefined {
   if (open.lastSeen === undefined) return undefined;
-  const lost = lostBytes(open.lastSeen, current);
+  const lost = lostBytes(ledger, open.lastSeen, current);
   // safeguard: exact-loss
   if (lost.exact) return lost;
+  const isHidden = hidesWhatItLacks(ledger, open, current);
+  if (!isHidden && diedIdle(open, current)) return lost;
   const pace = Math.max(open.lastSeen.bytesPerSecond ?? 0, paceSince(open, current));
-  const seconds = Math.max(unseenSeconds(open), hidesWhatItLacks(open, current) ? demotedSeconds : 0);
+  const seconds = Math.max(unseenSeconds(open), isHidden ? demotedSeconds : 0);
   // safeguard: estimated-loss
   return { bytes: lost.bytes + Math.ceil(pace * seconds), exact: false };
+}
+
+/**
+ * Whether the process ended while it was idle: neither the last probe nor its replica saw a write. A dying process still
+ * sends its replica what it has acknowledged, so an earlier write rate says nothing then.
+ */
+function diedIdle({ cause, startTime, lastSeen, unreplicatedSeconds = 0 }: Ended, current: History): boolean {
+  if (lastSeen?.idleFrom === undefined || mayWriteOn(cause) || unreplicatedSeconds > heardSeconds)
+    return false;
+  const seconds = (Date.parse(startTime) - Date.parse(lastSeen.time)) / 1000;
+  return isOnlyProtocol(receivedSince(lastSeen, current), seconds);
+}
+
+/** The bytes of the old primary's stream that the new one got after the last probe of the old one. */
+function receivedSince({ replicationId, offset }: LastSeen, current: History): number {
+  const { previousReplicationId, previousEndOffset = 0 } = current;
+  return previousReplicationId === replicationId ? Math.max(0, previousEndOffset - 1 - offset) : 0;
 }
 
 /** How long (s) a person may have waited too little for the replicas before demoting the primary. */
@@ -31,11 +52,11 @@ const demotedSeconds = 1;
  * Somebody demoted the old primary by hand, and the node that was promoted instead has died since: its history would show what
  * it lacked, and the new primary knows only that one.
  */
-function hidesWhatItLacks({ cause, lastSeen }: Ended, current: History): boolean {
+function hidesWhatItLacks(ledger: Ledger, { cause, lastSeen }: Ended, current: History): boolean {
   return (
     cause === Reason.PrimaryDemoted &&
     lastSeen !== undefined &&
-    compare(noLedger, lastSeen, current).kind === 'unknown'
+    missingBytes(ledger, lastSeen, current) === undefined
   );
 }
 
@@ -74,9 +95,8 @@ export function mayWriteOn(cause: string): boolean {
 
 /** Write speed (bytes/s) between the last sight of the old primary and the change, from the data that the new one still got. */
 function paceSince({ lastSeen, startTime }: Ended, current: History): number {
-  const continues = lastSeen !== undefined && current.previousReplicationId === lastSeen.replicationId;
-  if (!continues || current.previousEndOffset === undefined) return 0;
-  const grown = Math.max(0, current.previousEndOffset - 1 - lastSeen.offset);
+  if (lastSeen === undefined) return 0;
+  const grown = receivedSince(lastSeen, current);
   const elapsedMs = Date.parse(startTime) - Date.parse(lastSeen.time);
   return (grown * 1000) / Math.max(elapsedMs, shortestMeasureMs);
 }
@@ -85,16 +105,21 @@ function paceSince({ lastSeen, startTime }: Ended, current: History): number {
  * Counts the losses again from the data of the old primary, which is back. If its Redis was restarted, the new process may
  * have accepted writes too. Those are lost in addition to the ones of the dead process.
  */
-export function recountLoss(last: Ended, current: History, returned: Returned): Recount | undefined {
+export function recountLoss(
+  ledger: Ledger,
+  last: Ended,
+  current: History,
+  returned: Returned,
+): Recount | undefined {
   if (last.lastSeen === undefined) return undefined;
-  const counted = lostBytes(last.lastSeen, current, returned);
+  const counted = lostBytes(ledger, last.lastSeen, current, returned);
   if (savedAllThatWasHeard(last, current, returned))
     return { ...counted, exact: false, replacesEstimate: true };
   // A Redis that restarts as a replica keeps the id in its snapshot, as if it had never died. A primary gets a new id.
   const lost = { ...counted, exact: counted.exact && returned.role === 'primary' };
   if (lost.exact || returned.replicationId === last.lastSeen.replicationId) return lost;
   const since = ownBytes(returned, current);
-  const before = estimateLoss(last, current)?.bytes ?? 0;
+  const before = estimateLoss(ledger, last, current)?.bytes ?? 0;
   return { bytes: Math.max(lost.bytes, before + since), exact: false };
 }
 
@@ -116,16 +141,29 @@ function savedAllThatWasHeard(last: Ended, current: History, returned: Returned)
   const isSame =
     id === last.lastSeen?.replicationId && id === current.previousReplicationId && id !== replicationId;
   const wasHeard = last.unreplicatedSeconds !== undefined && last.unreplicatedSeconds <= heardSeconds;
-  const hadMore = (last.lastSeen?.offset ?? 0) >= (end ?? 0);
+  const hadMore = last.lastSeen !== undefined && isShortOf(branchOf(returned), last.lastSeen);
   return isSame && end === current.previousEndOffset && wasHeard && !hadMore;
 }
 
 /** Bytes that the returned process accepted since it left the new primary's history or, if unrelated, since its start. */
-export function ownBytes(returned: History, current: History): number {
+export function ownBytes(returned: Returned, current: History): number {
   const own = compare(noLedger, returned, current);
   return own.kind === 'unknown'
-    ? returned.offset - ((returned.previousEndOffset ?? 1) - 1)
+    ? (returned.writtenBytes ?? returned.offset - ((returned.previousEndOffset ?? 1) - 1))
     : extraBytesOf(own);
 }
 
-type Returned = History & { readonly role: 'primary' | 'replica'; readonly aofBytes?: number | undefined };
+type Returned = History & {
+  readonly role: 'primary' | 'replica';
+  readonly aofBytes?: number | undefined;
+  /** What clients have written to it since its start, where its history does not show that. */
+  readonly writtenBytes?: number | undefined;
+};
+
+export function returnedOf({ data, memory: { run } }: NodeFacts): Returned | undefined {
+  if (data === undefined) return undefined;
+  const isUnwritten = data.role === 'replica' && (data.aofBytes !== undefined || data.keys === 0);
+  if (isUnwritten) return { ...data, writtenBytes: 0 };
+  if (run?.startOffset === undefined || run.written === undefined) return data;
+  return { ...data, writtenBytes: Math.max(0, run.written.offset - run.startOffset) };
+}

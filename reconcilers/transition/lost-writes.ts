@@ -13,9 +13,8 @@ import { noLedger } from '../lineage/ledger.ts';
 import { Reason } from '../reasons.ts';
 import type { Change } from './change.ts';
 import { isPlanned } from './change.ts';
-import { estimateLoss, mayWriteOn, recountLoss } from './loss-estimate.ts';
+import { estimateLoss, mayWriteOn, recountLoss, returnedOf } from './loss-estimate.ts';
 import type { LostBytes } from './lost-bytes.ts';
-import { lostByRestart } from './restart-loss.ts';
 
 /** How long the old primary may have accepted writes that the new one did not get; undefined when that cannot be known. */
 export function unreplicatedSeconds(
@@ -43,12 +42,8 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   const lastSeen = open.lastSeen ?? (isUnknown ? undefined : seenByOthers(group.status, open, current));
   if (lastSeen === undefined) return { ...known, ...leastSeen(open, current) };
   const unreplicated = unreplicatedInAll(group, open);
-  const estimate =
-    lostWithStaleData(group, { ...open, lastSeen }) ??
-    estimateLoss(
-      { ...open, ...unreplicated, lastSeen },
-      baseOf({ ...open, lastSeen }, current, group.progress),
-    );
+  const base = baseOf({ ...open, lastSeen }, current, group.progress);
+  const estimate = estimateLoss(ledgerOf(group), { ...open, ...unreplicated, lastSeen }, base);
   const lost = better({ bytes: open.lostBytes ?? 0, exact: open.lostBytesExact === true }, estimate);
   return { lastSeen, ...unreplicated, lostBytes: lost.bytes, lostBytesExact: lost.exact };
 }
@@ -67,21 +62,6 @@ function lostSinceHandOver(
   const seconds = (now - (progress?.promotedAt ?? Date.parse(startTime))) / 1000;
   const taken = Math.ceil((lastSeen?.bytesPerSecond ?? 0) * seconds);
   return { lostBytes: missing + taken, lostBytesExact: false };
-}
-
-/** The old primary had come back with less data, and the new one copied that right before it was promoted. */
-function lostWithStaleData(group: GroupFacts, { cause, to, lastSeen }: Transition): LostBytes | undefined {
-  const { primary: view, memory } = nodeOf(group, to);
-  if (cause !== Reason.PrimaryRestartedStale || lastSeen === undefined || view === undefined)
-    return undefined;
-  const hasTheData =
-    group.progress?.promotedWith !== undefined || compare(noLedger, lastSeen, view).kind !== 'unknown';
-  return hasTheData
-    ? undefined
-    : {
-        bytes: lostByRestart(group.status, lastSeen, { ledger: ledgerOf(group), view, memory }),
-        exact: false,
-      };
 }
 
 /** An exact count replaces every estimate. Of two estimates, the greater one counts. */
@@ -199,10 +179,10 @@ function isBack(group: GroupFacts, { kind, from, to, lastSeen }: Counted): boole
 
 /** A better count than the present one; undefined when there is none. */
 function recounted(group: GroupFacts, change: Counted): LostBytes | undefined {
-  const returned = change.from === undefined ? undefined : nodeOf(group, change.from).data;
+  const returned = change.from === undefined ? undefined : returnedOf(nodeOf(group, change.from));
   const current = nodeOf(group, change.to).primary;
   if (returned === undefined || current === undefined) return undefined;
-  const lost = recountLoss(change, baseOf(change, current, group.progress), returned);
+  const lost = recountLoss(ledgerOf(group), change, baseOf(change, current, group.progress), returned);
   if (lost === undefined) return undefined;
   const { bytes, exact, replacesEstimate = exact } = lost;
   const { lostBytes: before = 0, lostBytesExact } = change;

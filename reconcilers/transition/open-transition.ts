@@ -2,19 +2,20 @@ import type { LastSeen, Transition, TransitionStep } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { highestEpoch } from '../facts/group-facts.ts';
+import { highestEpoch, ledgerOf } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { sightOnRecord } from '../facts/last-seen.ts';
+import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { fastestPace } from '../facts/pace.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
-import { compare, extraBytesOf } from '../lineage/compare.ts';
-import { isMovedByPings } from '../lineage/history.ts';
+import { compare } from '../lineage/compare.ts';
+import { missingBytes } from '../lineage/estimate.ts';
+import { isMovedByPings, isOnlyProtocol } from '../lineage/history.ts';
 import { noLedger } from '../lineage/ledger.ts';
 import type { Change } from './change.ts';
 import { latestSight } from './handed-over.ts';
-import { ownBytes } from './loss-estimate.ts';
+import { ownBytes, returnedOf } from './loss-estimate.ts';
 import { unreplicatedSeconds } from './lost-writes.ts';
 
 /** Whether this very change is on record, begun by this process: then it is not recorded again. */
@@ -43,14 +44,17 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   const earlier = status.transition;
   const open = earlier?.to === change.to && earlier.from === change.from ? earlier : undefined;
   const old = nodeOf(group, change.from);
-  const { lastSeen: last, seenBefore, heldByReplicas = [] } = old.memory;
   // If the primary came back without its data, the loss is counted from its position before the restart.
   const restarted = change.how === 'promote' && old.primary !== undefined;
-  const seen = latestSight(group, change.from, restarted ? seenBefore : last);
+  const seen = latestSight(
+    group,
+    change.from,
+    restarted ? endedHistories(group, old.name)[0] : old.memory.lastSeen,
+  );
   // A controller that started later has seen only the restarted primary, not the data that was lost. So the record counts.
   // Where that does not tell either, its replicas show what it had.
   const before = earlier?.from === change.from ? earlier.lastSeen : undefined;
-  const lastSeen = seen ?? before ?? (restarted ? heldByReplicas.at(-1) : undefined);
+  const lastSeen = seen ?? before ?? (restarted ? sightAfterAbsence(group, old.name) : undefined);
   const unreplicated = open?.unreplicatedSeconds ?? unreplicatedSeconds(group, change);
   return {
     kind: change.kind,
@@ -69,6 +73,16 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   };
 }
 
+/** What the replicas of a restarted primary show of it. If they have had no write since the recorded probe, that is the better one. */
+function sightAfterAbsence(group: GroupFacts, name: string): LastSeen | undefined {
+  const [held] = heldByReplicas(group, name);
+  const recorded = sightOnRecord(group.status, name);
+  if (held === undefined || recorded?.idleFrom === undefined) return held;
+  if (held.replicationId !== recorded.replicationId) return recorded;
+  const seconds = (group.now - Date.parse(recorded.time)) / 1000;
+  return isOnlyProtocol(Math.max(0, held.offset - recorded.offset), seconds) ? recorded : held;
+}
+
 /**
  * A loss that shows before the change begins. An operator accepted data that is not a copy of the old primary's: everything
  * that the old one had is lost. Or this process never saw the old primary, and the record shows data that the new one lacks.
@@ -79,25 +93,28 @@ function knownLoss(
   lastSeen: LastSeen | undefined,
 ): Pick<Transition, 'lostBytes' | 'lostBytesExact'> {
   const { data } = nodeOf(group, to);
-  const seen = lastSeen ?? sightOnRecord(group.status, from);
+  const recorded = sightOnRecord(group.status, from);
+  const seen = lastSeen ?? recorded;
   if (kind !== 'Failover' || seen === undefined || data === undefined) return {};
   const since = takenSinceRestart(nodeOf(group, from), seen, data);
   if (since > 0) return { lostBytes: since, lostBytesExact: false };
-  const relation = compare(noLedger, seen, data);
-  if (extraBytesOf(relation) > 0 && lastSeen === undefined)
-    return { lostBytes: extraBytesOf(relation), lostBytesExact: false };
+  const missing = recorded === undefined ? 0 : (missingBytes(ledgerOf(group), recorded, data) ?? 0);
+  if (missing > 0 && lastSeen?.replicationId !== recorded?.replicationId)
+    return { lostBytes: missing, lostBytesExact: false };
   const answer = group.overrides.acceptDataOf;
   const isGivenUp = answer?.node === to && isCurrentOverride(group.status, answer.epoch);
-  return isGivenUp && relation.kind === 'unknown' ? { lostBytes: seen.offset, lostBytesExact: false } : {};
+  const isUnrelated = compare(noLedger, seen, data).kind === 'unknown';
+  return isGivenUp && isUnrelated ? { lostBytes: seen.offset, lostBytesExact: false } : {};
 }
 
 /**
  * What the old primary took after it came back with less data. It may die again before it is demoted and copied, and then
  * nobody can count these bytes any more.
  */
-function takenSinceRestart({ primary }: NodeFacts, seen: LastSeen, successor: ServerView): number {
-  if (primary === undefined || primary.replicationId === seen.replicationId) return 0;
-  const own = ownBytes(primary, successor);
+function takenSinceRestart(node: NodeFacts, seen: LastSeen, successor: ServerView): number {
+  const returned = returnedOf(node);
+  if (returned?.role !== 'primary' || returned.replicationId === seen.replicationId) return 0;
+  const own = ownBytes(returned, successor);
   return isMovedByPings(0, own, longestUnseenMs) ? 0 : own;
 }
 

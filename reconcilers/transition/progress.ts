@@ -4,6 +4,7 @@ import type { Effect, Outcome } from '../action.ts';
 import type { Memory, Progress } from '../facts/memory.ts';
 import { nodeMemory } from '../facts/memory.ts';
 import { compare } from '../lineage/compare.ts';
+import { seemsFurther } from '../lineage/estimate.ts';
 import type { History } from '../lineage/history.ts';
 import { noLedger } from '../lineage/ledger.ts';
 
@@ -94,7 +95,7 @@ const havePrograms = ({ units }: { readonly units: readonly string[] }): boolean
 function promotedWith(first: History | undefined, held: History | undefined): Pick<Progress, 'promotedWith'> {
   const isNextLife =
     first !== undefined && held !== undefined && compare(noLedger, held, first).kind === 'unknown';
-  const hasLess = isNextLife && held.offset > 0 && held.offset < first.offset;
+  const hasLess = isNextLife && held.offset > 0 && seemsFurther(first, held);
   if (isNextLife) return { promotedWith: hasLess ? { ...first, offset: held.offset } : first };
   const kept = held ?? first;
   return kept === undefined ? {} : { promotedWith: kept };

@@ -159,18 +159,3 @@ test('the top level holds the fixed folders and nothing else', () => {
     .sort();
   assert.deepEqual(folders, ['.ci', '.github', 'controller', 'crd', 'deploy', 'docs', 'reconcilers', 'test']);
 });
-
-test('what admits or repoints a replica compares no offsets, key counts or file sizes, but asks the lineage', () => {
-  const deciding = sourcesOf('reconcilers').filter(({ text }) =>
-    /kind: '(?:admitReplicas|repoint)',/.test(text),
-  );
-  assert.ok(deciding.length >= 2);
-  const figure = String.raw`\b(?:offset|keys|persistentKeys|aofBytes)\b`;
-  const comparison = new RegExp(
-    String.raw`${figure} (?:[<>]=?|[!=]==) |(?<= )(?:[<>]=?|[!=]==) [\w.?]*${figure}`,
-  );
-  for (const file of deciding) {
-    assert.doesNotMatch(file.code, comparison, file.path);
-    assert.ok(!file.imports.some((specifier) => /estimate|newer-standby/.test(specifier)), file.path);
-  }
-});

@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { NodeStatus, Status, Transition } from '../../crd/status.ts';
+import type { LastSeen, NodeStatus, Status, Transition } from '../../crd/status.ts';
 import { derive } from '../../reconcilers/facts/derive.ts';
 import type { GroupFacts } from '../../reconcilers/facts/group-facts.ts';
 import { isoTime } from '../../reconcilers/facts/iso-time.ts';
@@ -14,6 +14,8 @@ import type {
 } from '../../reconcilers/facts/observation.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
 import type { ContentResult } from '../../reconcilers/lineage/content.ts';
+import type { Ledger } from '../../reconcilers/lineage/ledger.ts';
+import { ledgerAfter } from '../../reconcilers/lineage/update-ledger.ts';
 import { plainUnit } from '../support/world/plain-unit.ts';
 import { serverView } from '../support/world/server-view.ts';
 import { simSpec, units } from '../support/world/sim-group.ts';
@@ -68,6 +70,8 @@ export interface NodeTerms {
   /** What its comparison with ct100 has found. */
   readonly content?: ContentResult;
   readonly memory?: NodeMemory;
+  /** The last probe of its previous process, which was a primary. The ledger has noted the restart. */
+  readonly restartedFrom?: LastSeen;
   readonly recorded?: Partial<NodeStatus>;
 }
 
@@ -107,8 +111,19 @@ export interface GroupTerms {
   readonly failover?: Partial<FailoverGroupSpec['failover']>;
   readonly status?: Status;
   readonly overrides?: Overrides;
+  readonly ledger?: Ledger;
   /** How far the open change has come in this process. */
   readonly progress?: Partial<Progress>;
+}
+
+function withRestart(
+  ledger: Ledger,
+  [name, { redis, restartedFrom: lastSeen }]: [string, NodeTerms],
+): Ledger {
+  if (lastSeen === undefined || redis?.state !== 'answers') return ledger;
+  const { keys = redis.keys, aofBytes, replicationId, offset } = lastSeen;
+  const run = { runId: 'previous run', since: 0, keys, aofBytes, position: { replicationId, offset } };
+  return ledgerAfter(ledger, [{ name, data: redis, run, lastSeen }], []);
 }
 
 /** The facts of a healthy group, ct100 its primary in epoch 3, but for what `terms` say. */
@@ -133,6 +148,7 @@ export function groupOf(terms: GroupTerms = {}): GroupFacts {
     ...status,
   };
   const begun = { epoch: known.transition?.epoch ?? 0, decidedAt: now, handedOver: false };
+  const ledger = Object.entries(nodes).reduce(withRestart, terms.ledger ?? []);
   return derive({
     spec: { ...spec, ...terms.spec, failover: { ...spec.failover, ...terms.failover } },
     generation: 1,
@@ -153,6 +169,7 @@ export function groupOf(terms: GroupTerms = {}): GroupFacts {
     memory: {
       nodes: Object.fromEntries(names.map((name) => [name, nodes[name]?.memory ?? {}])),
       poweredOff: [],
+      ...(ledger.length === 0 ? {} : { ledger }),
       ...(progress === undefined ? {} : { progress: { ...begun, persisted: [], unknowns: 0, ...progress } }),
     },
     now,

@@ -1592,6 +1592,9 @@ spec:
                           - aofBytes
                           - aofBaseBytes
                         properties:
+                          node:
+                            description: Name of the replica
+                            type: string
                           runId:
                             description: run_id of the replica
                             type: string
@@ -1628,6 +1631,11 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
+                    idleFrom:
+                      description: "If it was idle: the offset at which its writes had ended"
+                      type: integer
+                      format: int64
+                      minimum: 0
                     bytesPerSecond:
                       description: Peak growth of its replication stream in the preceding minute
                       type: number
@@ -1642,7 +1650,7 @@ spec:
                   description: Where the latest replication IDs came from, newest first. Redis itself remembers only two
                   type: array
                   items:
-                    description: A replication ID and its origin
+                    description: A replication ID, its origin and its end
                     type: object
                     required:
                       - replicationId
@@ -1652,7 +1660,7 @@ spec:
                         description: The replication ID
                         type: string
                       node:
-                        description: The node on which it was first seen
+                        description: The node that was its primary or, if none was seen, that had it
                         type: string
                       parent:
                         description: Where it branched off by a promotion or a restart. Its offsets continue from there
@@ -1693,6 +1701,167 @@ spec:
                               type: integer
                               format: int64
                               minimum: 0
+                      restart:
+                        description: The restart that began this ID, if Redis does not name the previous one. It proves nothing
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                          - lostBytes
+                        properties:
+                          replicationId:
+                            description: The replication ID that the node had before
+                            type: string
+                          offset:
+                            description: Its offset at the last probe
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          lostBytes:
+                            description: An estimate of how much of that data it lacked when it was back
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF when it was back
+                            type: integer
+                            format: int64
+                            minimum: 0
+                      endedBy:
+                        description: How its primary stopped extending it
+                        type: string
+                        enum:
+                          - Restart
+                          - Demotion
+                      last:
+                        description: The last probe of its primary, once it has ended
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                          - time
+                        properties:
+                          replicationId:
+                            description: Its replication ID
+                            type: string
+                          offset:
+                            description: Its replication offset
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF, if it has one
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          replicaFiles:
+                            description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                            type: array
+                            items:
+                              description: The append-only file of a replica
+                              type: object
+                              required:
+                                - runId
+                                - offset
+                                - aofBytes
+                                - aofBaseBytes
+                              properties:
+                                node:
+                                  description: Name of the replica
+                                  type: string
+                                runId:
+                                  description: run_id of the replica
+                                  type: string
+                                offset:
+                                  description: Its replication offset
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBytes:
+                                  description: Size of its AOF, if it has one
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBaseBytes:
+                                  description: Size of that file after its last rewrite
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                          previousReplicationId:
+                            description: Its previous replication ID
+                            type: string
+                          previousEndOffset:
+                            description: First offset that does not belong to the previous replication ID
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          keys:
+                            description: How many keys it held
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          syncedOffset:
+                            description: Its replication offset when a replica was last in sync
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          idleFrom:
+                            description: "If it was idle: the offset at which its writes had ended"
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          bytesPerSecond:
+                            description: Peak growth of its replication stream in the preceding minute
+                            type: number
+                            minimum: 0
+                          refusesAlone:
+                            description: It refuses writes without a replica that acknowledges
+                            type: boolean
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                      lastOnReplica:
+                        description: The last probe of a replica that had it when its primary did not
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                          - time
+                        properties:
+                          replicationId:
+                            description: Its replication ID
+                            type: string
+                          offset:
+                            description: Its replication offset
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          previousReplicationId:
+                            description: Its previous replication ID
+                            type: string
+                          previousEndOffset:
+                            description: First offset that does not belong to the previous replication ID
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          keys:
+                            description: How many keys it held
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF, if it has one
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          idleFrom:
+                            description: "If it was idle: the offset at which its writes had ended"
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
                 lastRequestedPrimary:
                   description: The last value of spec.primary that was carried out, or overruled by a failover. A different value in spec.primary asks for a switchover
                   type: string
@@ -1789,6 +1958,9 @@ spec:
                               - aofBytes
                               - aofBaseBytes
                             properties:
+                              node:
+                                description: Name of the replica
+                                type: string
                               runId:
                                 description: run_id of the replica
                                 type: string
@@ -1822,6 +1994,11 @@ spec:
                           minimum: 0
                         syncedOffset:
                           description: Its replication offset when a replica was last in sync
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        idleFrom:
+                          description: "If it was idle: the offset at which its writes had ended"
                           type: integer
                           format: int64
                           minimum: 0
@@ -3263,6 +3440,9 @@ spec:
                               - aofBytes
                               - aofBaseBytes
                             properties:
+                              node:
+                                description: Name of the replica
+                                type: string
                               runId:
                                 description: run_id of the replica
                                 type: string
@@ -3296,6 +3476,11 @@ spec:
                           minimum: 0
                         syncedOffset:
                           description: Its replication offset when a replica was last in sync
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        idleFrom:
+                          description: "If it was idle: the offset at which its writes had ended"
                           type: integer
                           format: int64
                           minimum: 0
@@ -3433,6 +3618,9 @@ spec:
                                 - aofBytes
                                 - aofBaseBytes
                               properties:
+                                node:
+                                  description: Name of the replica
+                                  type: string
                                 runId:
                                   description: run_id of the replica
                                   type: string
@@ -3466,6 +3654,11 @@ spec:
                             minimum: 0
                           syncedOffset:
                             description: Its replication offset when a replica was last in sync
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          idleFrom:
+                            description: "If it was idle: the offset at which its writes had ended"
                             type: integer
                             format: int64
                             minimum: 0

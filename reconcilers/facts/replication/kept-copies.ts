@@ -1,4 +1,5 @@
 import type { PreservedSnapshot } from '../../../crd/status.ts';
+import { hasReached } from '../../lineage/compare.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../observation.ts';
@@ -54,7 +55,7 @@ export function isWithin(
 const isReplicaWithin = (
   view: ServerView,
   { replicationId, offset }: { readonly replicationId?: string | undefined; readonly offset: number },
-): boolean => view.role === 'replica' && replicationId === view.replicationId && view.offset <= offset;
+): boolean => view.role === 'replica' && hasReached({ replicationId, offset }, view);
 
 /** So long (ms) after its data was saved a primary may first be seen to refuse writes. */
 const closingMs = 5_000;

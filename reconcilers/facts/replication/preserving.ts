@@ -1,4 +1,5 @@
 import { backoffMs } from '../../backoff.ts';
+import { hasReached } from '../../lineage/compare.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
 import { isClosedToWrites } from '../closed-to-writes.ts';
 import type { HostView, NodeObservation, RedisView } from '../observation.ts';
@@ -89,5 +90,5 @@ function hasCopy(
   { copies = [] }: Extract<HostView, { state: 'answers' }>,
   { replicationId, offset }: Preserving,
 ): boolean {
-  return copies.some((copy) => copy.replicationId === replicationId && copy.offset >= offset);
+  return copies.some((copy) => hasReached(copy, { replicationId, offset }));
 }

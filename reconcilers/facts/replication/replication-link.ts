@@ -1,4 +1,5 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import { isShortOf } from '../../lineage/compare.ts';
 import type { PrimaryView, ReplicaView } from '../observation.ts';
 
 type Policy = FailoverGroupSpec['failover'];
@@ -55,6 +56,6 @@ export function isStalled(
   { link, lastIoSeconds = 0, replicationId, offset }: ReplicaView,
   primary: Pick<PrimaryView, 'replicationId' | 'offset'>,
 ): boolean {
-  const isBehind = replicationId === primary.replicationId && offset < primary.offset;
+  const isBehind = isShortOf({ replicationId, offset }, primary);
   return link === 'up' && lastIoSeconds >= stalledSeconds && isBehind;
 }

@@ -1,5 +1,8 @@
 import type { Fence, LastSeen, Status, TransitionRecord } from '../../../crd/status.ts';
+import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
+import { endedHistories, heldByReplicas } from '../../../reconcilers/facts/last-seen.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
+import { restartsBehind } from '../../../reconcilers/lineage/estimate.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { SimData } from '../../support/world/sim-redis.ts';
 import { bytesPerWrite } from '../../support/world/sim-redis.ts';
@@ -371,7 +374,6 @@ class KeyWriter {
   #nodeMemory(name: string, node: NodeMemory): void {
     this.#witnesses(node);
     this.#trials(node);
-    if (node.returnedAofBytes !== undefined) this.#put('a', node.returnedAofBytes);
     // That it is closed to writes is seen: only what it was called before is not.
     if ((node.closed?.ids.length ?? 0) > 1) this.#put('c');
     this.#put(this.#age(node.redisDownSince, longest.silence), this.#age(node.redisHeardAt, tickMs));
@@ -387,11 +389,16 @@ class KeyWriter {
     // Whether a standby stalled, and whether the file waits for it: for how long yet moves nothing but a setting.
     this.#put(node.quietAt === undefined ? 0 : 1, node.passingSetAt === undefined ? 0 : 1);
     this.#lastSeen(node.lastSeen);
-    this.#lastSeen(node.seenBefore);
-    this.#lastSeen(node.emptiedAfter);
-    this.#put(node.heldByReplicas?.length ?? 0);
+    for (const ended of endedHistories(this.#state, name)) this.#lastSeen(ended);
+    this.#put('H');
+    for (const held of heldByReplicas(this.#state, name)) this.#lastSeen(held);
+    const { data } = this.#state.world.get(name);
+    for (const restart of restartsBehind(ledgerOf(this.#state), {
+      replicationId: data.replicationId,
+      offset: data.offset,
+    }))
+      this.#put('a', this.#id(restart.replicationId), restart.offset, restart.lostBytes);
     if (node.hadKeys === true && this.#state.world.get(name).data.offset === 0) this.#put('E');
-    for (const held of node.heldByReplicas ?? []) this.#lastSeen(held);
     // While it answers, each look tells anew who hears it.
     if (node.redisDownSince !== undefined)
       for (const [other, { until, isOver }] of Object.entries(node.replicaContact ?? {})) {

@@ -54,13 +54,22 @@ const exclusions: readonly (readonly [reason: string, applies: (one: Case) => bo
     (one) => one.stop === 'clean' && has(one, 'first-rewrite'),
   ],
   [
-    'with no controller, no Redis unit and both original config files, no part of Understudy is left to stop a resync from damaged files',
+    'with both original config files and no Redis unit, only a controller that may change roles can stop a resync from damaged files',
     (one) =>
-      one.controller === 'away' &&
+      (one.controller === 'away' || (one.controller === 'paused' && one.restart === 'standby-first')) &&
       one.hosts !== 'redis-unit' &&
       one.config === 'original' &&
       restarted(one).length === 2 &&
       one['standby-files'] !== 'current',
+  ],
+  [
+    'Redis 6.2 shows neither the history of the RDB that a primary loads nor a change in place, so only the other node could tell',
+    (one) =>
+      one.server === 'redis-6.2' &&
+      one.persistence === 'rdb' &&
+      one.data === 'changed' &&
+      restarted(one).length === 2 &&
+      has(one, 'missing'),
   ],
 ];
 

@@ -81,7 +81,9 @@ export async function writeData(stage: RestartStage): Promise<readonly Write[]> 
   for (const role of restarted(stage.case))
     if (persistence === 'rdb' && filesOf(stage.case, role) === 'current')
       await stage.server(role).call('SAVE');
-  // No controller can report the loss of writes that it never saw.
+  // No controller can report the loss of writes that it never saw, nor rule out a loss unless it saw them end.
+  await stage.untilProbed(stage.server('primary'), 3);
+  for (let ticks = 0; ticks < 3; ticks += 1) await tick();
   await stage.untilProbed(stage.server('primary'), 3);
   return [...firstWrites, ...laterWrites[data]];
 }

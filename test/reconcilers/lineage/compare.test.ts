@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { compare, extraBytesOf, mayLoseData, type Relation } from '../../../reconcilers/lineage/compare.ts';
 import type { History, Server } from '../../../reconcilers/lineage/history.ts';
-import { type Ledger, ledgerAfter, noLedger, processAfter } from '../../../reconcilers/lineage/ledger.ts';
+import { type Ledger, noLedger } from '../../../reconcilers/lineage/ledger.ts';
+import { processAfter } from '../../../reconcilers/lineage/run.ts';
+import { ledgerAfter } from '../../../reconcilers/lineage/update-ledger.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
 
 /** The slow, obvious twin: a data set is the list of all its bytes, each with the history that wrote it. */

@@ -13,7 +13,8 @@ const seenBefore = { replicationId: 'id-1', offset: 5_000, keys: 1_000, aofBytes
 /** ct100 is back, since so many seconds, from an append-only file of the size that it had before. */
 const restarted = (change: Partial<PrimaryView> = {}, seconds = 0): NodeTerms => ({
   redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 1_000, aofBytes: 100, guard, ...change }),
-  memory: { seenBefore, run: { runId: 'next', keys: 0, since: now - seconds * 1000 } },
+  restartedFrom: seenBefore,
+  memory: { run: { runId: 'next', keys: 0, since: now - seconds * 1000 } },
 });
 const standby = (content?: ContentResult, change: Partial<ReplicaView> = {}): NodeTerms => ({
   redis: replicaOf('ct100', { link: 'down', keys: 1_000, guard, ...change }),

@@ -19,7 +19,7 @@ const fromSnapshot = (end: number, change: Partial<PrimaryView> = {}) =>
 /** It has restarted from an append-only file, which keeps no replication id. */
 const fromFile = (aofBytes: number) => ({
   redis: primaryView({ replicationId: 'id-2', offset: 0, aofBytes }),
-  memory: { seenBefore: { replicationId: 'id-1', offset: 5_000, aofBytes: 100, time: ago(5) } },
+  restartedFrom: { replicationId: 'id-1', offset: 5_000, aofBytes: 100, time: ago(5) },
 });
 const empty = { redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 0 }) };
 const older = { redis: fromSnapshot(4_000) };

@@ -6,6 +6,7 @@ import type { Memory, Progress } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
 import { estimateLoss, recountLoss } from '../../../reconcilers/transition/loss-estimate.ts';
 import { countedLosses } from '../../../reconcilers/transition/lost-writes.ts';
@@ -43,7 +44,7 @@ const current = {
 };
 
 test('of a primary that died beside its replicas, a second at its pace may be lost', () => {
-  assert.deepEqual(estimateLoss(change('PrimaryProcessDead', 700, 10_000), current), {
+  assert.deepEqual(estimateLoss(noLedger, change('PrimaryProcessDead', 700, 10_000), current), {
     bytes: 1_000,
     exact: false,
   });
@@ -51,44 +52,44 @@ test('of a primary that died beside its replicas, a second at its pace may be lo
 
 test('of a primary that was demoted by hand, what is lost shows in the history of the next one, or is assumed', () => {
   const open = change('PrimaryDemoted', 700, 10_000);
-  assert.equal(estimateLoss(open, current)?.bytes, 0);
+  assert.equal(estimateLoss(noLedger, open, current)?.bytes, 0);
   // Promoted by hand was a third node, which died at once (simulator, seed 710252).
-  assert.equal(estimateLoss(open, { ...current, previousReplicationId: 'third' })?.bytes, 1_000);
+  assert.equal(estimateLoss(noLedger, open, { ...current, previousReplicationId: 'third' })?.bytes, 1_000);
 });
 
 test('what it was seen to have alone comes on top of what it took unseen', () => {
   // Chaos, seed 7: cut off from its replica for 1.8 s, seen 0.75 s before it died.
-  assert.equal(estimateLoss(change('PrimaryProcessDead', 750, 11_050), current)?.bytes, 2_050);
+  assert.equal(estimateLoss(noLedger, change('PrimaryProcessDead', 750, 11_050), current)?.bytes, 2_050);
 });
 
 test('a new primary that restarted with data from before the old one led lacks all that the old one wrote (seed 16)', () => {
   const open = change('PrimaryStopped', 3_000, 12_000);
   const lastSeen = { time: died, ...open.lastSeen, replicationId: 'last', offset: 12_000 };
   const past = { previousReplicationId: 'old', previousEndOffset: 10_001 };
-  const lost = estimateLoss({ ...open, lastSeen: { ...lastSeen, ...past } }, current);
+  const lost = estimateLoss(noLedger, { ...open, lastSeen: { ...lastSeen, ...past } }, current);
   assert.equal(lost?.bytes, 2_000);
 });
 
 test('one that was not seen for long may have taken writes alone as long, until it refuses them', () => {
-  assert.equal(estimateLoss(change('PrimaryProcessDead', 2_500, 10_000), current)?.bytes, 2_500);
-  assert.equal(estimateLoss(change('PrimaryProcessDead', 60_000, 10_000), current)?.bytes, 4_000);
-  assert.equal(estimateLoss(change('PrimaryHung', 500, 10_000), current)?.bytes, 4_000);
+  assert.equal(estimateLoss(noLedger, change('PrimaryProcessDead', 2_500, 10_000), current)?.bytes, 2_500);
+  assert.equal(estimateLoss(noLedger, change('PrimaryProcessDead', 60_000, 10_000), current)?.bytes, 4_000);
+  assert.equal(estimateLoss(noLedger, change('PrimaryHung', 500, 10_000), current)?.bytes, 4_000);
 });
 
 test('one that did not refuse writes, or was not heard of for longer, may have taken them all the while', () => {
   const open = change('PrimaryHung', 60_000, 10_000);
   const { refusesAlone: _not, ...taking } = open.lastSeen ?? assert.fail('never seen');
-  assert.equal(estimateLoss({ ...open, lastSeen: taking }, current)?.bytes, 60_000);
-  assert.equal(estimateLoss({ ...open, unreplicatedSeconds: 3_600 }, current)?.bytes, 3_600_000);
+  assert.equal(estimateLoss(noLedger, { ...open, lastSeen: taking }, current)?.bytes, 60_000);
+  assert.equal(estimateLoss(noLedger, { ...open, unreplicatedSeconds: 3_600 }, current)?.bytes, 3_600_000);
   const stopped = change('PrimaryStopped', 500, 10_000);
-  assert.equal(estimateLoss({ ...stopped, unreplicatedSeconds: 0 }, current)?.bytes, 0);
-  assert.equal(estimateLoss({ ...stopped, unreplicatedSeconds: 20 }, current)?.bytes, 20_000);
+  assert.equal(estimateLoss(noLedger, { ...stopped, unreplicatedSeconds: 0 }, current)?.bytes, 0);
+  assert.equal(estimateLoss(noLedger, { ...stopped, unreplicatedSeconds: 20 }, current)?.bytes, 20_000);
 });
 
 test('a clean stop waits for the replicas, and of a primary never seen nothing is said', () => {
-  assert.equal(estimateLoss(change('PrimaryStopped', 500, 9_000), current)?.bytes, 0);
+  assert.equal(estimateLoss(noLedger, change('PrimaryStopped', 500, 9_000), current)?.bytes, 0);
   const { lastSeen: _never, ...unseen } = change('PrimaryHung', 0, 0);
-  assert.equal(estimateLoss(unseen, current), undefined);
+  assert.equal(estimateLoss(noLedger, unseen, current), undefined);
 });
 
 test('of a primary that had just taken over, the pace of the one before counts', async () => {
@@ -198,14 +199,20 @@ test('what a primary took after it came back comes on top of what it was lost wi
   const last = change('PrimaryRestartedStale', 700, 10_000);
   const role = 'primary' as const;
   const life = { role, replicationId: 'next life', previousReplicationId: 'old', previousEndOffset: 9_501 };
-  assert.deepEqual(recountLoss(last, current, { ...life, offset: 9_900 }), { bytes: 1_400, exact: false });
-  assert.deepEqual(recountLoss(last, current, { ...life, offset: 9_500 }), { bytes: 1_000, exact: false });
+  assert.deepEqual(recountLoss(noLedger, last, current, { ...life, offset: 9_900 }), {
+    bytes: 1_400,
+    exact: false,
+  });
+  assert.deepEqual(recountLoss(noLedger, last, current, { ...life, offset: 9_500 }), {
+    bytes: 1_000,
+    exact: false,
+  });
   // One that came back with nothing began a history of its own: all of that is its own.
   const empty = { role, replicationId: 'fresh', offset: 300 };
-  assert.deepEqual(recountLoss(last, current, empty), { bytes: 1_300, exact: false });
+  assert.deepEqual(recountLoss(noLedger, last, current, empty), { bytes: 1_300, exact: false });
   // The process that was lost, back from a hang, tells all of it itself.
   const same = { role, replicationId: 'old', offset: 10_070 };
-  assert.deepEqual(recountLoss(last, current, same), { bytes: 70, exact: true });
+  assert.deepEqual(recountLoss(noLedger, last, current, same), { bytes: 70, exact: true });
 });
 
 test('a machine that was rebooted in good order has lost nothing, once its Redis shows that it saved all of it', () => {
@@ -217,15 +224,15 @@ test('a machine that was rebooted in good order has lost nothing, once its Redis
     offset: current.previousEndOffset ?? 0,
   };
   for (const role of ['primary', 'replica'] as const)
-    assert.equal(recountLoss(last, current, { ...whole, role })?.replacesEstimate, true, role);
+    assert.equal(recountLoss(noLedger, last, current, { ...whole, role })?.replacesEstimate, true, role);
   const role = 'primary' as const;
   // Its last snapshot is older, or nobody heard it for a while before.
   assert.equal(
-    recountLoss(last, current, { ...whole, role, previousEndOffset: 9_001 })?.replacesEstimate,
+    recountLoss(noLedger, last, current, { ...whole, role, previousEndOffset: 9_001 })?.replacesEstimate,
     undefined,
   );
   const unheard = { ...last, unreplicatedSeconds: 9 };
-  assert.equal(recountLoss(unheard, current, { ...whole, role })?.replacesEstimate, undefined);
+  assert.equal(recountLoss(noLedger, unheard, current, { ...whole, role })?.replacesEstimate, undefined);
 });
 
 test('what a change has cost is told by what the new primary held when it was promoted, though it was restarted since', () => {
@@ -274,7 +281,7 @@ test('an old primary that came back as a replica may be another process, however
   // Its snapshot keeps the replication id, and a replica goes on under it.
   const last = change('PrimaryProcessDead', 0, 10_080);
   const back = { role: 'replica' as const, replicationId: 'old', offset: 9_990 };
-  assert.equal(recountLoss(last, current, back)?.exact, false);
+  assert.equal(recountLoss(noLedger, last, current, back)?.exact, false);
 });
 
 test('what an old primary lost is not counted anew by a promotion of later days, where a backup of the record is put back (seed 10193)', async () => {
@@ -303,4 +310,22 @@ test('what an old primary lost is not counted anew by a promotion of later days,
   group.restart();
   await group.pass();
   assert.deepEqual(group.status.lastTransition, backup.lastTransition);
+});
+
+test('a primary that dies while it is idle has lost nothing, unless its replica got a later write or was cut off', () => {
+  const time = '2026-01-01T00:00:00.000Z';
+  const lastSeen = { replicationId: 'old', offset: 900, idleFrom: 900, bytesPerSecond: 500, time };
+  const lost = (cause: string, received: number) =>
+    estimateLoss(
+      noLedger,
+      { cause, startTime: time, lastSeen, unreplicatedSeconds: 1 },
+      {
+        replicationId: 'new',
+        offset: received,
+        previousReplicationId: 'old',
+        previousEndOffset: received + 1,
+      },
+    )?.bytes;
+  assert.deepEqual([lost('PrimaryProcessDead', 900), lost('PrimaryProcessDead', 914)], [0, 0]);
+  assert.deepEqual([lost('PrimaryProcessDead', 940), lost('PrimaryHostDown', 900)], [500, 2_000]);
 });

@@ -127,7 +127,10 @@ for (const [what, change, bytes, isExact] of counts)
     const { transition } = failover(change);
     assert.ok(transition !== undefined);
     const nodes = { ct100: silentFor(5), ct101: promoted };
-    const found = countedLosses(groupOf({ nodes, status: { epoch: 4, transition } }), transition);
+    const ledger = [
+      { replicationId: 'id-1', node: 'ct100', parent: { replicationId: 'id-0', offset: 5_000 } },
+    ];
+    const found = countedLosses(groupOf({ nodes, ledger, status: { epoch: 4, transition } }), transition);
     assert.deepEqual([found.lostBytes, found.lostBytesExact], [bytes, isExact]);
   });
 

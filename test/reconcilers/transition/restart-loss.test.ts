@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
-import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { nodeOf, withMemory } from '../../../reconcilers/facts/derive.ts';
+import { noteLook } from '../../../reconcilers/note-look.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { lossByRestart, lossFound } from '../../../reconcilers/transition/restart-loss.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
@@ -417,12 +418,15 @@ test('a primary that comes back with less in the middle of a switchover away fro
 test('what a primary came back without is told when it leads again, though it wrote and restarted since (seed 330421)', () => {
   const emptiedAfter = { replicationId: 'id-1', offset: 9_000, keys: 10, aofBytes: 9_500, time: ago(900) };
   const lossOf = (primaryReplicationId: string) => {
+    const emptied = { redis: primaryView({ replicationId: 'id-2', offset: 0, keys: 0, aofBytes: 0 }) };
+    const { ledger = [] } = groupOf({ nodes: { ct100: { ...emptied, restartedFrom: emptiedAfter } } }).memory;
     const group = groupOf({
       status: { primaryReplicationId, primaryLastSeen: emptiedAfter },
+      ledger,
       nodes: {
         ct100: {
           redis: primaryView({ replicationId: 'id-3', keys: 40, aofBytes: 9_900 }),
-          memory: { emptiedAfter },
+          restartedFrom: { replicationId: 'id-2', offset: 9_900, keys: 40, aofBytes: 9_900, time: ago(1) },
         },
       },
     });
@@ -442,7 +446,8 @@ test('a primary that comes back empty while its replica is off has lost what was
         ct101: { redis: { state: 'silent' }, recorded: { inSync: undefined } },
       },
     });
-    return lossByRestart(group, nodeOf(group, 'ct100'))?.lostBytes;
+    const probed = withMemory(group, noteLook(group));
+    return lossByRestart(probed, nodeOf(probed, 'ct100'))?.lostBytes;
   };
   assert.deepEqual([lossOf(200), lossOf()], [200, undefined]);
 });
@@ -531,7 +536,7 @@ test('after a restart from an append-only file, the loss is what the file lacks,
     // It restarted as a replica, and was promoted again.
     const history = { replicationId: 'id-3', offset: 1, previousReplicationId: 'id-2', previousEndOffset: 2 };
     const redis = primaryView({ ...history, keys: 10, aofBytes });
-    const group = groupOf({ nodes: { ct100: { redis, memory: { seenBefore } } } });
+    const group = groupOf({ nodes: { ct100: { redis, restartedFrom: seenBefore } } });
     return lossFound(group, nodeOf(group, 'ct100')).lostBytes;
   };
   assert.deepEqual([lossWith(900), lossWith(600)], [undefined, 300]);

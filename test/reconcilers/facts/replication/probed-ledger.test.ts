@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
-import { heldByReplicas } from '../../../../reconcilers/facts/replication/held-by-replicas.ts';
+import { heldByReplicas } from '../../../../reconcilers/facts/last-seen.ts';
+import { withProbedLedger } from '../../../../reconcilers/facts/replication/probed-ledger.ts';
 import type { GroupTerms } from '../../group-of.ts';
 import { ago, crashed, groupOf, primaryView, replicaOf } from '../../group-of.ts';
 
 const down = { ct100: crashed };
 const behind = { redis: replicaOf('ct100', { offset: 4_000 }) };
-const remembered = (seconds: number) => ({
-  ct100: {
-    memory: { heldByReplicas: [{ replicationId: 'id-1', offset: 7_000, keys: 10, time: ago(seconds) }] },
-  },
+const held = (replicationId: string, seconds: number) => ({
+  replicationId,
+  node: 'ct100',
+  lastOnReplica: { replicationId, offset: 7_000, keys: 10, time: ago(seconds) },
 });
+const heldIn = (terms: GroupTerms) => heldByReplicas(withProbedLedger(groupOf(terms)), 'ct100');
 const recordedAgo = (seconds: number) => ({
   primaryLastSeen: { replicationId: 'id-1', offset: 1, time: ago(seconds) },
 });
@@ -33,34 +34,25 @@ const cases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
   ],
   [
     'more was seen a minute ago, and no later record of ct100 exists',
-    { nodes: remembered(60), status: recordedAgo(90) },
+    { ledger: [held('id-1', 60)], status: recordedAgo(90) },
     7_000,
   ],
   [
     'more was seen a minute ago, and ct100 is on record since',
-    { nodes: remembered(60), status: recordedAgo(30) },
+    { ledger: [held('id-1', 60)], status: recordedAgo(30) },
     undefined,
   ],
 ];
 
 for (const [what, terms, offset] of cases)
   test(`replicas hold ${offset === undefined ? 'nothing more' : `data up to ${offset}`} when ${what}`, () => {
-    const group = groupOf(terms);
-    assert.equal(heldByReplicas(group, nodeOf(group, 'ct100'))?.[0]?.offset, offset);
+    assert.equal(heldIn(terms)[0]?.offset, offset);
   });
 
-test('of a node that restarted again and again out of sight, the last histories that its replicas held are remembered (seed 140160)', () => {
-  const held = (replicationId: string, seconds: number) =>
-    ({ replicationId, offset: 7_000, keys: 10, time: ago(seconds) }) as const;
-  const group = groupOf({
-    status: recordedAgo(90),
-    nodes: {
-      ct100: {
-        ...crashed,
-        memory: { heldByReplicas: [held('id-7', 60), held('id-8', 50), held('id-9', 40)] },
-      },
-    },
-  });
-  const histories = heldByReplicas(group, nodeOf(group, 'ct100'))?.map(({ replicationId }) => replicationId);
-  assert.deepEqual(histories, ['id-8', 'id-9', 'id-1']);
+test('of a node that restarted again and again out of sight, each history that its replicas held is remembered', () => {
+  const ledger = [held('id-9', 40), held('id-8', 50)];
+  const histories = heldIn({ status: recordedAgo(90), nodes: down, ledger }).map(
+    ({ replicationId }) => replicationId,
+  );
+  assert.deepEqual(histories, ['id-1', 'id-9', 'id-8']);
 });

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReplicaView } from '../../../reconcilers/facts/observation.ts';
-import { appendOnlySurplus } from '../../../reconcilers/primary/append-only-estimate.ts';
+import { appendOnlySurplus } from '../../../reconcilers/lineage/append-only-estimate.ts';
 import { serverView } from '../../support/world/server-view.ts';
 
 const appendOnlyFileIsWhole = (...terms: Parameters<typeof appendOnlySurplus>): boolean =>
   (appendOnlySurplus(...terms) ?? -1) >= 0;
+
+const position = { replicationId: 'old', offset: 1_000 };
+const primary = { replicationId: 'new', offset: 0 };
 
 /** `a` was seen with a file of 5,000 bytes at offset 1,000; 2 s later it is back with `returned` bytes, and `b` holds `held`. */
 function whole(
@@ -30,8 +33,11 @@ function whole(
     aofBytes: 5_000,
     time: new Date(0).toISOString(),
   };
-  const primary = { name: 'a', memory: { seenBefore, returnedAofBytes: returned }, data: undefined };
-  return appendOnlyFileIsWhole({ status: {}, now: 2_000 }, primary, replica);
+  const lineage = [
+    { replicationId: 'new', node: 'a', restart: { ...position, lostBytes: 0, aofBytes: returned } },
+    { replicationId: 'old', node: 'a', last: seenBefore },
+  ];
+  return appendOnlyFileIsWhole({ ledger: lineage, now: 2_000 }, primary, replica);
 }
 
 test('a file that has grown by what the replica got holds everything', () => {
@@ -55,10 +61,10 @@ test('a replica that somebody promoted is compared by what it had got until then
   assert.equal(whole(5_400, 90_000, 'own', branched(1_501)), false);
 });
 
-test('a restart that only the former controller could see is linked by the size of the file when the next life began (seed 200186)', () => {
+test('after two restarts the size of the file at the first one counts, unless the second has lost data', () => {
   const time = new Date(0).toISOString();
   const of = { host: 'a', port: 6379 };
-  const wholeWith = (offset: number): boolean => {
+  const wholeWith = (offset: number, lostBytes = 0): boolean => {
     const replica: ReplicaView = {
       ...serverView,
       role: 'replica',
@@ -69,14 +75,19 @@ test('a restart that only the former controller could see is linked by the size 
     };
     // On record with 5,000 bytes at offset 1,000; its next life began with 5,500 and took 300 more.
     const recorded = { replicationId: 'old', offset: 1_000, aofBytes: 5_000, time };
-    const seenBefore = { replicationId: 'next', offset: 300, aofBytes: 5_800, time };
-    const wholeReturns = [{ replicationId: 'next', aofBytes: 5_800 }];
-    const memory = { seenBefore, wholeReturns, returnedAofBytes: 5_800 };
-    const status = { currentPrimary: 'a', primaryLastSeen: recorded };
-    return appendOnlyFileIsWhole({ status, now: 0 }, { name: 'a', memory, data: undefined }, replica);
+    const lineage = [
+      {
+        replicationId: 'new',
+        node: 'a',
+        restart: { replicationId: 'next', offset: 300, lostBytes, aofBytes: 5_800 },
+      },
+      { replicationId: 'next', node: 'a', restart: { ...position, lostBytes: 0, aofBytes: 5_500 } },
+    ];
+    return appendOnlyFileIsWhole({ ledger: lineage, recorded, now: 0 }, primary, replica);
   };
   assert.equal(wholeWith(1_500), true);
   assert.equal(wholeWith(1_600), false);
+  assert.equal(wholeWith(1_500, 400), false);
 });
 
 test('only whole PINGs and one GETACK may be missing from the file', () => {

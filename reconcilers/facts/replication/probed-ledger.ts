@@ -1,0 +1,70 @@
+import type { LastSeen, Status } from '../../../crd/status.ts';
+import { isShortOf, mayLoseData } from '../../lineage/compare.ts';
+import { seemsFurther } from '../../lineage/estimate.ts';
+import { historyOf, lastWriteOf } from '../../lineage/history.ts';
+import type { BeforeRestart } from '../../lineage/restart.ts';
+import { processAfter } from '../../lineage/run.ts';
+import { ledgerAfter } from '../../lineage/update-ledger.ts';
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import { ledgerOf } from '../group-facts.ts';
+import { probeOf } from '../last-seen.ts';
+import { copyHolding } from './kept-copies.ts';
+
+/** The facts, with what this probe adds to the ledger. */
+export function withProbedLedger(group: GroupFacts): GroupFacts {
+  const before = ledgerOf(group);
+  const nodes = group.nodes.map((node) => {
+    const { name, data, memory } = node;
+    const recorded = memory.run === undefined ? dataOnRecord(group, name) : undefined;
+    return {
+      name,
+      data,
+      run: memory.run,
+      lastSeen: memory.lastSeen,
+      recorded,
+      onReplica: onReplica(group, node),
+    };
+  });
+  const comparisons = group.nodes.flatMap(({ content }) => content ?? []);
+  const ledger = ledgerAfter(before, nodes, comparisons);
+  return ledger === before ? group : { ...group, memory: { ...group.memory, ledger } };
+}
+
+/** For how long (ms) the file sizes in status are compared with those after a restart. */
+const recentMs = 600_000;
+
+function dataOnRecord({ status, now }: GroupFacts, name: string): BeforeRestart | undefined {
+  const { primaryLastSeen: seen, currentPrimary } = status;
+  if (seen === undefined || seen.replicationId !== status.primaryReplicationId) return undefined;
+  const shared = { ...historyOf(seen), keys: seen.keys, hadBacklog: hadReplica(status, seen) };
+  const isOld = now - Date.parse(seen.time) > recentMs;
+  if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
+  const file = seen.replicaFiles?.find(({ node }) => node === name);
+  const offset = file?.offset ?? replicatedOffset(seen);
+  // The key count is the primary's.
+  return {
+    ...shared,
+    offset,
+    aofBytes: file?.aofBytes,
+    isOld: isOld || isShortOf({ ...shared, offset }, lastWriteOf(seen)),
+  };
+}
+
+const hadReplica = ({ nodes = [] }: Status, { syncedOffset = 0 }: LastSeen): boolean =>
+  syncedOffset > 0 || nodes.some(({ inSync }) => inSync === true);
+
+/** How much of a primary's data any other node can have: nothing of its present history while no replica was in sync. */
+export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: LastSeen): number =>
+  syncedOffset ?? (previousEndOffset === undefined ? offset : previousEndOffset - 1);
+
+function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
+  let most: LastSeen | undefined;
+  for (const { replica, follows, memory } of group.nodes) {
+    if (replica === undefined || follows !== name || replica.keys === 0) continue;
+    if (primary !== undefined && !mayLoseData(ledgerOf(group), replica, primary)) continue;
+    if (copyHolding(group, replica) !== undefined || (most !== undefined && !seemsFurther(replica, most)))
+      continue;
+    most = probeOf(replica, processAfter(memory.run, replica, group.now), group.now);
+  }
+  return most;
+}

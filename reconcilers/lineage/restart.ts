@@ -1,0 +1,57 @@
+import type { LineageEntry } from '../../crd/lineage-status.ts';
+import type { History, Server } from './history.ts';
+
+/** The data of a node at the last probe before a restart. */
+export interface BeforeRestart extends History {
+  readonly keys?: number | undefined;
+  readonly aofBytes?: number | undefined;
+  /** The probe may be long before the restart, so the AOF may have been rewritten in between. */
+  readonly isOld?: boolean;
+  /** It had a backlog, so its RDB files name its history. */
+  readonly hadBacklog: boolean;
+}
+
+type Sized = Pick<BeforeRestart, 'offset' | 'keys' | 'aofBytes'>;
+
+export const hasLostMostKeys = ({ keys = 0 }: Sized, { keys: left }: Pick<Server, 'keys'>): boolean =>
+  2 * left < keys;
+
+/** The size of all its data. The offset of a server that started from an AOF began with 0 then. */
+export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(offset, aofBytes, 1);
+
+/** Estimates what a restart has cost a server that does not name its previous history. */
+export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
+  const { replicationId, offset } = before;
+  const { aofBytes } = server;
+  const file = aofBytes === undefined ? {} : { aofBytes };
+  return { replicationId, offset, lostBytes: lostAtRestart(before, server), ...file };
+}
+
+function lostAtRestart(before: BeforeRestart, server: Server): number {
+  if (before.keys === 0 && server.keys === 0) return 0;
+  const byFile = lostFromFile(before, server);
+  if (hasLostMostKeys(before, server)) return byFile || allBytesOf(before);
+  if (byFile !== undefined) return byFile;
+  // It has restarted from an RDB more than once, or from an older one. Offsets continue from the file.
+  if (server.previousEndOffset !== undefined)
+    return Math.max(0, before.offset + 1 - server.previousEndOffset);
+  if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
+  // Redis 6.2 ignores the history in an RDB when it starts as a primary. Any other server has started without a file.
+  const mayHaveLoaded = server.role === 'primary' && server.version?.startsWith('Redis 6.') === true;
+  return mayHaveLoaded ? lostByKeys(before, server) : before.offset;
+}
+
+/** Between rewrites an AOF only grows. One that has not grown has the same keys, unless writes were not appended to it. */
+function lostFromFile(before: BeforeRestart, server: Server): number | undefined {
+  if (before.aofBytes === undefined || server.aofBytes === undefined) return undefined;
+  if (before.isOld === true) return 0;
+  return before.aofBytes === server.aofBytes
+    ? lostByKeys(before, server)
+    : Math.max(0, before.aofBytes - server.aofBytes);
+}
+
+function lostByKeys(before: BeforeRestart, server: Server): number {
+  const { keys = server.keys, isOld } = before;
+  if (isOld === true || keys === server.keys) return 0;
+  return Math.ceil((allBytesOf(before) * Math.abs(keys - server.keys)) / Math.max(keys, server.keys));
+}

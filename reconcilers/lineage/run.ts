@@ -1,0 +1,63 @@
+import { type History, isMovedByPings, mayBeFlushed, type Server } from './history.ts';
+
+/** A Redis process at its last probe. */
+export interface Run {
+  readonly runId: string;
+  /** When (ms) it first answered. */
+  readonly since: number;
+  readonly keys: number;
+  readonly aofBytes?: number | undefined;
+  readonly hasNoBacklog?: boolean | undefined;
+  /** Its offset or key count has changed since it first answered. */
+  readonly hasChanged?: boolean;
+  /** Its first offset, if it had no backlog then. Loading an AOF may have advanced that. */
+  readonly startOffset?: number | undefined;
+  /** Absent while its data may not match its position. */
+  readonly position?: Pick<History, 'replicationId' | 'offset'> | undefined;
+  /** The last probe that showed a write, or the first one: its offset and time (ms). */
+  readonly written?: { readonly offset: number; readonly at: number };
+}
+
+export function processAfter(
+  before: Run | undefined,
+  server: Server | undefined,
+  now: number,
+): Run | undefined {
+  if (server === undefined) return before;
+  const { runId, replicationId, offset, keys, aofBytes, hasNoBacklog } = server;
+  const same = before?.runId === runId ? before : undefined;
+  const hasChanged =
+    same !== undefined &&
+    (same.hasChanged === true || same.keys !== keys || same.position?.offset !== offset);
+  const position = mayBeFlushed(server) ? undefined : { replicationId, offset };
+  const written = unwrittenSince(same, server, now) ?? { offset, at: now };
+  const startOffset = same === undefined && hasNoBacklog === true ? offset : same?.startOffset;
+  return {
+    runId,
+    startOffset,
+    since: same?.since ?? now,
+    keys,
+    aofBytes,
+    hasNoBacklog,
+    hasChanged,
+    position,
+    written,
+  };
+}
+
+function unwrittenSince(run: Run | undefined, server: Server, now: number): Run['written'] {
+  const { written, position } = run ?? {};
+  if (written === undefined || position === undefined || run?.keys !== server.keys) return undefined;
+  // Without a backlog it sends no PINGs, and may not count its writes.
+  if (server.hasNoBacklog === true || server.offset < position.offset) return undefined;
+  // Over a long idle time, a write could pass as many PINGs.
+  const withinMs = Math.min(now - written.at, 5_000);
+  return isMovedByPings(position.offset, server.offset, withinMs) ? written : undefined;
+}
+
+/** Probes may follow each other within a millisecond, which says nothing about the clients. */
+const shortestIdleMs = 200;
+
+/** If the server has had no write for a while, the offset at which its writes ended. */
+export const idleFrom = (run: Run | undefined, now: number): number | undefined =>
+  run?.written !== undefined && now - run.written.at >= shortestIdleMs ? run.written.offset : undefined;

@@ -1,0 +1,116 @@
+import type { LineageEntry } from '../../crd/lineage-status.ts';
+import type { LastSeen } from '../../crd/status.ts';
+import { compare } from './compare.ts';
+import type { ContentComparison } from './content.ts';
+import type { History, Server } from './history.ts';
+import { entryOf, type Ledger } from './ledger.ts';
+import { type BeforeRestart, restartOf } from './restart.ts';
+import type { Run } from './run.ts';
+
+const mostEntries = 16;
+const mostIncluded = 4;
+
+export interface ProbedNode {
+  readonly name: string;
+  readonly data: Server | undefined;
+  /** As of the previous probe. */
+  readonly run: Run | undefined;
+  /** Its last probe as a primary. */
+  readonly lastSeen?: LastSeen | undefined;
+  /** What status says of its data. It counts only at the first probe of a controller. */
+  readonly recorded?: BeforeRestart | undefined;
+  /** Data that one of its replicas has, while the node is down or lacks it. */
+  readonly onReplica?: LineageEntry['lastOnReplica'];
+}
+
+/** The only writer of the ledger. Returns the same object when a probe shows nothing new. */
+export function ledgerAfter(
+  before: Ledger,
+  nodes: readonly ProbedNode[],
+  comparisons: readonly ContentComparison[],
+): Ledger {
+  let ledger = before;
+  const update = (
+    replicationId: string,
+    node: string,
+    change: (entry: LineageEntry) => LineageEntry,
+  ): void => {
+    const known = entryOf(ledger, replicationId);
+    const blank = known ?? { replicationId, node };
+    const entry = change(blank);
+    if (entry !== blank) ledger = [entry, ...ledger.filter((other) => other !== known)].slice(0, mostEntries);
+  };
+  for (const node of nodes) {
+    const { name, data, run, lastSeen, onReplica } = node;
+    if (onReplica !== undefined)
+      update(onReplica.replicationId, name, (entry) => ({
+        ...entry,
+        node: entry.last === undefined ? name : entry.node,
+        lastOnReplica: onReplica,
+      }));
+    if (data === undefined) continue;
+    if (lastSeen !== undefined) update(lastSeen.replicationId, name, (entry) => withEnd(entry, node, data));
+    const equal = comparisons
+      .filter(({ state, primary }) => state === 'equal' && primary === name)
+      .flatMap(({ replica }) => nodes.find((other) => other.name === replica)?.data ?? []);
+    update(data.replicationId, name, (entry) =>
+      [...renamed(run, data), ...equal].reduce(
+        (grown, included) => withIncluded(grown, included, data.offset),
+        withRestart(withParent(entry, data), ledger, node, data),
+      ),
+    );
+  }
+  return ledger;
+}
+
+/** The history that the node was last seen to lead has ended, unless it only has a new name. */
+function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, server: Server): LineageEntry {
+  const goesOn = server.role === 'primary' && server.replicationId === entry.replicationId;
+  if (goesOn || entry.endedBy !== undefined) return entry;
+  if (renamed(run, server).some(({ replicationId }) => replicationId === entry.replicationId)) return entry;
+  const endedBy = run?.runId === server.runId ? 'Demotion' : 'Restart';
+  return { ...entry, node: name, endedBy, last: lastSeen };
+}
+
+function withRestart(
+  entry: LineageEntry,
+  ledger: Ledger,
+  { run, recorded }: ProbedNode,
+  server: Server,
+): LineageEntry {
+  if (run?.runId === server.runId || entry.restart !== undefined) return entry;
+  const before = run === undefined ? recorded : beforeRestart(run);
+  const mayHaveCopied = server.link === 'up' || server.linkDownSeconds !== undefined;
+  if (before === undefined || mayHaveCopied || compare(ledger, before, server).kind !== 'unknown')
+    return entry;
+  return { ...entry, restart: restartOf(before, server) };
+}
+
+const beforeRestart = ({ position, keys, aofBytes, hasNoBacklog }: Run): BeforeRestart | undefined =>
+  position && { ...position, keys, aofBytes, hadBacklog: hasNoBacklog !== true };
+
+/** A replica names the offset at which it reconnected, which may be less than where its primary branched. */
+function withParent(entry: LineageEntry, server: Server): LineageEntry {
+  const { previousReplicationId: replicationId, previousEndOffset: end } = server;
+  if (replicationId === undefined || end === undefined) return entry;
+  const { parent } = entry;
+  const isNews = parent === undefined || (parent.replicationId === replicationId && parent.offset < end - 1);
+  return isNews ? { ...entry, parent: { replicationId, offset: Math.max(0, end - 1) } } : entry;
+}
+
+function withIncluded(entry: LineageEntry, { replicationId, offset }: History, since: number): LineageEntry {
+  const { includes = [] } = entry;
+  if (includes.some((known) => known.replicationId === replicationId && known.offset >= offset)) return entry;
+  return { ...entry, includes: [{ replicationId, offset, since }, ...includes].slice(0, mostIncluded) };
+}
+
+/**
+ * A primary without a backlog takes a new ID, and forgets the previous one, when its first replica connects. It still has its
+ * data: only a resync could have replaced that, and a promotion after a resync names a previous ID.
+ */
+function renamed(run: Run | undefined, server: Server): History[] {
+  const { runId, role, replicationId, previousReplicationId, offset } = server;
+  const position = run?.runId === runId ? run.position : undefined;
+  if (position === undefined || role !== 'primary' || previousReplicationId !== undefined) return [];
+  return position.replicationId !== replicationId && position.offset <= offset ? [position] : [];
+}

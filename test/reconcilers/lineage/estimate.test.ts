@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { compare, mayLoseData } from '../../../reconcilers/lineage/compare.ts';
+import { missingBytes } from '../../../reconcilers/lineage/estimate.ts';
+import type { Server } from '../../../reconcilers/lineage/history.ts';
+import { entryOf, type Ledger } from '../../../reconcilers/lineage/ledger.ts';
+import { idleFrom, processAfter, type Run } from '../../../reconcilers/lineage/run.ts';
+import { ledgerAfter } from '../../../reconcilers/lineage/update-ledger.ts';
+
+const first: Server = {
+  runId: '1',
+  role: 'primary',
+  replicationId: 'A',
+  offset: 1_000,
+  keys: 10,
+  aofBytes: 900,
+};
+const probe = { replicationId: 'A', offset: 1_000, keys: 10, time: '2026-01-01T00:00:00.000Z' };
+const { aofBytes: _, ...withoutAof } = first;
+const restarted = (replicationId: string, change: Partial<Server> = {}, from: Server = first): Server => ({
+  ...from,
+  runId: replicationId,
+  replicationId,
+  offset: 0,
+  ...change,
+});
+
+/** The ledger after these probes of one node. */
+function ledgerOf(...servers: readonly Server[]): Ledger {
+  let [ledger, run]: [Ledger, Run | undefined] = [[], undefined];
+  for (const data of servers) {
+    ledger = ledgerAfter(ledger, [{ name: 'a', data, run, lastSeen: run && probe }], []);
+    run = processAfter(run, data, 0);
+  }
+  return ledger;
+}
+
+const sixTwo = { version: 'Redis 6.2.14' };
+const restarts: readonly (readonly [string, Server, Server, number])[] = [
+  ['its AOF is as large as before', first, restarted('B'), 0],
+  ['its AOF has grown', first, restarted('B', { aofBytes: 950, keys: 11 }), 0],
+  ['its AOF has lost its tail', first, restarted('B', { aofBytes: 600 }), 300],
+  ['its AOF has not grown, but has other keys', first, restarted('B', { keys: 8 }), 200],
+  ['its AOF is gone', first, restarted('B', { aofBytes: 0, keys: 0 }), 900],
+  ['it names no history although its RDB would', withoutAof, restarted('B', {}, withoutAof), 1_000],
+  ['Redis 6.2 has loaded as many keys', withoutAof, restarted('B', sixTwo, withoutAof), 0],
+  ['Redis 6.2 has loaded fewer keys', withoutAof, restarted('B', { ...sixTwo, keys: 9 }, withoutAof), 100],
+];
+for (const [what, before, after, bytes] of restarts)
+  test(`a restarted server seems to lack ${bytes} bytes when ${what}`, () => {
+    assert.equal(missingBytes(ledgerOf(before, after), probe, after), bytes);
+  });
+
+test('the losses of several restarts add up', () => {
+  const last = restarted('C', { aofBytes: 500 });
+  assert.equal(missingBytes(ledgerOf(first, restarted('B', { aofBytes: 600 }), last), probe, last), 400);
+});
+
+test('a restart that seems to have lost nothing proves nothing', () => {
+  const [back, standby] = [restarted('B'), { ...first, role: 'replica' as const }];
+  const ledger = ledgerOf(first, back);
+  assert.deepEqual(
+    [compare(ledger, standby, back).kind, mayLoseData(ledger, standby, back)],
+    ['unknown', true],
+  );
+});
+
+test('a server that was empty and is empty lacks nothing', () => {
+  assert.equal(missingBytes([], { ...probe, keys: 0 }, { replicationId: 'B', offset: 0, keys: 0 }), 0);
+});
+
+test('the PINGs since the last write are no loss', () => {
+  const lacking = (offset: number) =>
+    missingBytes([], { ...probe, idleFrom: 860 }, { replicationId: 'A', offset });
+  assert.deepEqual([lacking(860), lacking(846), lacking(800)], [0, 0, 200]);
+});
+
+test('the ledger keeps how a history ended, and its last probe', () => {
+  const endOf = (next: Server) => {
+    const { endedBy, last } = entryOf(ledgerOf(first, next), 'A') ?? {};
+    return [endedBy, last?.offset];
+  };
+  assert.deepEqual(endOf(restarted('B')), ['Restart', 1_000]);
+  assert.deepEqual(endOf({ ...first, role: 'replica' }), ['Demotion', 1_000]);
+  assert.deepEqual(endOf({ ...first, replicationId: 'renamed' }), [undefined, undefined]);
+});
+
+test('a server is idle once its stream has carried only PINGs for a while', () => {
+  const idleAt = (now: number, change: Partial<Server>) =>
+    idleFrom(processAfter(processAfter(undefined, first, 0), { ...first, ...change }, now), now);
+  assert.equal(idleAt(1_000, { offset: 1_014 }), 1_000);
+  assert.equal(idleAt(1_000, { offset: 1_040 }), undefined);
+  assert.equal(idleAt(1_000, { offset: 1_028, keys: 11 }), undefined);
+  assert.equal(idleAt(1_000, { hasNoBacklog: true }), undefined);
+  assert.equal(idleAt(5, {}), undefined);
+});

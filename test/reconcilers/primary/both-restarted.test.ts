@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Status } from '../../../crd/status.ts';
+import { withMemory } from '../../../reconcilers/facts/derive.ts';
+import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
+import { noteLook } from '../../../reconcilers/note-look.ts';
+import { planFor } from '../../../reconcilers/plan/plan-for.ts';
+import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
+import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
+import { ago, type GroupTerms, groupOf, type NodeTerms, primaryView, replicaOf } from '../group-of.ts';
+
+const file = { node: 'ct101', runId: 'before', offset: 5_000, aofBytes: 4_000, aofBaseBytes: 0 };
+const position = { replicationId: 'id-1', offset: 5_000, syncedOffset: 5_000, idleFrom: 5_000 };
+const primaryLastSeen = { ...position, keys: 10, aofBytes: 4_000, replicaFiles: [file], time: ago(30) };
+const guarded = {
+  type: 'ResyncGuarded',
+  status: 'True',
+  reason: '',
+  message: '',
+  observedGeneration: 1,
+} as const;
+const status: Status = { primaryLastSeen, conditions: [{ ...guarded, lastTransitionTime: ago(90) }] };
+
+const loaded = (replicationId: string, aofBytes: number, isOn = true) =>
+  ({ replicationId, offset: 0, keys: 10, aofBytes, guard: { isOn, admitted: [] } }) as const;
+const asPrimary = (view: Partial<PrimaryView>): NodeTerms => ({ redis: primaryView(view) });
+const asReplica = (of: string, view: Partial<ReplicaView>): NodeTerms => ({
+  redis: replicaOf(of, { ...view, link: 'down' }),
+});
+
+/** The first pass of a new controller. */
+function decided(terms: GroupTerms) {
+  const before = groupOf({ status, ...terms });
+  const group = withMemory(before, noteLook(before));
+  const verdict = decidePrimary(group);
+  const next = verdict.change?.to ?? verdict.blocked?.reason ?? verdict.current;
+  return { next, actions: planFor(group, verdict).actions };
+}
+
+const roles: Readonly<Record<string, (first: number, second: number) => GroupTerms['nodes']>> = {
+  'in their roles': (first, second) => ({
+    ct100: asPrimary(loaded('id-2', first)),
+    ct101: asReplica('ct100', loaded('id-3', second)),
+  }),
+  'with their roles swapped': (first, second) => ({
+    ct100: asReplica('ct101', loaded('id-2', first, false)),
+    ct101: asPrimary(loaded('id-3', second, false)),
+  }),
+  'as replicas of each other': (first, second) => ({
+    ct100: asReplica('ct101', loaded('id-2', first)),
+    ct101: asReplica('ct100', loaded('id-3', second)),
+  }),
+};
+for (const [how, nodesWith] of Object.entries(roles))
+  test(`when both nodes restart ${how} and have as many keys, the one whose AOF has lost less is primary`, () => {
+    const chosen = (first: number, second: number) => decided({ nodes: nodesWith(first, second) ?? {} }).next;
+    assert.deepEqual([chosen(3_000, 3_500), chosen(3_500, 3_000)], ['ct101', 'ct100']);
+  });
+
+test('an emptied primary waits for a standby that stopped a moment before it', () => {
+  const ct100 = asPrimary({ ...loaded('id-2', 0), keys: 0 });
+  const ct101: NodeTerms = { redis: { state: 'refused' }, recorded: { inSync: false } };
+  assert.equal(decided({ nodes: { ct100, ct101 } }).next, 'PrimaryUnverified');
+});
+
+test('a standby that restarts as an unguarded primary while the primary is down becomes a guarded replica', () => {
+  const kindsWith = (isOn: boolean) => {
+    const nodes = {
+      ct100: { redis: { state: 'refused' } } as const,
+      ct101: asPrimary(loaded('id-3', 4_000, isOn)),
+    };
+    return decided({ nodes }).actions.map(({ kind }) => kind);
+  };
+  assert.deepEqual(kindsWith(false), ['setGuard', 'repoint']);
+  // A node that somebody promoted still has its guard.
+  assert.deepEqual(kindsWith(true), []);
+});
+
+test('a controller that exits records the position of the primary if clients have written since', () => {
+  const recordedWith = (change: object) => {
+    const memory = { nodes: { ct100: { lastSeen: { ...primaryLastSeen, ...change } } }, poweredOff: [] };
+    return statusAtExit({ currentPrimary: 'ct100', primaryLastSeen }, memory)?.primaryLastSeen?.offset;
+  };
+  assert.equal(recordedWith({ offset: 6_000, idleFrom: 6_000 }), 6_000);
+  assert.equal(recordedWith({ offset: 5_140 }), undefined);
+  assert.equal(recordedWith({ replicationId: 'id-2', offset: 6_000, idleFrom: 6_000 }), undefined);
+});
