@@ -170,6 +170,10 @@ async function connectNode(
       const { compareContent } = await import('./backup/keys/compare-content.ts');
       return compareContent(keys, primary, order);
     },
+    compareSnapshot: async (order) => {
+      const { compareSnapshot } = await import('./backup/keys/compare-snapshot.ts');
+      return compareSnapshot({ name, ...keys }, order);
+    },
     snapshot: () => openRdbStream({ ...common, host, port }),
     ...(machine === undefined ? {} : { host: machine }),
     ...(fence === undefined ? {} : { fence }),

@@ -126,6 +126,19 @@ const leaseSchema = z
   })
   .describe("The node's lease as last observed. Its watchdog stops the units in a network partition");
 
+const comparisonSchema = z
+  .strictObject({
+    time,
+    result: z
+      .enum(['KeysDiffer', 'FunctionsDiffer', 'PrimaryHasMore', 'Incomplete', 'Redundant'])
+      .describe(
+        'PrimaryHasMore: no key differs, but the primary may have lost deletions. Incomplete: some data cannot be compared. Redundant: the controller deletes the snapshot',
+      ),
+    missingKeys: z.int().min(0).describe('Keys of the snapshot that the primary lacked'),
+    changedKeys: z.int().min(0).describe('Keys that had another value or TTL on the primary'),
+  })
+  .describe('How the snapshot differed from the primary when the controller compared them');
+
 const preservedSchema = z
   .strictObject({
     node: nodeName,
@@ -140,6 +153,10 @@ const preservedSchema = z
       .boolean()
       .optional()
       .describe('The disk is short, so the host deletes this snapshot once it has preserved a new one'),
+    comparison: comparisonSchema.optional(),
+    pendingUntil: time
+      .optional()
+      .describe('The snapshot is not reported before its comparison has ended, or before this time'),
   })
   .describe('A preserved snapshot of diverged data');
 
@@ -379,5 +396,6 @@ export type Fence = z.infer<typeof fenceSchema>;
 export type FencingProof = (typeof fencingProofs)[number];
 export type FailedAttempt = z.infer<typeof attemptSchema>;
 export type HungUnit = z.infer<typeof hungUnitSchema>;
+export type SnapshotComparison = z.infer<typeof comparisonSchema>;
 export type PreservedSnapshot = z.infer<typeof preservedSchema>;
 export type LastSeen = z.infer<typeof lastSeenSchema>;

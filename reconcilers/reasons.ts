@@ -186,6 +186,7 @@ export const Reason = {
   NodeFenced: 'NodeFenced',
   LossRecounted: 'LossRecounted',
   DataPreserved: 'DataPreserved',
+  SnapshotRedundant: 'SnapshotRedundant',
   SnapshotsDeleted: 'SnapshotsDeleted',
   LeasesLeftBehind: 'LeasesLeftBehind',
   StoppedByWatch: 'StoppedByWatch',

@@ -90,7 +90,7 @@ function storedCopy(terms: StoreTerms, backup: Backup): Copy {
   };
 }
 
-function preservedCopy({ nodes }: Sources, kept: Preserved): Copy {
+export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, kept: Preserved): Copy {
   const holder = holderOf(nodes, kept);
   const read = holder?.readCopy?.bind(holder);
   const place = kept.onController === true ? 'the controller' : kept.node;

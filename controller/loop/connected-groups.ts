@@ -26,6 +26,7 @@ import { ContentWatch } from './watches/content-watch.ts';
 import { DrillWatch } from './watches/drill-watch.ts';
 import { ProgramWatch } from './watches/program-watch.ts';
 import { RestoreWatch, storedBackups } from './watches/restore-watch.ts';
+import { type SnapshotNews, SnapshotWatch } from './watches/snapshot-watch.ts';
 
 /** Creates the connections to every node of a group. May reject, for example when a secret cannot be read. */
 export type ConnectGroup = (group: FailoverGroup, status: Status) => Promise<readonly GroupNode[]>;
@@ -54,6 +55,7 @@ interface ConnectedGroupsOptions extends Connecting {
   readonly onNews: (key: string) => void;
   /** Called before that when the connection to a node's Redis was lost. */
   readonly onLost: (key: string, node: string) => void;
+  readonly onSnapshot?: (key: string, news: SnapshotNews) => void;
 }
 
 /** A group whose nodes are connected, and its state between passes. */
@@ -69,6 +71,7 @@ export interface ConnectedGroup {
   readonly backups: BackupWatch;
   readonly restores: RestoreWatch;
   readonly contents: ContentWatch;
+  readonly snapshots: SnapshotWatch;
   /** As of the last pass. Empty while another controller manages the servers. */
   status: Status;
   memory: Memory;
@@ -136,6 +139,7 @@ export class ConnectedGroups {
       if (!but.includes(node.name)) closeNode(node);
     this.#held.get(key)?.restores.close();
     this.#held.get(key)?.contents.close();
+    this.#held.get(key)?.snapshots.close();
     this.#held.delete(key);
   }
 
@@ -181,6 +185,10 @@ export class ConnectedGroups {
         this.#options.onNews(key),
       ),
       contents: new ContentWatch(() => this.#options.onNews(key)),
+      snapshots: new SnapshotWatch(clock, (news) => {
+        if (news !== undefined) this.#options.onSnapshot?.(key, news);
+        this.#options.onNews(key);
+      }),
       status: known?.status ?? {},
       memory: known?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
       failures: 0,

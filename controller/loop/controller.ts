@@ -28,6 +28,7 @@ import { reconcilePass } from './reconcile-pass.ts';
 import { recordUnconnected } from './record-unconnected.ts';
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
+import type { SnapshotNews } from './watches/snapshot-watch.ts';
 import { WorkQueue } from './work-queue.ts';
 
 export interface ControllerOptions extends Connecting {
@@ -46,6 +47,7 @@ export type ControllerEvent =
   | { readonly kind: 'lost'; readonly key: string; readonly node: string }
   /** A handover is about to disconnect the primary's clients. The next primary follows in a moment. */
   | { readonly kind: 'demoting'; readonly key: string; readonly node: string }
+  | ({ readonly kind: 'snapshot'; readonly key: string } & SnapshotNews)
   /** Another controller manages the group's servers. */
   | { readonly kind: 'waiting'; readonly key: string }
   /** The group's document is invalid. */
@@ -92,6 +94,7 @@ export class Controller {
     this.#groups = new ConnectedGroups({
       ...options,
       onNews: (key) => this.#queue.add(key),
+      onSnapshot: (key, news) => options.tell({ kind: 'snapshot', key, ...news }),
       onLost: (key, node) => {
         this.#queue.setFailing(key, true);
         options.tell({ kind: 'lost', key, node });
@@ -192,8 +195,10 @@ export class Controller {
     const reach = { nodes, observer, store, clock, commandTimeoutMs };
     const dependencies = {
       ...reach,
-      comparisons: (seen: Observation) =>
-        held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
+      comparisons: (seen: Observation) => ({
+        ...held.contents.take(nodes, seen, ledgerOf({ memory: held.memory, status: stored.status })),
+        ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes }, seen),
+      }),
       programs: () => ({
         findings: this.#options.findingSources?.flatMap((source) => source(stored)) ?? [],
         ...programs.take(group, nodes, stored.status.currentPrimary),

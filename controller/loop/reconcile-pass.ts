@@ -22,7 +22,7 @@ export interface PassDependencies extends Reach {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly observer: Observer;
   /** What the comparisons of content have found for the nodes as they were just seen. Absent: none is made. */
-  readonly comparisons?: (seen: Observation) => Pick<Observation, 'comparisons'>;
+  readonly comparisons?: (seen: Observation) => Pick<Observation, 'comparisons' | 'snapshotReports'>;
   /** What is known of the programs beside what systemd says. */
   readonly programs?: () => ProgramLook;
   /** Why the newest document is not in force. */

@@ -1,5 +1,5 @@
 import type { PreservedSnapshot } from '../../crd/status.ts';
-import type { ContentResult } from '../../reconcilers/lineage/content.ts';
+import type { ContentResult, SnapshotContent } from '../../reconcilers/lineage/content.ts';
 import type { LoadedConfig } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ClientPort } from './client.ts';
 import type { Clock } from './clock.ts';
@@ -12,6 +12,14 @@ import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
 
 export interface ComparisonOrder {
   readonly replicaRunId: string;
+  readonly primaryRunId: string;
+  readonly signal: AbortSignal;
+}
+
+export interface SnapshotOrder {
+  readonly snapshot: PreservedSnapshot;
+  /** The nodes of the group, one of which has the file. */
+  readonly nodes: readonly GroupNode[];
   readonly primaryRunId: string;
   readonly signal: AbortSignal;
 }
@@ -31,6 +39,8 @@ export interface GroupNode {
   readonly snapshot?: () => Promise<RdbStream>;
   /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
   readonly compareWith?: (primary: GroupNode, order: ComparisonOrder) => Promise<ContentResult>;
+  /** Compares a preserved snapshot with the keys of this primary, if its process is still that one. May reject. */
+  readonly compareSnapshot?: (order: SnapshotOrder) => Promise<Omit<SnapshotContent, 'time'>>;
   /** What CONFIG REWRITE would write. */
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
   readonly presence?: PresencePort;

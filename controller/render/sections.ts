@@ -1,8 +1,9 @@
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
-import type { Status, TransitionRecord } from '../../crd/status.ts';
+import type { PreservedSnapshot, Status, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../../reconcilers/facts/advice.ts';
 import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
+import { comparisonText, isPending } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import type { Advice } from '../../reconcilers/reasons.ts';
 import {
@@ -61,6 +62,11 @@ function clientText({ clientGapSeconds: gap, lostWrites }: DrillRecord): string 
 
 const shownSnapshots = 5;
 
+function comparisonNote(snapshot: PreservedSnapshot): string {
+  if (snapshot.comparison !== undefined) return `. ${comparisonText(snapshot.comparison)}`;
+  return isPending(snapshot) ? '. Not yet compared with the primary.' : '';
+}
+
 function snapshotLines(
   { preserved = [] }: Status,
   target: Pick<Situation, 'commandOptions'>,
@@ -70,7 +76,8 @@ function snapshotLines(
     ...preserved
       .slice(0, shownSnapshots)
       .map(
-        (snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)}), from epoch ${snapshot.epoch}`,
+        (snapshot) =>
+          `${keptId(snapshot)} (${formatBytes(snapshot.bytes)}), from epoch ${snapshot.epoch}${comparisonNote(snapshot)}`,
       ),
     ...(more > 0 ? [say`To list the older ones too, run: ${understudy(target, 'backups')}`] : []),
   ];

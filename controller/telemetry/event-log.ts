@@ -45,6 +45,15 @@ export class EventLog {
             detail: `${event.after.kind} must come first, and was not done`,
           });
         break;
+      case 'snapshot':
+        if (event.problem === undefined)
+          this.#log.write('info', 'redundant snapshot deleted', { group, detail: event.id });
+        else
+          this.#log.write('warn', 'snapshot check failed', {
+            group,
+            detail: `${event.id}: ${event.problem}`,
+          });
+        break;
       case 'problem':
         this.#log.write('warn', 'document rejected', { group, detail: event.message });
         break;

@@ -49,6 +49,7 @@ export function derive(situation: Situation): GroupFacts {
     drillDue: observation.drillDue,
     drillProbe: observation.drillProbe,
     restoreJob: observation.restoreJob,
+    snapshotReports: observation.snapshotReports,
     backupDue: observation.backupDue,
     backup: observation.backup,
     problem: situation.problem,

@@ -93,6 +93,7 @@ export interface GroupFacts {
   readonly drillDue: Observation['drillDue'];
   readonly drillProbe: Observation['drillProbe'];
   readonly restoreJob: Observation['restoreJob'];
+  readonly snapshotReports: Observation['snapshotReports'];
   readonly backupDue: Observation['backupDue'];
   readonly backup: Observation['backup'];
   /** What the sources of the programs' heartbeats said last. */

@@ -1,4 +1,4 @@
-import type { ContentComparison } from '../lineage/content.ts';
+import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
 import type { Finding } from '../reasons.ts';
 import type { RestoreJob } from './replication/restoring.ts';
 import type { GuardView } from './replication/resync-guard.ts';
@@ -346,6 +346,8 @@ export interface Observation {
   readonly askedAt?: number;
   readonly nodes: readonly NodeObservation[];
   readonly comparisons?: readonly ContentComparison[];
+  /** Absent: nothing compares preserved snapshots with the primary. */
+  readonly snapshotReports?: readonly SnapshotReport[];
   /** What the controller's other parts report about this group. */
   readonly findings?: readonly Finding[];
   /** One for each unit with a heartbeat, once its source was asked. */

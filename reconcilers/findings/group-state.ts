@@ -4,7 +4,8 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { keptId, preservedCopies } from '../facts/replication/kept-copies.ts';
+import { keptId } from '../facts/replication/kept-copies.ts';
+import { comparedSnapshots, comparisonText, isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -31,21 +32,23 @@ export const operatorRequests = (group: GroupFacts): Finding[] => [
   })),
 ];
 
-/** The newest preserved snapshot of each node. */
+/** The newest preserved snapshot of each node, apart from those that may yet turn out to be redundant. */
 export function preservedSnapshots(group: GroupFacts): Finding[] {
   const { transition, history = [] } = group.status;
-  return preservedCopies(group)
+  return comparedSnapshots(group)
+    .filter((copy) => !isPending(copy))
     .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
-    .map(({ node, path, onController }) => {
+    .map(({ node, path, onController, comparison }) => {
       // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
       const isReported =
         transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
       const id = keptId({ node, path });
+      const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
       return {
         reason: Reason.DataPreserved,
-        severity: isReported ? 'info' : 'warning',
+        severity: isReported || comparison?.result === 'Redundant' ? 'info' : 'warning',
         subject: node,
-        ...say`${node} had data that the primary may lack. The preserved snapshot ${path} stays ${onController === true ? "on the controller's machine" : 'there'} until you dismiss it. To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nTo delete it, run: ${understudy(group, 'dismiss', id)}`,
+        ...say`${node} had data that the primary may lack. The preserved snapshot ${path} stays ${onController === true ? "on the controller's machine" : 'there'} until you dismiss it.${found} To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nTo delete it, run: ${understudy(group, 'dismiss', id)}`,
       };
     });
 }

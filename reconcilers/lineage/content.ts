@@ -9,3 +9,29 @@ export type ContentComparison = ContentResult & {
   readonly replica: string;
   readonly primary: string;
 };
+
+/** What a comparison, key by key, of a preserved snapshot with the primary has found. Expired keys do not count. */
+export interface SnapshotContent {
+  /** When it ended (RFC 3339). */
+  readonly time: string;
+  readonly missingKeys: number;
+  /** Keys with another value or expiry time. */
+  readonly changedKeys: number;
+  /** The primary lacks a function library of the snapshot, or has other code for it. */
+  readonly hasOtherFunctions: boolean;
+  /** The primary has keys or libraries that the snapshot lacks. */
+  readonly hasPrimaryMore: boolean;
+  /** The primary has run no write since its start. */
+  readonly isPrimaryUnchanged: boolean;
+  /** The snapshot has data that cannot be compared, so the counts are lower bounds. */
+  readonly isIncomplete: boolean;
+}
+
+export interface SnapshotReport {
+  readonly node: string;
+  readonly path: string;
+  /** Absent until a comparison has ended. */
+  readonly content?: SnapshotContent | undefined;
+  /** Attempts to compare or delete it that failed or were interrupted. */
+  readonly failures: number;
+}

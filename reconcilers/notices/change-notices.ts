@@ -2,11 +2,16 @@ import type { FailedAttempt, Status, TransitionRecord } from '../../crd/status.t
 import { isOfDrill } from '../drill/drill.ts';
 import { drillNames } from '../drill/drill-names.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
+import {
+  comparisonText,
+  settledSnapshots,
+  withoutPendingSnapshot,
+} from '../facts/replication/snapshot-comparisons.ts';
 import { shellWord } from '../facts/shell-word.ts';
 import type { Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { lossTexts, prunedSnapshots } from '../report/change-lines.ts';
-import { formatSeconds, formatTime } from '../report/quantities.ts';
+import { formatBytes, formatSeconds, formatTime } from '../report/quantities.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
@@ -31,10 +36,11 @@ export function changeNotices(before: Status, after: Status, target: Target): re
     ),
     ...freshChanges(before, after)
       .filter((record) => !isOfDrill(after, record) && !isPartOfRollout(after, record))
-      .map((record) => changed(record, target)),
+      .map((record) => changed(withoutPendingSnapshot(record, after), target)),
     ...drilled(before, after, target),
     ...rolloutNotices(before, after, target),
     ...recounted(before, after),
+    ...kept(before, after),
     ...pruned(before, after),
     ...restarted(before, after),
     ...exited(before, after),
@@ -151,7 +157,9 @@ const causeText = (cause: string, node: string): string =>
   causes[cause]?.(node) ?? `${node} had failed (${cause})`;
 
 /** The old primary came back, and its data shows what was lost. */
-function recounted({ lastTransition: known }: Status, { lastTransition: last }: Status): readonly News[] {
+function recounted(before: Status, after: Status): readonly News[] {
+  const known = before.lastTransition && withoutPendingSnapshot(before.lastTransition, after);
+  const last = after.lastTransition && withoutPendingSnapshot(after.lastTransition, after);
   if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
   const texts = lossTexts(last);
   if (texts.join() === lossTexts(known).join()) return [];
@@ -168,6 +176,23 @@ function recounted({ lastTransition: known }: Status, { lastTransition: last }: 
   const text = `${from} is back, so they could be counted. ${sentence(texts)}`;
   return [{ ...common, severity: isLost ? 'warning' : 'info', title, text }];
 }
+
+/** The snapshot of an old primary stays. A standby's has a finding of its own. */
+const kept = (before: Status, after: Status): readonly News[] =>
+  settledSnapshots(before, after).flatMap(({ node, path, bytes, comparison }): News[] => {
+    const record = after.history?.find(({ preserved }) => preserved === `${node}:${path}`);
+    if (record === undefined) return [];
+    const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
+    return [
+      {
+        kind: 'PrimaryChanged',
+        subject: `epoch-${record.epoch}`,
+        severity: 'info',
+        title: `The data that only ${node} had is kept`,
+        text: `The snapshot is at ${node}:${path} (${formatBytes(bytes)}).${found}`,
+      },
+    ];
+  });
 
 const pruned = (before: Status, after: Status): readonly News[] =>
   prunedSnapshots(before, after).map(({ node, message }) => ({

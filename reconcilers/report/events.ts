@@ -1,5 +1,7 @@
 import type { Condition, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
+import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
+import { comparisonText, isPending, settledSnapshots } from '../facts/replication/snapshot-comparisons.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
@@ -37,6 +39,7 @@ export function eventsOf(before: Status, after: Status): readonly GroupEvent[] {
     ...recounts(before, after),
     ...watchStops(before, after),
     ...copies(before, after),
+    ...redundantCopies(before, after),
     ...prunedSnapshots(before, after).map(({ message }) => warning(Reason.SnapshotsDeleted, message)),
     ...changed.filter(({ type, reason }) => type === 'Normal' && !echoed.includes(reason)),
   ];
@@ -160,19 +163,34 @@ function recounts(before: Status, { lastTransition: last }: Status): GroupEvent[
 const watchStops = (before: Status, after: Status): GroupEvent[] =>
   freshWatchStops(before, after).map((record) => warning(Reason.StoppedByWatch, watchStopText(record)));
 
-function copies(before: Status, { preserved = [], lastTransition }: Status): GroupEvent[] {
+function copies(before: Status, after: Status): GroupEvent[] {
+  const { preserved = [], lastTransition } = after;
   const known = new Set((before.preserved ?? []).map(({ node, path: at }) => `${node}:${at}`));
-  return preserved.flatMap(({ node, path: at, bytes }, index) => {
+  const settled = settledSnapshots(before, after);
+  return preserved.flatMap((snapshot, index) => {
+    const { node, path: at, bytes, comparison } = snapshot;
     const place = `${node}:${at}`;
+    const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
+    const message = `Data that only ${node} had was copied to ${place} (${bytes} bytes).${found}`;
+    if (settled.includes(snapshot)) return [normal(Reason.DataPreserved, message)];
     // An old snapshot is listed again when its host has fewer.
     if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
     // The event of its change of primary has already reported this copy.
-    if (known.has(place) || lastTransition?.preserved === place) return [];
-    return [
-      normal(Reason.DataPreserved, `Data that only ${node} had was copied to ${place} (${bytes} bytes).`),
-    ];
+    if (isPending(snapshot) || known.has(place) || lastTransition?.preserved === place) return [];
+    return [normal(Reason.DataPreserved, message)];
   });
 }
+
+const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: Status): GroupEvent[] =>
+  known
+    .filter(({ comparison }) => comparison?.result === 'Redundant')
+    .filter((old) => !preserved.some((one) => isSameSnapshot(one, old)))
+    .map((old) =>
+      normal(
+        Reason.SnapshotRedundant,
+        `The snapshot ${keptId(old)} was deleted: the primary has all of its data.`,
+      ),
+    );
 
 function fences(before: Status, { fences: proved = [] }: Status): GroupEvent[] {
   const known = new Set((before.fences ?? []).map(({ node, proof, epoch }) => `${node} ${proof} ${epoch}`));

@@ -7,7 +7,7 @@ import { askedEpoch } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { unitExits } from '../facts/programs/unit-exits.ts';
-import { preservedCopies } from '../facts/replication/kept-copies.ts';
+import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
 import type { Overrides } from '../facts/situation.ts';
 import { currentFences } from '../fencing/proofs.ts';
 import { demotionsUnderWay, stoppedRedis } from '../plan/pending-work.ts';
@@ -53,7 +53,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
   const demoting = demotionsUnderWay(group, plan.actions);
   const stopped = stoppedRedis(group, plan.actions);
   const unsaved = unsavedNodes(group, plan.actions);
-  const preserved = withPruningMarks(preservedCopies(group), plan.actions);
+  const preserved = withPruningMarks(comparedSnapshots(group), plan.actions);
   const known = { ...status, conditions, expiredOverrides: before };
   const isAtWork = mayNeedAnswer(group, plan);
   const expired = expiredOverrides(asked, group.nodes, known, { asksForData, isAtWork });

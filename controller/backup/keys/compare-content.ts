@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
 import type { BulkReply } from '../../ports/direct-client.ts';
 import type { ComparisonOrder, GroupNode } from '../../ports/group-nodes.ts';
@@ -33,7 +34,7 @@ const haveSameCounts = (one: ReadonlyMap<number, number>, other: ReadonlyMap<num
   );
 
 async function hasSameKeys(replica: LiveKeys, primary: LiveKeys): Promise<boolean> {
-  if ((await replica.functions()) !== (await primary.functions())) return false;
+  if (!isDeepStrictEqual(await replica.libraries(), await primary.libraries())) return false;
   for (const database of new Set([...replica.databases, ...primary.databases])) {
     await Promise.all([replica.select(database), primary.select(database)]);
     for await (const keys of replica.scan()) if (!(await areEqual(keys, replica, primary))) return false;

@@ -1,5 +1,5 @@
 import { type Entry, hasExpired } from '../rdb/read-rdb.ts';
-import { fromPayload, isSameValue } from '../rdb/stored-value.ts';
+import { fromPayload, isSameLargeValue, isSameValue, sliceBytes } from '../rdb/stored-value.ts';
 import { KeyNames } from './key-names.ts';
 import { type KeySelection, withKeySource } from './key-source.ts';
 import { isRefusal, type LivePrimary, relativeSlackMs } from './live-primary.ts';
@@ -21,38 +21,50 @@ export function compareKeys(
   most: number,
 ): Promise<Comparison> {
   selection.progress.step(`comparing ${selection.copy.id} with ${primary.name}`);
-  return withKeySource(selection, async (source) => {
-    const found = {
-      compared: 0,
-      expired: 0,
-      missing: new KeyNames(most),
-      otherValue: new KeyNames(most),
-      otherExpiry: new KeyNames(most),
-    };
-    let hasAbsoluteExpiry: boolean | undefined;
-    for await (const batch of source()) {
-      const payloads = await primary.read('DUMP', batch);
-      const now = primary.now();
-      const same: Entry[] = [];
-      batch.forEach((entry, index) => {
-        const payload = payloads[index];
-        if (hasExpired(entry, now)) {
-          found.expired += 1;
-          return;
-        }
-        found.compared += 1;
-        if (!(payload instanceof Buffer)) found.missing.add(entry);
-        else if (isSameValue(entry, fromPayload(payload), now)) same.push(entry);
-        else found.otherValue.add(entry);
-      });
-      hasAbsoluteExpiry ??= !(await primary.each(batch.slice(0, 1), ({ key }) => ['PEXPIRETIME', key])).some(
-        isRefusal,
-      );
-      const changed = await (hasAbsoluteExpiry ? withOtherExpiry : withOtherTtl)(same, primary);
-      for (const entry of primary.unexpired(changed)) found.otherExpiry.add(entry);
+  return withKeySource(selection, (source) => compareBatches(source(), primary, most));
+}
+
+export async function compareBatches(
+  batches: AsyncIterable<readonly Entry[]>,
+  primary: LivePrimary,
+  most: number,
+): Promise<Comparison> {
+  const found = {
+    compared: 0,
+    expired: 0,
+    missing: new KeyNames(most),
+    otherValue: new KeyNames(most),
+    otherExpiry: new KeyNames(most),
+  };
+  let hasAbsoluteExpiry: boolean | undefined;
+  for await (const batch of batches) {
+    const payloads = await primary.read('DUMP', batch);
+    const now = primary.now();
+    const same: Entry[] = [];
+    for (const [index, entry] of batch.entries()) {
+      const payload = payloads[index];
+      if (hasExpired(entry, now)) {
+        found.expired += 1;
+        continue;
+      }
+      found.compared += 1;
+      if (!(payload instanceof Buffer)) {
+        found.missing.add(entry);
+        continue;
+      }
+      const value = fromPayload(payload);
+      const isLarge = entry.body.length + value.body.length > sliceBytes;
+      if (isLarge ? await isSameLargeValue(entry, value, now) : isSameValue(entry, value, now))
+        same.push(entry);
+      else found.otherValue.add(entry);
     }
-    return found;
-  });
+    hasAbsoluteExpiry ??= !(await primary.each(batch.slice(0, 1), ({ key }) => ['PEXPIRETIME', key])).some(
+      isRefusal,
+    );
+    const changed = await (hasAbsoluteExpiry ? withOtherExpiry : withOtherTtl)(same, primary);
+    for (const entry of primary.unexpired(changed)) found.otherExpiry.add(entry);
+  }
+  return found;
 }
 
 async function withOtherExpiry(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {

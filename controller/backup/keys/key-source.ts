@@ -49,9 +49,19 @@ export async function withKeySource<T>(
 
 async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenerator<readonly Entry[]> {
   const reader = new RdbReader(keyPattern(pattern));
+  yield* batchesOf(copy.open(), reader, (position) => progress.advance(position / copy.rdbBytes));
+  if (reader.end().keys === undefined) throw new UnknownFormat();
+}
+
+/** The keys that the reader wants, in batches that stay within one database. The caller checks `reader.end()`. */
+export async function* batchesOf(
+  content: AsyncIterable<Buffer>,
+  reader: RdbReader,
+  onRead?: (position: number) => void,
+): AsyncGenerator<readonly Entry[]> {
   const batch: Entry[] = [];
   let [position, batchStart, memoryBytes] = [0, 0, 0];
-  for await (const chunk of copy.open()) {
+  for await (const chunk of content) {
     position += chunk.length;
     for (const entry of reader.feed(chunk)) {
       const isFull =
@@ -65,9 +75,8 @@ async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenera
       batch.push(entry);
       memoryBytes += entry.memoryBytes;
     }
-    progress.advance(position / copy.rdbBytes);
+    onRead?.(position);
   }
-  if (reader.end().keys === undefined) throw new UnknownFormat();
   if (batch.length > 0) yield batch;
 }
 

@@ -22,6 +22,8 @@ export interface Values {
 export class LiveKeys {
   /** The databases that had keys when it was opened. */
   databases: readonly number[] = [];
+  /** How many keys it had then. */
+  keys = 0;
   readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
   readonly #signal: AbortSignal;
   #direct: DirectClient | undefined;
@@ -44,6 +46,7 @@ export class LiveKeys {
       lines.map(([, db, keys, expires]) => [Number(db), Number(keys) - Number(expires)]),
     );
     this.databases = [...counts.keys()];
+    this.keys = lines.reduce((sum, [, , keys]) => sum + Number(keys), 0);
     return counts;
   }
 
@@ -88,13 +91,10 @@ export class LiveKeys {
   }
 
   /** The code of its function libraries, which are replicated like keys. Redis 6.2 has none. */
-  async functions(): Promise<string> {
-    if (this.#isRelative) return '';
+  async libraries(): Promise<string[]> {
+    if (this.#isRelative) return [];
     const libraries = (await this.#call('FUNCTION', 'LIST', 'WITHCODE')) as Buffer[][];
-    return libraries
-      .map((fields) => String(fields.at(-1)))
-      .sort()
-      .join('\0');
+    return libraries.map((fields) => (fields.at(-1) as Buffer).toString('latin1')).sort();
   }
 
   /** Whether it may have run a write since its start. Loading an append-only file counts no commands. */

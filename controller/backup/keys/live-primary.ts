@@ -31,12 +31,12 @@ function* commandsFor(
 /** The primary's keys, as the operator's user, and its state, as the controller's. Methods throw UnderstudyError. */
 export class LivePrimary {
   readonly name: string;
-  readonly #node: GroupNode;
+  readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
   readonly #login: OtherLogin | undefined;
   readonly #sessions = new Map<OtherLogin | undefined, Session>();
   #clockOffsetMs = 0;
 
-  constructor(node: GroupNode, login?: OtherLogin) {
+  constructor(node: Pick<GroupNode, 'name' | 'direct' | 'bulk'>, login?: OtherLogin) {
     this.name = node.name;
     this.#node = node;
     this.#login = login;

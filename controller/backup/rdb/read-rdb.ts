@@ -45,7 +45,6 @@ export const Opcode = {
 } as const;
 
 const skipped: Readonly<Record<number, readonly number[]>> = {
-  [Opcode.library]: [Token.skippedString],
   [Opcode.idle]: [Token.length],
   [Opcode.frequency]: [Token.byte],
   [Opcode.resize]: [Token.length, Token.length],
@@ -55,6 +54,10 @@ export const checksumBytes = 8;
 
 /** Splits an RDB file into keys as it streams by, without a server. */
 export class RdbReader {
+  /** The code of the function libraries so far. */
+  readonly libraries: string[] = [];
+  /** A module has stored data outside any key. */
+  hasModuleState = false;
   readonly #scanner = new Scanner((input) => this.#file(input));
   readonly #wants: (key: Buffer) => boolean;
   readonly #modules = new Set<string>();
@@ -122,8 +125,13 @@ export class RdbReader {
       const tokens = skipped[type];
       if (tokens !== undefined) for (const token of tokens) yield token;
       else if (type === Opcode.aux) yield* this.#aux(input);
-      else if (type === Opcode.moduleAux) this.#modules.add(yield* moduleData(input));
-      else if (type === Opcode.select) {
+      else if (type === Opcode.moduleAux) {
+        this.hasModuleState = true;
+        this.#modules.add(yield* moduleData(input));
+      } else if (type === Opcode.library) {
+        yield Token.string;
+        this.libraries.push(input.bytes.toString('latin1'));
+      } else if (type === Opcode.select) {
         database = yield Token.length;
         this.#databases = Math.max(this.#databases, database + 1);
       } else if (type === Opcode.expiry) {

@@ -36,6 +36,11 @@ export class Scanner {
     return this.#next?.done === true && this.#at === this.#buffer.length && !this.#hasExcess;
   }
 
+  /** Input that waits for the rest of its token. */
+  get pendingBytes(): number {
+    return Math.max(0, this.#buffer.length - this.#at);
+  }
+
   /** Throws RangeError on input that the grammar does not know. */
   feed(chunk: Buffer): void {
     this.#next ??= this.#grammar.next(0);

@@ -1,4 +1,5 @@
 import { createHash, hash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import { Crc64 } from './crc64.ts';
 import { type Grammar, Scanner, Token } from './scanner.ts';
 import { typeOf, ValueType, type Visit, value } from './value-grammar.ts';
@@ -30,12 +31,35 @@ export function toPayload({ type, body, version }: StoredValue): Buffer {
 
 /** Ignores encodings, and hash fields that have expired by `now`. Module types and unknown types are compared by their bytes. */
 export function isSameValue(one: StoredValue, other: StoredValue, now: number): boolean {
+  return finished(comparing(one, other, now));
+}
+
+/** The same, but the event loop runs between slices: decoding a million elements takes seconds. */
+export async function isSameLargeValue(one: StoredValue, other: StoredValue, now: number): Promise<boolean> {
+  const steps = comparing(one, other, now);
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
+    await setImmediate();
+  }
+}
+
+/** Decoding this much of a value takes a few ms. */
+export const sliceBytes = 16_384;
+
+/** Work that pauses after each slice. */
+type Steps<T> = Generator<void, T, void>;
+
+function finished<T>(steps: Steps<T>): T {
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+function* comparing(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
   if (one.type === other.type && one.body.equals(other.body)) return true;
   // The largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
   if (one.type === ValueType.string || other.type === ValueType.string)
     return one.type === other.type && bytesOf(one).equals(bytesOf(other));
-  const digest = digestOf(one, now);
-  return digest !== undefined && digest === digestOf(other, now);
+  const digest = yield* digestOf(one, now);
+  return digest !== undefined && digest === (yield* digestOf(other, now));
 }
 
 const typesWithFieldTtls: readonly number[] = [
@@ -51,10 +75,12 @@ const isExpiredField = ([, , expiry]: readonly string[], now: number): boolean =
 export function hasOnlyExpiredFields(stored: StoredValue, now: number): boolean {
   if (!typesWithFieldTtls.includes(typeOf(stored.type, stored.version))) return false;
   let hasLiveField = false;
-  const isRead = visitAll(stored, (_, field) => {
+  const steps = visitAll(stored, (_, field) => {
     hasLiveField ||= !isExpiredField(field, now);
   });
-  return isRead && !hasLiveField;
+  let step = steps.next();
+  while (step.done !== true && !hasLiveField) step = steps.next();
+  return step.value === true && !hasLiveField;
 }
 
 function* oneString(): Grammar {
@@ -67,7 +93,7 @@ function bytesOf({ body }: StoredValue): Buffer {
   return scanner.bytes;
 }
 
-function digestOf(stored: StoredValue, now: number): string | undefined {
+function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> {
   const ordered = createHash('sha256');
   let unordered = 0n;
   const visit: Visit = (kind, parts) => {
@@ -77,14 +103,20 @@ function digestOf(stored: StoredValue, now: number): string | undefined {
       unordered ^= BigInt(`0x${hash('sha256', element)}`);
     else ordered.update(element, 'latin1');
   };
-  return visitAll(stored, visit) ? `${ordered.digest('hex')} ${unordered}` : undefined;
+  return (yield* visitAll(stored, visit)) ? `${ordered.digest('hex')} ${unordered}` : undefined;
 }
 
 /** Returns false if the format is unknown. */
-function visitAll({ type, body, version }: StoredValue, visit: Visit): boolean {
+function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
   const scanner = new Scanner((input) => value(input, typeOf(type, version), visit));
   try {
-    scanner.feed(body);
+    for (let at = 0; at < body.length; ) {
+      // The scanner joins the slices of an unfinished string again and again, so slices grow with it.
+      const end = at + Math.max(sliceBytes, scanner.pendingBytes);
+      scanner.feed(body.subarray(at, end));
+      at = end;
+      yield;
+    }
   } catch (cause) {
     if (cause instanceof RangeError) return false;
     throw cause;

@@ -75,7 +75,7 @@ export class NodeCommands {
   }
 
   /** What a verb prints beyond its greeting, as it comes. Throws UnderstudyError. */
-  async stream(call: ScriptCall, deadline: Deadline): Promise<AsyncIterable<Buffer>> {
+  async stream(call: ScriptCall, deadline: Deadline): Promise<AsyncIterable<Buffer> & { destroy(): void }> {
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
     const end = await this.#endOf(session, deadline);

@@ -154,11 +154,12 @@ export class SshHost implements HostPort {
       words: [this.#options.group, path],
       limitSeconds: limits.readCopy,
     };
-    const reader = new ByteReader(await this.#commands.stream(call, new Deadline(wayMs)));
+    const channel = await this.#commands.stream(call, new Deadline(wayMs));
+    const reader = new ByteReader(channel);
     const greeting = await reader.line();
     const line = await reader.line();
     const [, size] = /^size (\d+)$/.exec(line) ?? [];
-    if (size !== undefined) return reader.exactly(Number(size));
+    if (size !== undefined) return closing(channel, reader.exactly(Number(size)));
     const why = remoteText(line === '' ? greeting : line);
     throw new UnderstudyError('BackupFailed', `${this.#connection.name} does not give ${path}: ${why}.`);
   }
@@ -287,3 +288,15 @@ const refused = (reason: string, message: string): Exclude<Outcome, { kind: 'don
   reason,
   message,
 });
+
+/** sshd allows a connection ten channels, so a reader that stops early must not leave its channel open. */
+async function* closing(
+  channel: { destroy(): void },
+  content: AsyncIterable<Buffer>,
+): AsyncGenerator<Buffer> {
+  try {
+    yield* content;
+  } finally {
+    channel.destroy();
+  }
+}

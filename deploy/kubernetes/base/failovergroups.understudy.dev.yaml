@@ -2162,6 +2162,40 @@ spec:
                       pruning:
                         description: The disk is short, so the host deletes this snapshot once it has preserved a new one
                         type: boolean
+                      comparison:
+                        description: How the snapshot differed from the primary when the controller compared them
+                        type: object
+                        required:
+                          - time
+                          - result
+                          - missingKeys
+                          - changedKeys
+                        properties:
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          result:
+                            description: "PrimaryHasMore: no key differs, but the primary may have lost deletions. Incomplete: some data cannot be compared. Redundant: the controller deletes the snapshot"
+                            type: string
+                            enum:
+                              - KeysDiffer
+                              - FunctionsDiffer
+                              - PrimaryHasMore
+                              - Incomplete
+                              - Redundant
+                          missingKeys:
+                            description: Keys of the snapshot that the primary lacked
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          changedKeys:
+                            description: Keys that had another value or TTL on the primary
+                            type: integer
+                            format: int64
+                            minimum: 0
+                      pendingUntil:
+                        description: The snapshot is not reported before its comparison has ended, or before this time
+                        type: string
                 expiredOverrides:
                   description: Annotations that have had their effect and are ignored from now on
                   type: array

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { failbackAnnotation } from '../../../crd/annotations.ts';
 import type { Status } from '../../../crd/status.ts';
+import { isPending } from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { type CrashStage, type NodeName, nodeNames, units } from './crash-stage.ts';
 import { settle } from './own-controller.ts';
 import { backUp, requestRestore, rotateAndFinish } from './requests.ts';
@@ -24,7 +25,8 @@ export interface Scenario {
 const isReady = (status: Status): boolean =>
   status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true &&
   status.transition === undefined &&
-  status.passwordRotation === undefined;
+  status.passwordRotation === undefined &&
+  !status.preserved?.some(isPending);
 
 const leads =
   (node: NodeName) =>

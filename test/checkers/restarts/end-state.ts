@@ -1,6 +1,7 @@
 import { copyFile, mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Status } from '../../../crd/status.ts';
+import { isPending } from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { info } from '../../support/redis/info.ts';
 import { roles } from './cases.ts';
 import { loadData, readData } from './data-files.ts';
@@ -49,6 +50,7 @@ async function obstacleIn(stage: RestartStage, status: Status): Promise<string |
   if (status.primaryReplicationId !== own.master_replid) return 'status describes an earlier primary process';
   if (!isTrue(status, 'ReplicaInSync')) return `status does not show ${replica.name} in sync`;
   if (stage.case.hosts !== 'none' && !isTrue(status, 'UnitsPlaced')) return 'the program is not running';
+  if (status.preserved?.some(isPending)) return 'a snapshot is still being compared';
   return undefined;
 }
 

@@ -19,7 +19,7 @@ async function stageWithSnapshots(
     await replica.withClient((b) => b.pipeline().replicaof('NO', 'ONE').set(`order:${count}`, 'x').exec());
     await stage.untilStatus('a snapshot', (status) => {
       preserved = status.preserved ?? [];
-      return preserved.length === count;
+      return preserved.length === count && preserved.every(({ comparison }) => comparison !== undefined);
     });
     await stage.until('b to replicate', async () => (await replica.info('master_link_status')) === 'up');
   }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
+import { isPending } from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { RealGroup } from './real-group.ts';
 
 test('a former primary that returns from its AOF as a replica is preserved once, and rejoins', async (t) => {
@@ -15,9 +17,15 @@ test('a former primary that returns from its AOF as a replica is preserved once,
 
   await a.start(['--replicaof', '127.0.0.1', String(b.port)]);
   await group.until('a to have the later keys', async () => (await a.keys()) === 200);
-  const { preserved = [] } = await group.status();
+  // The primary has all of its keys, so the snapshot stays only if a loss is on record.
+  const snapshots = await group.until('its comparison', ({ preserved = [] }) => {
+    const deleted =
+      group.controllers[0]?.lines.filter(({ msg }) => msg === 'redundant snapshot deleted') ?? [];
+    const ids = [...preserved.map(keptId), ...deleted.map(({ detail }) => String(detail))];
+    return ids.length > 0 && !preserved.some(isPending) ? ids : undefined;
+  });
   assert.deepEqual(
-    preserved.map(({ node }) => node),
+    snapshots.map((id) => id.split('/')[0]),
     ['a'],
   );
 });

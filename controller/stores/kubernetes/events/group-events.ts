@@ -76,6 +76,7 @@ export class GroupEvents {
       case 'leftOut':
         return leftOutNews(event, told);
       case 'lost':
+      case 'snapshot':
       case 'demoting':
       case 'waiting':
       case 'promoted':

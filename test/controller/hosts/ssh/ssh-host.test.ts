@@ -483,3 +483,22 @@ test('how long ago the watch stopped programs is told until the machine restarts
   const view = await hostAt(context, (await startServer(context, { answer })).login()).observe();
   assert.ok(view.state === 'answers' && view.stoppedByWatchSeconds === 59.5, inspect(view));
 });
+
+test('a reader that stops in the middle of a snapshot closes its channel', {
+  timeout: 30_000,
+}, async (context) => {
+  const closed = Promise.withResolvers<void>();
+  const server = await startServer(context, {
+    answer: (arrival) => {
+      const { command, channel } = arrival;
+      if (!command.includes('read-copy')) return forcedNode(fresh())(arrival);
+      channel.on('close', () => closed.resolve()).resume();
+      channel.write('understudy-node 2\nsize 1000000\nbeginning');
+    },
+  });
+  for await (const chunk of await hostAt(context, server.login()).readCopy('/var/lib/a.rdb')) {
+    assert.equal(String(chunk), 'beginning');
+    break;
+  }
+  await closed.promise;
+});

@@ -71,6 +71,11 @@ export const changes: Section = {
       remedy:
         'Inspect it with `understudy diff kept`; recover keys with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.',
     },
+    SnapshotRedundant: {
+      meaning:
+        'A preserved snapshot was deleted, because a comparison showed that the primary has all of its data.',
+      remedy: 'None.',
+    },
     SnapshotsDeleted: {
       meaning:
         "A node's disk ran short, so its oldest preserved snapshots were deleted. The message names them.",

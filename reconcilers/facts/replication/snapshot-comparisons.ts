@@ -1,0 +1,119 @@
+import type { PreservedSnapshot, SnapshotComparison, Status, TransitionRecord } from '../../../crd/status.ts';
+import { compare, extraBytesOf } from '../../lineage/compare.ts';
+import type { SnapshotContent } from '../../lineage/content.ts';
+import { nodeOf } from '../derive.ts';
+import { type GroupFacts, ledgerOf } from '../group-facts.ts';
+import { isoTime } from '../iso-time.ts';
+import type { PrimaryView } from '../observation.ts';
+import { isSameSnapshot, preservedCopies } from './kept-copies.ts';
+
+/** A new snapshot waits at most this long (ms) for its node's resync and its comparison before it is reported. */
+const longestPendingMs = 300_000;
+
+/** A snapshot is reported without a comparison after this many have failed. */
+const mostFailures = 3;
+
+/** The preserved snapshots, each with the result of its comparison, or the time until which that is awaited. */
+export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
+  const { snapshotReports: reports, status, now } = group;
+  return preservedCopies(group).map(({ pendingUntil: recordedUntil, ...snapshot }) => {
+    const { content, failures = 0 } = reports?.find((one) => isSameSnapshot(one, snapshot)) ?? {};
+    const comparison =
+      content === undefined || isFinal(snapshot) || !canJudge(group, snapshot)
+        ? snapshot.comparison
+        : judged(group, snapshot, content);
+    const compared = comparison === undefined ? snapshot : { ...snapshot, comparison };
+    const isNew = reports !== undefined && !status.preserved?.some((one) => isSameSnapshot(one, snapshot));
+    const pendingUntil = isNew ? isoTime(now + longestPendingMs) : recordedUntil;
+    if (pendingUntil === undefined || isFinal(compared) || failures >= mostFailures) return compared;
+    return Date.parse(pendingUntil) > now ? { ...compared, pendingUntil } : compared;
+  });
+}
+
+/** The snapshot stays, and is not compared again. A redundant one is, unless this controller deletes it at once. */
+export const isFinal = ({ comparison }: PreservedSnapshot): boolean =>
+  comparison !== undefined && comparison.result !== 'Redundant';
+
+export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendingUntil !== undefined;
+
+/** The snapshots that were pending in one record of status, and stay in the next. */
+export const settledSnapshots = (
+  { preserved: known = [] }: Status,
+  { preserved = [] }: Status,
+): PreservedSnapshot[] =>
+  preserved.filter(
+    (one) => !isPending(one) && known.some((old) => isPending(old) && isSameSnapshot(old, one)),
+  );
+
+/** A change of primary as it can be announced: its snapshot may yet be deleted. */
+export function withoutPendingSnapshot(
+  record: TransitionRecord,
+  { preserved = [] }: Status,
+): TransitionRecord {
+  const { preserved: place, preservedBytes: _size, ...rest } = record;
+  return preserved.some((one) => isPending(one) && place === `${one.node}:${one.path}`) ? rest : record;
+}
+
+/** The result depends on the histories of the primary and of the snapshot, which only their probes show. */
+const canJudge = (group: GroupFacts, { node, onController }: PreservedSnapshot): boolean =>
+  primaryOf(group) !== undefined && (onController === true || nodeOf(group, node).host.state === 'answers');
+
+const primaryOf = (group: GroupFacts): PrimaryView | undefined =>
+  nodeOf(group, group.status.currentPrimary ?? '').primary;
+
+function judged(
+  group: GroupFacts,
+  snapshot: PreservedSnapshot,
+  content: SnapshotContent,
+): SnapshotComparison {
+  const { time, missingKeys, changedKeys } = content;
+  return { time, result: resultOf(group, snapshot, content), missingKeys, changedKeys };
+}
+
+function resultOf(
+  group: GroupFacts,
+  snapshot: PreservedSnapshot,
+  content: SnapshotContent,
+): SnapshotComparison['result'] {
+  if (content.isIncomplete) return 'Incomplete';
+  if (content.missingKeys + content.changedKeys > 0) return 'KeysDiffer';
+  if (content.hasOtherFunctions) return 'FunctionsDiffer';
+  if (!content.hasPrimaryMore) return 'Redundant';
+  // Without a key to restore, the snapshot can still be the only record of deletions that the primary has lost.
+  const mayLackWrites =
+    content.isPrimaryUnchanged || isAhead(group, snapshot) || hasLossOnRecord(group.status, snapshot);
+  return mayLackWrites ? 'PrimaryHasMore' : 'Redundant';
+}
+
+/** Whether its replication history proves that it has writes which the primary never got. */
+function isAhead(group: GroupFacts, { node, path }: PreservedSnapshot): boolean {
+  const { host, pulled } = nodeOf(group, node);
+  const copies = [...((host.state === 'answers' && host.copies) || []), ...(pulled?.copies ?? [])];
+  const { replicationId, offset = 0 } = copies.find((copy) => copy.path === path) ?? {};
+  const primary = primaryOf(group);
+  if (replicationId === undefined || primary === undefined) return false;
+  return extraBytesOf(compare(ledgerOf(group), { replicationId, offset }, primary)) > 0;
+}
+
+function hasLossOnRecord({ history = [] }: Status, { node, path, epoch }: PreservedSnapshot): boolean {
+  return history.some((record, at) => {
+    const { kind, lostBytes, lostKeys, preserved, from } = record;
+    const isLoss = lostBytes === undefined ? kind === 'Failover' : lostBytes > 0;
+    if (!isLoss && lostKeys === undefined) return false;
+    if (preserved !== undefined) return preserved === `${node}:${path}`;
+    return record.epoch >= epoch || (at === 0 && from === node);
+  });
+}
+
+/** What the comparison has found, as a sentence. */
+export function comparisonText({ result, missingKeys, changedKeys }: SnapshotComparison): string {
+  const counts = `${missingKeys} missing on the primary, ${changedKeys} with another value or TTL`;
+  const texts: Record<SnapshotComparison['result'], string> = {
+    KeysDiffer: `Keys that differ: ${counts}.`,
+    FunctionsDiffer: 'No key differs, but the primary lacks function libraries of the snapshot.',
+    PrimaryHasMore: 'No key differs, but the primary has further keys, whose deletion may have been lost.',
+    Incomplete: `Part of the snapshot cannot be compared. Keys that differ in the rest: ${counts}.`,
+    Redundant: 'The primary has all of its data.',
+  };
+  return texts[result];
+}

@@ -1,0 +1,156 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type {
+  PreservedSnapshot,
+  SnapshotComparison,
+  Status,
+  TransitionRecord,
+} from '../../../../crd/status.ts';
+import type { GroupFacts } from '../../../../reconcilers/facts/group-facts.ts';
+import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
+import type { HostCopy } from '../../../../reconcilers/facts/observation.ts';
+import { comparedSnapshots } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
+import { preservedSnapshots } from '../../../../reconcilers/findings/group-state.ts';
+import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
+import { changeNotices } from '../../../../reconcilers/notices/change-notices.ts';
+import { eventsOf } from '../../../../reconcilers/report/events.ts';
+import { groupOf, machine, type NodeTerms, now } from '../../group-of.ts';
+
+const time = isoTime(now);
+const snapshot: PreservedSnapshot = { node: 'ct101', path: '/new.rdb', bytes: 90, epoch: 3 };
+const pending = { ...snapshot, pendingUntil: isoTime(now + 1_000) };
+const differing: SnapshotComparison = { time, result: 'KeysDiffer', missingKeys: 2, changedKeys: 1 };
+const equal: SnapshotContent = {
+  time,
+  missingKeys: 0,
+  changedKeys: 0,
+  hasOtherFunctions: false,
+  hasPrimaryMore: false,
+  isPrimaryUnchanged: false,
+  isIncomplete: false,
+};
+const failover: TransitionRecord = {
+  kind: 'Failover',
+  cause: 'PrimaryProcessDead',
+  from: 'ct101',
+  to: 'ct100',
+  epoch: 3,
+  startTime: time,
+  completionTime: time,
+};
+
+interface Terms {
+  readonly content?: Partial<SnapshotContent>;
+  readonly failures?: number;
+  readonly status?: Status;
+  readonly copy?: Partial<HostCopy>;
+  readonly primary?: NodeTerms;
+}
+
+function groupWith({ content, failures = 0, status, copy, primary = {} }: Terms): GroupFacts {
+  const { preserved = [pending] } = status ?? {};
+  const listed = preserved.length === 0 ? [snapshot] : preserved;
+  const copies = listed.map(({ path }) => ({
+    path,
+    bytes: 90,
+    epoch: 3,
+    replicationId: 'id-0',
+    offset: 10,
+    ...copy,
+  }));
+  const nodes = { ct100: primary, ct101: { host: machine('stopped', { copies }) } };
+  const report = { ...snapshot, failures, content: content && { ...equal, ...content } };
+  return { ...groupOf({ nodes, status: { ...status, preserved } }), snapshotReports: [report] };
+}
+
+const subset = { hasPrimaryMore: true };
+const after = (change: Partial<TransitionRecord>): Terms => ({
+  content: subset,
+  status: { history: [{ ...failover, ...change }] },
+});
+
+const results: readonly (readonly [string, Terms, SnapshotComparison['result'] | undefined])[] = [
+  ['it equals the primary', { content: {} }, 'Redundant'],
+  ['it equals the primary after a loss', { ...after({ lostBytes: 9 }), content: {} }, 'Redundant'],
+  ['a key is missing', { content: { missingKeys: 1 } }, 'KeysDiffer'],
+  ['a key has changed', { content: { changedKeys: 1 } }, 'KeysDiffer'],
+  ['a library differs', { content: { hasOtherFunctions: true } }, 'FunctionsDiffer'],
+  ['a part was not compared', { content: { isIncomplete: true } }, 'Incomplete'],
+  ['clients have added keys', { content: subset }, 'Redundant'],
+  [
+    'the primary came back with more keys',
+    { content: { ...subset, isPrimaryUnchanged: true } },
+    'PrimaryHasMore',
+  ],
+  [
+    'it has fewer keys but more writes',
+    { content: subset, copy: { replicationId: 'id-1', offset: 9_000 } },
+    'PrimaryHasMore',
+  ],
+  ['it has fewer keys after a loss', after({ lostBytes: 9 }), 'PrimaryHasMore'],
+  ['it has fewer keys after an unknown loss', after({}), 'PrimaryHasMore'],
+  ['its node lost writes in the last change', after({ lostBytes: 9, epoch: 2 }), 'PrimaryHasMore'],
+  ['another node lost writes long ago', after({ lostBytes: 9, epoch: 2, from: 'ct102' }), 'Redundant'],
+  ['another snapshot has the lost writes', after({ lostBytes: 9, preserved: 'ct101:/old.rdb' }), 'Redundant'],
+  ['it has fewer keys after a failover without loss', after({ lostBytes: 0 }), 'Redundant'],
+  ['the primary missed this probe', { content: subset, primary: { redis: { state: 'silent' } } }, undefined],
+  [
+    'an earlier comparison found differences',
+    { content: {}, status: { preserved: [{ ...snapshot, comparison: differing }] } },
+    'KeysDiffer',
+  ],
+];
+
+for (const [what, terms, result] of results)
+  test(`the result for a snapshot is ${result ?? 'open'} when ${what}`, () => {
+    assert.equal(comparedSnapshots(groupWith(terms))[0]?.comparison?.result, result);
+  });
+
+const findings: readonly (readonly [string, Terms, boolean])[] = [
+  ['it is new', { status: { preserved: [] } }, false],
+  ['it is redundant', { content: {} }, false],
+  ['one comparison has failed', { failures: 1 }, false],
+  ['three have failed', { failures: 3 }, true],
+  ['its time is up', { status: { preserved: [{ ...snapshot, pendingUntil: time }] } }, true],
+  ['an earlier release has listed it', { status: { preserved: [snapshot] } }, true],
+  ['keys differ', { content: { missingKeys: 1 } }, true],
+];
+
+for (const [what, terms, isReported] of findings)
+  test(`a snapshot has ${isReported ? 'a' : 'no'} warning when ${what}`, () => {
+    const severities = preservedSnapshots(groupWith(terms)).map(({ severity }) => severity);
+    assert.deepEqual(severities, isReported ? ['warning'] : []);
+  });
+
+test('a pending snapshot does not resolve the warning about an older one', () => {
+  const preserved = [pending, { ...snapshot, path: '/old.rdb', comparison: differing }];
+  const [finding] = preservedSnapshots(groupWith({ status: { preserved } }));
+  assert.match(finding?.message ?? '', /old\.rdb .* 2 missing on the primary, 1 with another value/);
+});
+
+test("an old primary's snapshot is announced once it stays, and never if it is deleted", () => {
+  const estimate = { ...failover, lostBytes: 9, lostBytesExact: false };
+  const record = { ...estimate, preserved: 'ct101:/new.rdb' };
+  const listing = (...preserved: PreservedSnapshot[]) => ({
+    lastTransition: record,
+    history: [record],
+    preserved,
+  });
+  const texts = (before: Status, next: Status) =>
+    changeNotices(before, next, { spec: groupOf().spec }).map(({ text }) => text);
+  assert.deepEqual(texts({ lastTransition: estimate, history: [estimate] }, listing(pending)), []);
+  assert.deepEqual(texts(listing(pending), listing()), []);
+  assert.deepEqual(texts(listing(pending), listing({ ...snapshot, comparison: differing })), [
+    'The snapshot is at ct101:/new.rdb (90 B). Keys that differ: 2 missing on the primary, 1 with another value or TTL.',
+  ]);
+});
+
+test('a snapshot has one event, when it stays or is deleted', () => {
+  const reasons = (before: PreservedSnapshot[], next: PreservedSnapshot[]) =>
+    eventsOf({ preserved: before }, { preserved: next }).map(({ reason }) => reason);
+  const redundant = { ...pending, comparison: { ...differing, result: 'Redundant' as const } };
+  assert.deepEqual(reasons([], [pending]), []);
+  assert.deepEqual(reasons([pending], [redundant]), []);
+  assert.deepEqual(reasons([redundant], []), ['SnapshotRedundant']);
+  assert.deepEqual(reasons([pending], [{ ...snapshot, comparison: differing }]), ['DataPreserved']);
+});
