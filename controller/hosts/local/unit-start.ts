@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { HostFault, wordsOf } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
-import { startOptions } from './redis/start-record.ts';
+import { applyStartRecord } from './redis/start-record.ts';
 import { environmentOf, expandWords } from './unit-environment.ts';
 import type { UnitDefinition } from './unit-file.ts';
 import { parseUnitFile } from './unit-file.ts';
@@ -57,9 +57,7 @@ export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): Start
   } catch (cause) {
     throw new HostFault('UnitInvalid', `${place.file}: ${wordsOf(cause)}`, { cause });
   }
-  // The supervisor would repeat these options at each restart, however old they are by then.
-  const options = definition.restart === 'no' ? startOptions(place.startRecord, command) : [];
-  return { place, definition, command: [...command, ...options], environment };
+  return { place, definition, command, environment };
 }
 
 /**
@@ -73,7 +71,9 @@ export async function startPrepared(unit: StartableUnit): Promise<void> {
   if (look.state === 'running') return;
   // First stop what is left of an earlier run, such as a supervisor that waits to restart the unit.
   if (processesOf(place, recordOf(place)).length > 0) await stopProcesses(place, unit.definition);
-  await untilLaunched(place, launch(unit));
+  // The supervisor would repeat these options at each restart, however old they are by then.
+  const options = unit.definition.restart === 'no' ? applyStartRecord(place.startRecord, unit.command) : [];
+  await untilLaunched(place, launch({ ...unit, command: [...unit.command, ...options] }));
 }
 
 /** Starts the supervisor and gives its pid. The supervisor waits for a line from this process before it goes on. */

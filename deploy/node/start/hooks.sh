@@ -10,10 +10,23 @@ before_redis_start() { # CONFIG_FILE
   ! is_rewritten_since_record "$root$1" || return 0
   options="--masteruser $own_user"
   ! needs_placeholder "$root$1" || options="$options --masterauth $placeholder"
-  # Not "replicaof no one": after a replicaof in the file, that leaves Redis connecting to a primary without a name.
   [ "$primary" = - ] || options="$options --replicaof ${primary%:*} ${primary##*:}"
   [ "$fence" = 0 ] || options="$options --min-replicas-to-write 1"
   replace "$run/redis-options" "UNDERSTUDY_REDIS_OPTIONS=$options"
+  [ "$primary" != - ] || disable_replicaof "$root$1"
+}
+
+# No option undoes a replicaof: "replicaof no one" leaves Redis connecting to a primary without a name. The edit has the
+# rights of Redis's user ($USER, from systemd), like the CONFIG REWRITE that would delete the line.
+disable_replicaof() { # FILE
+  local directive='^[[:space:]]*(replicaof|slaveof)[[:space:]]' as_redis=''
+  grep -qsiE "$directive" "$1" || return 0
+  if [ "${USER:-root}" != root ]; then
+    as_redis="setpriv --reuid $USER --regid $(id -g "$USER") --init-groups"
+  elif [ ! -O "${1%/*}" ]; then
+    return 0
+  fi
+  $as_redis sed -i -E "s/$directive/# Understudy: this node is the primary. &/I" "$1" && durable "$1"
 }
 
 # A Redis that had the guard has saved the file after the record, for an operator or for a controller that could not update
@@ -82,7 +95,7 @@ is_still_whole() {
   if field master_link_status; then [ "$value" = down ]; else [ "$primary" = - ]; fi
 }
 
-# An old config file may have made the primary a replica. It is promoted only if no other node has become primary.
+# A replicaof that disable_replicaof could not reach has made the primary a replica. It is promoted only if no other node has become primary.
 resume_primary() {
   local peer
   if [ -n "$history" ] && field master_link_status; then
@@ -94,7 +107,7 @@ resume_primary() {
 
 # An AOF holds no replication ID. A connection's name shows it to the primary's host, and cannot outlive the process.
 show_history() {
-  local redis_seconds=5
+  local redis_seconds=$((${redis_seconds:-1} + 4))
   [ -n "$history" ] || return 0
   { echo "client setname $history_name$history" && sleep 4; } | ask_redis >/dev/null &
 }

@@ -35,6 +35,17 @@ onShells('the start hook', (stage) => {
     assert.equal((await stat(join(stage().folder, start, 'login'))).mode & 0o077, 0);
   });
 
+  it('edits the config file only to keep a primary from starting as a replica', async () => {
+    const config = 'port 6379\n  ReplicaOf 10.0.0.2 6379\nreplica-priority 5\n';
+    await record(asReplica);
+    await options(config);
+    assert.equal(await stage().get(`root${file}`), config);
+    await record(asPrimary);
+    await options(config);
+    const comment = '# Understudy: this node is the primary. ';
+    assert.equal(await stage().get(`root${file}`), config.replace('  R', `${comment}  R`));
+  });
+
   it('adds a placeholder where Redis would not log in without one', async () => {
     await record(asReplica);
     assert.match(await options('port 6379\n'), /--masterauth understudy-no-password/);

@@ -31,7 +31,9 @@ class HookedNode {
   }
 
   async hook(verb: string, env: Readonly<Record<string, string>> = {}): Promise<void> {
-    const { stderr } = await this.host.run([verb, group, '/redis.conf'], { env });
+    // The script's limit of 1 s for a command is too short on a busy machine.
+    const patient = { ...env, redis_seconds: '30' };
+    const { stderr } = await this.host.run([verb, group, '/redis.conf'], { env: patient });
     assert.equal(stderr, '');
   }
 
@@ -99,7 +101,7 @@ test('after a clean restart, the host of the primary admits the replica again', 
   await assertWorks(a, b);
 });
 
-test('both nodes come back from their AOF, though a config file makes the primary a replica', async (t) => {
+test('both nodes come back from their AOF, though a file that the hook cannot edit makes the primary a replica', async (t) => {
   const [a, b] = await pair(t, aof);
   for (const node of [a, b]) await node.stop();
   await writeFile(a.redis.configFile, `replicaof ${b.redis.host} ${b.redis.port}\n`, { flag: 'a' });

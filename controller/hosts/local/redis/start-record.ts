@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { guardUserPrefix } from '../../../../reconcilers/facts/replication/resync-guard.ts';
@@ -33,10 +33,10 @@ async function write(file: string | undefined, text: string): Promise<void> {
 }
 
 /**
- * What the start record adds to a unit's command line; nothing if the record is missing or damaged.
+ * Applies the start record, and returns what it adds to the unit's command line: nothing if it is missing or damaged.
  * deploy/node/start/hooks.sh does the same under systemd, and gives the reasons.
  */
-export function startOptions(
+export function applyStartRecord(
   recordFile: string,
   [program = '', configFile = '']: readonly string[],
 ): string[] {
@@ -44,9 +44,10 @@ export function startOptions(
   try {
     const record: StartRecord = JSON.parse(readFileSync(recordFile, 'utf8'));
     const { user, replicaOf, isWriteFenced, hasPassword } = record;
-    const config = readFileSync(configFile, 'utf8');
+    const config = readFileSync(configFile, 'latin1');
     const isNewer = statSync(configFile).mtimeMs > statSync(recordFile).mtimeMs;
     if (!user.startsWith(guardUserPrefix) || (isNewer && isSavedWithGuard(config))) return [];
+    if (replicaOf === undefined) disableReplicaOf(configFile, config);
     const mayHavePassword = hasPassword && /^\s*(masterauth|primaryauth|include)\s/im.test(config);
     return [
       ...['--masteruser', user],
@@ -56,6 +57,20 @@ export function startOptions(
     ];
   } catch {
     return [];
+  }
+}
+
+function disableReplicaOf(file: string, config: string): void {
+  const edited = config.replace(
+    /^[ \t]*(replicaof|slaveof)\s/gim,
+    '# Understudy: this node is the primary. $&',
+  );
+  if (edited === config) return;
+  try {
+    writeFileSync(`${file}.new`, edited, { encoding: 'latin1', mode: statSync(file).mode, flush: true });
+    renameSync(`${file}.new`, file);
+  } catch {
+    // Redis then starts as a guarded replica.
   }
 }
 

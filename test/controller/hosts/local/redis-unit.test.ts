@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { appendFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -84,4 +85,7 @@ test('a Redis unit starts as its start record says, and as its config file says 
   assert.deepEqual(await afterRestart(), ['slave', 'masteruser', user]);
   await host.recordStart(undefined, 1);
   assert.deepEqual(await afterRestart(), ['master', 'masteruser', '']);
+  await appendFile(server.configFile, `replicaof ${replicaOf.host} ${replicaOf.port}\n`);
+  await host.recordStart({ user, isWriteFenced: false, hasPassword: true, peers: [] }, 1);
+  assert.deepEqual(await afterRestart(), ['master', 'masteruser', user]);
 });

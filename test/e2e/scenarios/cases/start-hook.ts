@@ -1,5 +1,6 @@
 /** Redis restarts under the start hook while no controller runs. */
 import assert from 'node:assert/strict';
+import { Reason } from '../../../../reconcilers/reasons.ts';
 import { until } from '../../../support/redis/until.ts';
 import { groupName, nodeNames, redisUnit } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
@@ -52,8 +53,11 @@ export const oldConfigFiles: Scenario = {
     const keys = Number(await stage.lab.redis('ct101', 'DBSIZE'));
     assert.ok(keys > 0);
     await stage.redisSays('ct100', 'role:slave');
-    await until('ct101 to be rejected', async () =>
-      /WRONGPASS/.test(await stage.on('ct101', 'tail -n 5 /var/log/redis/redis-server.log')),
+    await stage.redisSays('ct101', 'role:master');
+    assert.equal(await stage.on('ct101', `stat -c '%U %a' ${config}`), 'redis 640');
+    assert.match(await stage.on('ct101', `cat ${config}`), /^# Understudy: .* replicaof /m);
+    await until('ct100 to be rejected', async () =>
+      /WRONGPASS/.test(await stage.on('ct100', 'tail -n 5 /var/log/redis/redis-server.log')),
     );
     stage.startController();
     await works(stage, 'ct101', 'ct100');
@@ -92,6 +96,15 @@ export const withoutController: Scenario = {
     const started = stage.logged('programs that are started', ({ action }) => action === 'startUnits');
     stage.startController();
     await started;
+    await stage.settled('ct100');
+    // Ordinary replication must outlast the next restart too.
+    await stage.command('pause');
+    await stage.said('Paused', Reason.Paused);
+    await stage.stopController();
+    assert.deepEqual(await onBoth(stage, `find /var/lib/understudy -name record -o -name login`), ['', '']);
+    await stage.startControllerAndWait();
+    await stage.command('resume');
+    await recorded(stage, 'ct100');
     await stage.settled('ct100');
     return { primary: 'ct100' };
   },
