@@ -103,12 +103,12 @@ export function restoreGuards({ nodes, status }: GroupFacts, primary: NodeFacts)
   );
   if (wasGuarded !== true || status.transition !== undefined || nodes.some(cannotAdmit)) return [];
   return nodes.flatMap((node): Effect[] => {
-    const { name, data, follows, memory } = node;
+    const { name, data, follows, memory, recorded } = node;
     if (data === undefined || isGuarded(node)) return [];
     const guard: Effect = { kind: 'setGuard', node: name, on: true };
     if (data.role === 'replica') return follows !== undefined && hasOnlyItsDisk(data) ? [guard] : [];
     const isUnused = data.replicas.length === 0 && memory.run?.hasChanged !== true;
-    if (primary.redis.state !== 'refused' || !isUnused) return [];
+    if (primary.redis.state !== 'refused' || recorded?.inSync !== true || !isUnused) return [];
     const terms = { wasPrimary: true, whileDown: true, expectedOffset: data.offset };
     return [guard, { kind: 'repoint', node: name, to: primary.name, ...terms }];
   });
