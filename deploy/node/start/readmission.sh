@@ -47,8 +47,9 @@ password_rule() {
 readmit_in_background() {
   [ -e "$lib/start/record" ] && hundredths "$up" && [ "$hundredths" -ge "$readmit_at" ] || return 0
   readmit_at=$((hundredths + 200))
-  (
-    limiter='timeout -k 1' redis_seconds=1 login_folder=$lib/start
-    read_record && ! controller_asks && readmit_replicas ''
-  ) &
+  readmit_unless_controlled &
+}
+readmit_unless_controlled() {
+  local limiter='timeout -k 1' redis_seconds=1 login_folder="$lib/start"
+  read_record && ! controller_asks && readmit_replicas ''
 }
