@@ -1,5 +1,6 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { isShortOf } from '../../lineage/compare.ts';
+import { pingBytes } from '../../lineage/history.ts';
 import type { PrimaryView, ReplicaView } from '../observation.ts';
 
 type Policy = FailoverGroupSpec['failover'];
@@ -15,9 +16,6 @@ export const unheardAfterSeconds = ({ unreachableAfterSeconds }: Policy): number
 export function hears(replica: ReplicaView, policy: Policy): boolean {
   return replica.link !== 'down' && (replica.lastIoSeconds ?? 0) < unheardAfterSeconds(policy);
 }
-
-/** The size of a PING in the replication stream. Every write is longer. */
-const pingBytes = 14;
 
 /** Redis's default `repl-ping-replica-period`, which holds until the controller's settings take effect. */
 const defaultPingSeconds = 10;
