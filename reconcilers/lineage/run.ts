@@ -1,4 +1,4 @@
-import { type History, isMovedByPings, mayBeFlushed, type Server } from './history.ts';
+import { type History, isMovedByPings, isOnlyProtocol, mayBeFlushed, type Server } from './history.ts';
 
 /** A Redis process at its last probe. */
 export interface Run {
@@ -52,7 +52,10 @@ function unwrittenSince(run: Run | undefined, server: Server, now: number): Run[
   if (server.hasNoBacklog === true || server.offset < position.offset) return undefined;
   // Over a long idle time, a write could pass as many PINGs.
   const withinMs = Math.min(now - written.at, 5_000);
-  return isMovedByPings(position.offset, server.offset, withinMs) ? written : undefined;
+  if (isMovedByPings(position.offset, server.offset, withinMs)) return written;
+  // A GETACK is as long as a short write. Only an AOF tells them apart.
+  const isAofSame = server.aofBytes !== undefined && server.aofBytes === run.aofBytes;
+  return isAofSame && isOnlyProtocol(server.offset - position.offset, withinMs / 1000) ? written : undefined;
 }
 
 /** Probes may follow each other within a millisecond, which says nothing about the clients. */

@@ -93,4 +93,7 @@ test('a server is idle once its stream has carried only PINGs for a while', () =
   assert.equal(idleAt(1_000, { offset: 1_028, keys: 11 }), undefined);
   assert.equal(idleAt(1_000, { hasNoBacklog: true }), undefined);
   assert.equal(idleAt(5, {}), undefined);
+  // The GETACK of a WAIT is as long as a short write, but is not in the AOF.
+  assert.equal(idleAt(1_000, { offset: 1_051 }), 1_000);
+  assert.equal(idleAt(1_000, { offset: 1_051, aofBytes: 937 }), undefined);
 });
