@@ -142,9 +142,11 @@ function recountedAfter(group: GroupFacts): Status {
   if (last?.from === undefined || last.epoch !== epochOf(status)) return status;
   const seen = withSight(group, last);
   if (!isBack(group, seen)) return status;
-  const returned = nodeOf(group, last.from).data;
+  const { data: returned, recorded } = nodeOf(group, last.from);
   const lost = recounted(group, seen);
-  const preserved = returned === undefined ? undefined : copyOf(group, returned);
+  // Once it has been in sync again, its snapshots have other causes.
+  const preserved =
+    returned === undefined || recorded?.inSync !== undefined ? undefined : copyOf(group, returned);
   const isKept = preserved !== undefined && last.preserved !== preserved.preserved;
   if (lost === undefined && !isKept) return status;
   const record: TransitionRecord = {

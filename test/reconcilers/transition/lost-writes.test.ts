@@ -213,3 +213,15 @@ test('the record names the copy that was made of the lost data', () => {
   const { lastTransition } = recountLosses(groupOf({ status: isOver(), nodes: { ct100, ct101: promoted } }));
   assert.deepEqual([lastTransition?.preserved, lastTransition?.preservedBytes], ['ct100:/copies/4', 99]);
 });
+
+test('a snapshot that the old primary leaves after it has rejoined does not belong to the failover', () => {
+  const copy = { path: '/copies/later', bytes: 99, epoch: 4, replicationId: 'id-9', offset: 1 };
+  const ct100 = {
+    redis: replicaOf('ct101', { replicationId: 'id-9', offset: 1, link: 'down' }),
+    host: machine('stopped', { copies: [copy] }),
+    recorded: { inSync: false },
+  };
+  const status = isOver({ preserved: 'ct100:/copies/4' });
+  const { lastTransition } = recountLosses(groupOf({ status, nodes: { ct100, ct101: promoted } }));
+  assert.equal(lastTransition?.preserved, 'ct100:/copies/4');
+});
