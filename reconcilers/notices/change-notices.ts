@@ -133,6 +133,7 @@ const reasons: Readonly<Record<string, (node: string) => string>> = {
 function afterFailover(from: string | undefined, target: Target): string {
   if (from === undefined) return '';
   const back = `Once ${from} works again, it becomes a standby by itself.`;
+  if (target.spec.primary !== from) return back;
   return target.spec.failback.policy === 'Automatic'
     ? `${back} Later it becomes primary again, also by itself.`
     : `${back} To make it primary again after that, run: ${operatorCommand(target, 'failback')}`;
