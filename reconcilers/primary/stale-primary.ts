@@ -90,10 +90,14 @@ export function holdsLostData(group: GroupFacts, standby: NodeFacts, node: NodeF
 }
 
 /** An empty standby has no key to lose, but it may be the only node that has the deletions. */
-export const holdsLostDeletions = (group: GroupFacts, standby: NodeFacts, node: NodeFacts): boolean =>
-  standby.data?.keys === 0 &&
-  node.name === group.status.currentPrimary &&
-  holdsLostData(group, standby, node);
+export function holdsLostDeletions(group: GroupFacts, standby: NodeFacts, node: NodeFacts): boolean {
+  const { data } = standby;
+  const { currentPrimary, primaryReplicationId: own } = group.status;
+  if (data?.keys !== 0 || node.name !== currentPrimary) return false;
+  // Somebody promoted it in order to flush it.
+  const isDiscarded = data.replicationId !== own && data.previousReplicationId !== undefined;
+  return !isDiscarded && holdsLostData(group, standby, node);
+}
 
 /**
  * Whether the server left the recorded history too early to take over. The primary never had the writes that this server
