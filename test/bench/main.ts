@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { benchBackup } from './backup.ts';
 import { benchKeys } from './backups/keys.ts';
 import { benchSftp } from './backups/sftp.ts';
+import { benchSnapshot } from './backups/snapshot.ts';
 import type { BenchOptions } from './bench-run.ts';
 import type { Contender, Contenders, CrashContender, HandoverContender } from './contender.ts';
 import { Nobody } from './contenders/nobody.ts';
@@ -169,6 +170,15 @@ function program(): Command {
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
+  bench
+    .command('snapshot')
+    .description('memory while a snapshot is preserved and compared, and failovers meanwhile')
+    .option('--megabytes <number...>', 'how much data', ['100', '1000'])
+    .option('--runs <number>', 'runs per size', positiveInteger, 3)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { megabytes: string[]; runs: number; json?: boolean }) =>
+      print(await benchSnapshot({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, tell), flags),
+    );
   bench
     .command('sftp')
     .description('the SFTP store beside scp, at a round trip of 30 ms')
