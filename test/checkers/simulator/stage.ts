@@ -380,6 +380,8 @@ export class Stage {
     }
     const wasUp = server.link === 'up';
     server.link = 'up';
+    // CLIENT PAUSE also blocks the primary's connection: the replica reads the stream, but applies none of it.
+    if (wasUp && server.pausedUntil > this.now) return;
     const { coming } = server;
     if (coming !== undefined && coming.due <= this.now) {
       server.coming = undefined;
