@@ -14,6 +14,8 @@ export interface Headline {
   readonly level: 'good' | 'warn' | 'bad';
   /** The state of the group in a sentence, then the next step if the operator has one. */
   readonly text: Advice;
+  /** The finding that has the same text, and that the status text therefore does not repeat. */
+  readonly reason?: string;
 }
 
 type Sentence = (look: Look, current: string) => Headline | undefined;
@@ -149,7 +151,8 @@ const failedOver: Sentence = (look, current) => {
   const { spec } = look.situation;
   const condition = conditionOf(look, 'PrimaryAsRequested');
   if (spec.primary === current || condition === undefined || condition.status === 'True') return undefined;
-  return { level: 'warn', text: condition };
+  const { reason } = condition;
+  return { level: 'warn', text: condition, ...(reason === Reason.FailedOver ? { reason } : {}) };
 };
 
 const sentences: readonly Sentence[] = [

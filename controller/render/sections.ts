@@ -62,7 +62,8 @@ function clientText({ clientGapSeconds: gap, lostWrites }: DrillRecord): string 
 
 const shownSnapshots = 5;
 
-function comparisonNote(snapshot: PreservedSnapshot): string {
+/** Continues a line about a snapshot with the result of its comparison. */
+export function comparisonNote(snapshot: PreservedSnapshot): string {
   if (snapshot.comparison !== undefined) return `. ${comparisonText(snapshot.comparison)}`;
   return isPending(snapshot) ? '. Not yet compared with the primary.' : '';
 }

@@ -24,11 +24,13 @@ export function statusText(look: Look, page: Page): string {
   const leader = look.leader === undefined ? '' : `, leader ${look.leader}`;
   const title = `${page.paint.bold(group.metadata.name)}${page.paint.dim(`  ${look.document.location}${epoch}${leader}`)}`;
   const programs = programSections(look.recorded);
+  const headlines = headlinesOf(look);
+  const findings = findingsOf(look).filter(({ reason }) => !headlines.some((one) => one.reason === reason));
   const blocks = [
-    [title, ...headlineLines(look, page)],
+    [title, ...headlineLines(headlines, look, page)],
     nodeTable(look, page.paint),
     downtimeText(look).flatMap((text) => wrap(text, page.columns).map((line) => page.paint.dim(line))),
-    findingLines(findingsOf(look), page),
+    findingLines(findings, page),
     conditionLines(conditionsOf(look), page),
     ...programs.map((section) => sectionLines(section, page)),
     changeLines(look.recorded, look.situation, page),
@@ -39,8 +41,8 @@ export function statusText(look: Look, page: Page): string {
     .join('\n\n')}\n`;
 }
 
-function headlineLines(look: Look, page: Page): string[] {
-  const lines = headlinesOf(look).flatMap((headline) =>
+function headlineLines(headlines: readonly Headline[], look: Look, page: Page): string[] {
+  const lines = headlines.flatMap((headline) =>
     wrap(headline.text, page.columns).map((line) => coloured(headline, line, page.paint)),
   );
   const also = [

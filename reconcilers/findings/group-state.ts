@@ -5,7 +5,12 @@ import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
-import { comparedSnapshots, comparisonText, isPending } from '../facts/replication/snapshot-comparisons.ts';
+import {
+  comparedSnapshots,
+  comparisonText,
+  hasNothingToRestore,
+  isPending,
+} from '../facts/replication/snapshot-comparisons.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -38,17 +43,23 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
   return comparedSnapshots(group)
     .filter((copy) => !isPending(copy))
     .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
-    .map(({ node, path, onController, comparison }) => {
+    .map((snapshot) => {
+      const { node, path, onController, comparison } = snapshot;
       // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
       const isReported =
         transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
       const id = keptId({ node, path });
       const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
+      const stays = `The preserved snapshot ${path} stays ${onController === true ? "on the controller's machine" : 'there'} until you dismiss it.${found}`;
+      const dismiss = say`To delete it, run: ${understudy(group, 'dismiss', id)}`;
+      const advice = hasNothingToRestore(snapshot)
+        ? say`The newest snapshot of ${node} has nothing to restore. ${stays} ${dismiss}`
+        : say`${node} had data that the primary may lack. ${stays} To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\n${dismiss}`;
       return {
         reason: Reason.DataPreserved,
         severity: isReported || comparison?.result === 'Redundant' ? 'info' : 'warning',
         subject: node,
-        ...say`${node} had data that the primary may lack. The preserved snapshot ${path} stays ${onController === true ? "on the controller's machine" : 'there'} until you dismiss it.${found} To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nTo delete it, run: ${understudy(group, 'dismiss', id)}`,
+        ...advice,
       };
     });
 }

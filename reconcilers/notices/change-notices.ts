@@ -2,8 +2,10 @@ import type { FailedAttempt, Status, TransitionRecord } from '../../crd/status.t
 import { isOfDrill } from '../drill/drill.ts';
 import { drillNames } from '../drill/drill-names.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
+import { keptId } from '../facts/replication/kept-copies.ts';
 import {
   comparisonText,
+  hasNothingToRestore,
   settledSnapshots,
   withoutPendingSnapshot,
 } from '../facts/replication/snapshot-comparisons.ts';
@@ -40,7 +42,7 @@ export function changeNotices(before: Status, after: Status, target: Target): re
     ...drilled(before, after, target),
     ...rolloutNotices(before, after, target),
     ...recounted(before, after),
-    ...kept(before, after),
+    ...kept(before, after, target),
     ...pruned(before, after),
     ...restarted(before, after),
     ...exited(before, after),
@@ -179,20 +181,19 @@ function recounted(before: Status, after: Status): readonly News[] {
 }
 
 /** The snapshot of an old primary stays. A standby's has a finding of its own. */
-const kept = (before: Status, after: Status): readonly News[] =>
-  settledSnapshots(before, after).flatMap(({ node, path, bytes, comparison }): News[] => {
+const kept = (before: Status, after: Status, target: Target): readonly News[] =>
+  settledSnapshots(before, after).flatMap((snapshot): News[] => {
+    const { node, path, bytes, comparison } = snapshot;
     const record = after.history?.find(({ preserved }) => preserved === `${node}:${path}`);
     if (record === undefined) return [];
     const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-    return [
-      {
-        kind: 'PrimaryChanged',
-        subject: `epoch-${record.epoch}`,
-        severity: 'info',
-        title: `The data that only ${node} had is kept`,
-        text: `The snapshot is at ${node}:${path} (${formatBytes(bytes)}).${found}`,
-      },
-    ];
+    const text = `The snapshot is at ${node}:${path} (${formatBytes(bytes)}).${found}`;
+    const common = { kind: 'PrimaryChanged', subject: `epoch-${record.epoch}`, severity: 'info' } as const;
+    if (!hasNothingToRestore(snapshot))
+      return [{ ...common, title: `The data that only ${node} had is kept`, text }];
+    const dismiss = operatorCommand(target, `dismiss ${shellWord(keptId(snapshot))}`);
+    const title = `A snapshot of ${node} is kept, but has nothing to restore`;
+    return [{ ...common, title, text: `${text} To delete it, run: ${dismiss}` }];
   });
 
 const pruned = (before: Status, after: Status): readonly News[] =>

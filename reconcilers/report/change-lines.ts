@@ -81,7 +81,7 @@ export function lossTexts(record: TransitionRecord): string[] {
   const lines = record.lostBytes === undefined ? unknown : [lostText(record)];
   if (record.preserved === undefined) return lines;
   const size = record.preservedBytes === undefined ? '' : ` (${formatBytes(record.preservedBytes)})`;
-  return [...lines, `the data that only the old primary had is kept at ${record.preserved}${size}`];
+  return [...lines, `a snapshot of the old primary is kept at ${record.preserved}${size}`];
 }
 
 function lostText({ kind, lostBytes = 0, lostBytesExact, lostKeys }: TransitionRecord): string {

@@ -1,7 +1,12 @@
 import type { Condition, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
-import { comparisonText, isPending, settledSnapshots } from '../facts/replication/snapshot-comparisons.ts';
+import {
+  comparisonText,
+  hasNothingToRestore,
+  isPending,
+  settledSnapshots,
+} from '../facts/replication/snapshot-comparisons.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
@@ -171,7 +176,8 @@ function copies(before: Status, after: Status): GroupEvent[] {
     const { node, path: at, bytes, comparison } = snapshot;
     const place = `${node}:${at}`;
     const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-    const message = `Data that only ${node} had was copied to ${place} (${bytes} bytes).${found}`;
+    const what = hasNothingToRestore(snapshot) ? `The data of ${node}` : `Data that only ${node} had`;
+    const message = `${what} was copied to ${place} (${bytes} bytes).${found}`;
     if (settled.includes(snapshot)) return [normal(Reason.DataPreserved, message)];
     // An old snapshot is listed again when its host has fewer.
     if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];

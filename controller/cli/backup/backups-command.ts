@@ -8,6 +8,8 @@ import type { Backup } from '../../backup/manifest.ts';
 import { isGood, isRestorable } from '../../backup/manifest.ts';
 import { storeCommand } from '../../backup/store-command.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
+import { comparisonNote } from '../../render/sections.ts';
+import { wrap } from '../../render/wrap.ts';
 import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
 import { printOutcome } from '../outcome.ts';
@@ -16,7 +18,9 @@ import type { BackupOptions } from './backup-command.ts';
 
 type Kept = NonNullable<Status['preserved']>[number];
 
-/** Lists the backups, and the copies of data that only one node had. */
+const stateColumns = 52;
+
+/** Lists the backups, and the preserved snapshots with the results of their comparisons. */
 export async function backupsCommand(terminal: Terminal, options: BackupOptions): Promise<Code> {
   return withGroup(options, async (access) => {
     const { preserved = [] } = (await access.record()).status;
@@ -61,7 +65,9 @@ function tableOf(backups: readonly Backup[], kept: readonly (Kept & { readonly i
       state,
     ]);
   }
-  for (const { id, bytes, epoch } of kept)
-    table.push([id, '', formatBytes(bytes), '', `data that only this node had, set aside in epoch ${epoch}`]);
+  for (const snapshot of kept) {
+    const state = `snapshot preserved in epoch ${snapshot.epoch}${comparisonNote(snapshot)}`;
+    table.push([snapshot.id, '', formatBytes(snapshot.bytes), '', wrap(state, stateColumns).join('\n')]);
+  }
   return table.toString();
 }

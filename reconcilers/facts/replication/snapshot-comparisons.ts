@@ -36,6 +36,10 @@ export const isFinal = ({ comparison }: PreservedSnapshot): boolean =>
 
 export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendingUntil !== undefined;
 
+/** The comparison has shown that the primary has every key and function library of the snapshot. */
+export const hasNothingToRestore = ({ comparison }: PreservedSnapshot): boolean =>
+  comparison?.result === 'PrimaryHasMore' || comparison?.result === 'Redundant';
+
 /** The snapshots that were pending in one record of status, and stay in the next. */
 export const settledSnapshots = (
   { preserved: known = [] }: Status,
@@ -111,7 +115,8 @@ export function comparisonText({ result, missingKeys, changedKeys }: SnapshotCom
   const texts: Record<SnapshotComparison['result'], string> = {
     KeysDiffer: `Keys that differ: ${counts}.`,
     FunctionsDiffer: 'No key differs, but the primary lacks function libraries of the snapshot.',
-    PrimaryHasMore: 'No key differs, but the primary has further keys, whose deletion may have been lost.',
+    PrimaryHasMore:
+      'No key differs. The primary has further keys: new ones, or ones whose deletion was lost.',
     Incomplete: `Part of the snapshot cannot be compared. Keys that differ in the rest: ${counts}.`,
     Redundant: 'The primary has all of its data.',
   };

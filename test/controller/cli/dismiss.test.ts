@@ -60,6 +60,7 @@ test('status names the waiting snapshots, and dismiss deletes only those that it
   });
   assert.deepEqual([existsSync(newer.path), existsSync(older.path)], [true, false]);
   assert.deepEqual((await json(stage, 'backups')).kept, [{ id: keptId(newer), ...newer }]);
+  assert.match((await stage.command('backups')).out, /Keys that differ:[\s│]+1[\s│]+missing/);
 
   await stage.endController();
   assert.partialDeepStrictEqual(await json(stage, 'dismiss', '--all', '--yes'), {

@@ -59,3 +59,10 @@ test('status says until when the former password is taken, and how to end that',
     /old password works too, until \S*2026-01-02.03:04:05.* run: understudy rotate-password --finish/,
   );
 });
+
+test('status advises a failback once, whether or not the headline is about it', () => {
+  for (const look of [looks['failed-over'], looks['split-brain']]) {
+    assert.ok(look !== undefined);
+    assert.equal(statusText(look, page).match(/understudy failback/g)?.length, 1);
+  }
+});

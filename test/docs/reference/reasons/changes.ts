@@ -67,9 +67,9 @@ export const changes: Section = {
     },
     DataPreserved: {
       meaning:
-        'A snapshot of data that only one node had was preserved on its host, or else on the controller.',
+        'A node may have had writes that the primary lacks, so a snapshot of it was preserved on its host, or else on the controller.',
       remedy:
-        'Inspect it with `understudy diff kept`; recover keys with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.',
+        'If keys differ, list them with `understudy diff kept` and recover them with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.',
     },
     SnapshotRedundant: {
       meaning:

@@ -13,6 +13,7 @@ import { comparedSnapshots } from '../../../../reconcilers/facts/replication/sna
 import { preservedSnapshots } from '../../../../reconcilers/findings/group-state.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
 import { changeNotices } from '../../../../reconcilers/notices/change-notices.ts';
+import { lossTexts } from '../../../../reconcilers/report/change-lines.ts';
 import { eventsOf } from '../../../../reconcilers/report/events.ts';
 import { groupOf, machine, type NodeTerms, now } from '../../group-of.ts';
 
@@ -154,3 +155,20 @@ test('a snapshot has one event, when it stays or is deleted', () => {
   assert.deepEqual(reasons([redundant], []), ['SnapshotRedundant']);
   assert.deepEqual(reasons([pending], [{ ...snapshot, comparison: differing }]), ['DataPreserved']);
 });
+
+for (const result of ['PrimaryHasMore', 'Redundant'] as const)
+  test(`a snapshot that stays as ${result} is not said to have data of its own, and can only be dismissed`, () => {
+    const preserved = [{ ...snapshot, comparison: { time, result, missingKeys: 0, changedKeys: 0 } }];
+    const record = { ...failover, lostBytes: 9, lostBytesExact: false, preserved: 'ct101:/new.rdb' };
+    const status = { lastTransition: record, history: [record], preserved };
+    const before = { ...status, preserved: [pending] };
+    const [finding] = preservedSnapshots(groupWith({ status }));
+    const [notice] = changeNotices(before, status, { spec: groupOf().spec });
+    const [event] = eventsOf(before, status);
+    assert.ok(finding && notice && event);
+    for (const text of [finding.message, notice.text])
+      assert.deepEqual(text.match(/understudy .*/g), ['understudy dismiss ct101/new']);
+    for (const text of [finding.message, notice.title, event.message, ...lossTexts(record)])
+      assert.doesNotMatch(text, /data that/i);
+    assert.equal(notice.kind, 'PrimaryChanged');
+  });
