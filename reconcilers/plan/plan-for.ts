@@ -12,6 +12,7 @@ import { guardWhilePaused } from './paused-guard.ts';
 import type { Plan } from './plan.ts';
 import { stopDuplicates } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
+import { withSafeResyncs } from './resync-gate.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { openReplicas, openWhilePaused } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
@@ -19,7 +20,7 @@ import { strike } from './strike.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
 
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
-  const plan = planned(group, verdict);
+  const plan = withSafeResyncs(group, planned(group, verdict));
   const last = [
     ...strike(group),
     ...switchOnAfterDrill(group, plan.actions),

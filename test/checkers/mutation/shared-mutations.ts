@@ -1,8 +1,10 @@
 /** The mutations that both the model and the simulator must catch. */
 import { type Mutation, remove } from './mutate.ts';
 
-export const noSnapshotBeforeResync: Mutation = { 'preserve-before-resync': 'undefined' };
-export const noSnapshotOfDivergedData: Mutation = { 'preserve-diverged': 'undefined' };
+/** The gate would stop what the broken planner asks for. */
+export const noResyncGate: Mutation = { 'resync-gate': '$gated ? $one : $other -> $other' };
+export const noSnapshotBeforeResync: Mutation = { ...noResyncGate, 'preserve-before-resync': 'undefined' };
+export const noSnapshotOfDivergedData: Mutation = { ...noResyncGate, 'preserve-diverged': 'undefined' };
 export const noLagLimit: Mutation = { 'max-lag': 'true' };
 export const emptiedReplicaIsEligible: Mutation = { 'not-emptied': remove };
 export const addressIsNotAwaited: Mutation = { 'address-removed-first': '[]' };

@@ -199,7 +199,7 @@ export const mutants: readonly Mutant[] = [
     name: 'admits a replica that it has not compared with the restarted primary',
     breaks: 'S3',
     world: after(3, ['stop b', 'crash a (disk none)', 'start a']),
-    mutation: { 'unseen-replica': 'return $isAdmitted; -> return true;' },
+    mutation: { ...shared.noResyncGate, 'unseen-replica': 'return $isAdmitted; -> return true;' },
   },
   {
     name: 'lets a stale primary wipe the better copy',

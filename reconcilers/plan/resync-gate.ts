@@ -1,0 +1,65 @@
+import type { Effect, EffectOf } from '../action.ts';
+import { nodeOf } from '../facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { ledgerOf } from '../facts/group-facts.ts';
+import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
+import { mayLoseData } from '../lineage/compare.ts';
+import { withoutDependents } from './action-order.ts';
+import type { Plan } from './plan.ts';
+import { whatKeeps } from './preserve.ts';
+
+/**
+ * Every admission and REPLICAOF of a plan passes here. One that lets a node copy other data stays only with proof that the
+ * node has nothing to lose, or once its data is preserved or given up. Otherwise it is dropped, with what depends on it.
+ */
+export function withSafeResyncs(group: GroupFacts, plan: Plan): Plan {
+  const { actions } = plan;
+  const at = actions.findIndex((action, index) => !isSafe(group, action, actions, index));
+  const unsafe = actions[at];
+  // safeguard: resync-gate
+  return unsafe !== undefined ? withSafeResyncs(group, without(plan, unsafe, at)) : plan;
+}
+
+function without(plan: Plan, unsafe: Effect, at: number): Plan {
+  const later = withoutDependents(plan.actions.slice(at + 1), [unsafe]);
+  return { ...plan, actions: [...plan.actions.slice(0, at), ...later] };
+}
+
+function isSafe(group: GroupFacts, action: Effect, actions: readonly Effect[], index: number): boolean {
+  if (action.kind === 'repoint') return mayRepoint(group, action, actions.slice(0, index));
+  return action.kind !== 'admitReplicas' || mayAdmit(group, action, actions);
+}
+
+function mayRepoint(group: GroupFacts, action: EffectOf<'repoint'>, earlier: readonly Effect[]): boolean {
+  const node = nodeOf(group, action.node);
+  if (node.follows === action.to) return true;
+  // Its source is down, and will admit it only through this gate.
+  if (action.whileDown === true)
+    return earlier.some((other) => other.kind === 'setGuard' && other.node === node.name && other.on);
+  return mayCopy(group, node, nodeOf(group, action.to));
+}
+
+function mayAdmit(group: GroupFacts, action: EffectOf<'admitReplicas'>, actions: readonly Effect[]): boolean {
+  const source = nodeOf(group, action.node);
+  const isPromoted = actions.some((other) => other.kind === 'promote' && other.node === source.name);
+  // A replica passes on the data of its primary.
+  const origin = isPromoted || source.follows === undefined ? source : nodeOf(group, source.follows);
+  return action.replicas
+    .filter((name) => name !== origin.name && !admittedBy(source).includes(name))
+    .map((name) => nodeOf(group, name))
+    .every((node) => hasAccess(node, origin) || mayCopy(group, node, origin));
+}
+
+/** Nothing keeps the node from copying `origin` now, so a further admission changes nothing. */
+function hasAccess(node: NodeFacts, origin: NodeFacts): boolean {
+  const isAdmitted = admittedBy(origin).includes(node.name);
+  if (node.data === undefined) return isAdmitted;
+  return node.follows === origin.name && (isAdmitted || !isGuarded(node));
+}
+
+function mayCopy(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
+  if (node.data === undefined || source.data === undefined) return false;
+  return (
+    !mayLoseData(ledgerOf(group), node.data, source.data) || whatKeeps(group, node, source.name) === undefined
+  );
+}
