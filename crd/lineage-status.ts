@@ -9,6 +9,7 @@ const restartSchema = z
     offset: offset.describe('Its offset at the last probe'),
     lostBytes: offset.describe('An estimate of how much of that data it lacked when it was back'),
     aofBytes: offset.optional().describe('Size of its AOF when it was back'),
+    keys: offset.optional().describe('Number of its keys when it was back'),
   })
   .describe('The restart that began this ID, if Redis does not name the previous one. It proves nothing');
 

@@ -14,6 +14,8 @@ export type ContentComparison = ContentResult & {
 export interface SnapshotContent {
   /** When it ended (RFC 3339). */
   readonly time: string;
+  /** The keys of the snapshot. */
+  readonly keys: number;
   readonly missingKeys: number;
   /** Keys with another value or expiry time. */
   readonly changedKeys: number;

@@ -22,9 +22,9 @@ export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(
 /** Estimates what a restart has cost a server that does not name its previous history. */
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
   const { replicationId, offset } = before;
-  const { aofBytes } = server;
+  const { aofBytes, keys } = server;
   const file = aofBytes === undefined ? {} : { aofBytes };
-  return { replicationId, offset, lostBytes: lostAtRestart(before, server), ...file };
+  return { replicationId, offset, lostBytes: lostAtRestart(before, server), keys, ...file };
 }
 
 function lostAtRestart(before: BeforeRestart, server: Server): number {

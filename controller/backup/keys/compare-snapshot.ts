@@ -40,6 +40,7 @@ export async function compareSnapshot(
     await server.open(primaryRunId);
     const libraries = await server.libraries();
     return {
+      keys: compared,
       missingKeys: missing.count,
       changedKeys: otherValue.count + otherExpiry.count,
       hasOtherFunctions: reader.libraries.some((code) => !libraries.includes(code)),

@@ -1727,6 +1727,11 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                          keys:
+                            description: Number of its keys when it was back
+                            type: integer
+                            format: int64
+                            minimum: 0
                       endedBy:
                         description: How its primary stopped extending it
                         type: string

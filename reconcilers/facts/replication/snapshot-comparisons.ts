@@ -1,6 +1,7 @@
 import type { PreservedSnapshot, SnapshotComparison, Status, TransitionRecord } from '../../../crd/status.ts';
 import { compare, extraBytesOf } from '../../lineage/compare.ts';
 import type { SnapshotContent } from '../../lineage/content.ts';
+import { restartsBehind } from '../../lineage/estimate.ts';
 import { nodeOf } from '../derive.ts';
 import { type GroupFacts, ledgerOf } from '../group-facts.ts';
 import { isoTime } from '../iso-time.ts';
@@ -85,8 +86,22 @@ function resultOf(
   if (!content.hasPrimaryMore) return 'Redundant';
   // Without a key to restore, the snapshot can still be the only record of deletions that the primary has lost.
   const mayLackWrites =
-    content.isPrimaryUnchanged || isAhead(group, snapshot) || hasLossOnRecord(group.status, snapshot);
+    content.isPrimaryUnchanged ||
+    mayBeFromOlderFile(group, content) ||
+    isAhead(group, snapshot) ||
+    hasLossOnRecord(group.status, snapshot);
   return mayLackWrites ? 'PrimaryHasMore' : 'Redundant';
+}
+
+/**
+ * The primary has started from a file that names no history. Its further keys are known to be new only if it was then seen
+ * with as many keys as the snapshot has.
+ */
+function mayBeFromOlderFile(group: GroupFacts, { keys }: SnapshotContent): boolean {
+  const primary = primaryOf(group);
+  if (primary === undefined || primary.previousReplicationId !== undefined) return false;
+  const [restart] = restartsBehind(ledgerOf(group), primary);
+  return restart !== undefined && restart.keys !== keys;
 }
 
 /** Whether its replication history proves that it has writes which the primary never got. */

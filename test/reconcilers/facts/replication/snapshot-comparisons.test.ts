@@ -15,7 +15,7 @@ import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts
 import { changeNotices } from '../../../../reconcilers/notices/change-notices.ts';
 import { lossTexts } from '../../../../reconcilers/report/change-lines.ts';
 import { eventsOf } from '../../../../reconcilers/report/events.ts';
-import { groupOf, machine, type NodeTerms, now } from '../../group-of.ts';
+import { groupOf, machine, type NodeTerms, now, primaryView } from '../../group-of.ts';
 
 const time = isoTime(now);
 const snapshot: PreservedSnapshot = { node: 'ct101', path: '/new.rdb', bytes: 90, epoch: 3 };
@@ -23,6 +23,7 @@ const pending = { ...snapshot, pendingUntil: isoTime(now + 1_000) };
 const differing: SnapshotComparison = { time, result: 'KeysDiffer', missingKeys: 2, changedKeys: 1 };
 const equal: SnapshotContent = {
   time,
+  keys: 10,
   missingKeys: 0,
   changedKeys: 0,
   hasOtherFunctions: false,
@@ -70,6 +71,14 @@ const after = (change: Partial<TransitionRecord>): Terms => ({
   status: { history: [{ ...failover, ...change }] },
 });
 
+const backWith = (keys: number): Terms => ({
+  content: subset,
+  primary: {
+    redis: primaryView({ keys }),
+    restartedFrom: { replicationId: 'id-0', offset: 10, keys: 10, time },
+  },
+});
+
 const results: readonly (readonly [string, Terms, SnapshotComparison['result'] | undefined])[] = [
   ['it equals the primary', { content: {} }, 'Redundant'],
   ['it equals the primary after a loss', { ...after({ lostBytes: 9 }), content: {} }, 'Redundant'],
@@ -88,6 +97,8 @@ const results: readonly (readonly [string, Terms, SnapshotComparison['result'] |
     { content: subset, copy: { replicationId: 'id-1', offset: 9_000 } },
     'PrimaryHasMore',
   ],
+  ['clients have added keys since the primary was back with as many', backWith(10), 'Redundant'],
+  ['the restarted primary had further keys at its first probe', backWith(21), 'PrimaryHasMore'],
   ['it has fewer keys after a loss', after({ lostBytes: 9 }), 'PrimaryHasMore'],
   ['it has fewer keys after an unknown loss', after({}), 'PrimaryHasMore'],
   ['its node lost writes in the last change', after({ lostBytes: 9, epoch: 2 }), 'PrimaryHasMore'],
