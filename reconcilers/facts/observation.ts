@@ -62,6 +62,8 @@ export interface RedisData {
   readonly aofBytes?: number;
   /** Size of that file after its last rewrite. */
   readonly aofBaseBytes?: number;
+  /** Changes to its data since its last snapshot. */
+  readonly unsavedChanges?: number;
   /** A snapshot (BGSAVE) is being written. */
   readonly isSaving?: boolean;
   /** Whether the last write to disk failed (`rdb_last_bgsave_status`, `aof_last_write_status`, MISCONF). */

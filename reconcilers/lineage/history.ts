@@ -22,6 +22,7 @@ export interface Server extends History {
   readonly hasNoBacklog?: boolean;
   readonly aofBytes?: number;
   readonly aofBaseBytes?: number;
+  readonly unsavedChanges?: number;
   readonly version?: string;
 }
 
@@ -75,6 +76,10 @@ export function isOnlyProtocol(bytes: number, seconds: number): boolean {
     (rest) => rest >= 0 && rest % pingBytes === 0 && rest / pingBytes <= Math.ceil(seconds + 1),
   );
 }
+
+/** A replica without replication state shows the offset 1, which is no byte of data. */
+export const hasNoPosition = ({ role, offset }: Pick<Server, 'role' | 'offset'>): boolean =>
+  role === 'replica' && offset === 1;
 
 /** A replica that has had no link since its start has copied nothing: its data is from its own files. */
 export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean =>

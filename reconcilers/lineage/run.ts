@@ -7,6 +7,7 @@ export interface Run {
   readonly since: number;
   readonly keys: number;
   readonly aofBytes?: number | undefined;
+  readonly unsavedChanges?: number | undefined;
   readonly hasNoBacklog?: boolean | undefined;
   /** Its offset or key count has changed since it first answered. */
   readonly hasChanged?: boolean;
@@ -24,7 +25,7 @@ export function processAfter(
   now: number,
 ): Run | undefined {
   if (server === undefined) return before;
-  const { runId, replicationId, offset, keys, aofBytes, hasNoBacklog } = server;
+  const { runId, replicationId, offset, keys, aofBytes, unsavedChanges, hasNoBacklog } = server;
   const same = before?.runId === runId ? before : undefined;
   const hasChanged =
     same !== undefined &&
@@ -38,6 +39,7 @@ export function processAfter(
     since: same?.since ?? now,
     keys,
     aofBytes,
+    unsavedChanges,
     hasNoBacklog,
     hasChanged,
     position,
@@ -53,9 +55,12 @@ function unwrittenSince(run: Run | undefined, server: Server, now: number): Run[
   // Over a long idle time, a write could pass as many PINGs.
   const withinMs = Math.min(now - written.at, 5_000);
   if (isMovedByPings(position.offset, server.offset, withinMs)) return written;
-  // A GETACK is as long as a short write. Only an AOF tells them apart.
-  const isAofSame = server.aofBytes !== undefined && server.aofBytes === run.aofBytes;
-  return isAofSame && isOnlyProtocol(server.offset - position.offset, withinMs / 1000) ? written : undefined;
+  // A GETACK is as long as a short write, but changes no data.
+  const counter = server.aofBytes === undefined ? 'unsavedChanges' : 'aofBytes';
+  const isUnchanged = server[counter] !== undefined && server[counter] === run[counter];
+  return isUnchanged && isOnlyProtocol(server.offset - position.offset, withinMs / 1000)
+    ? written
+    : undefined;
 }
 
 /** Probes may follow each other within a millisecond, which says nothing about the clients. */

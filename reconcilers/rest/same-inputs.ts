@@ -20,6 +20,7 @@ const progress: Tolerance = new Map([
     'keys',
     'persistentKeys',
     'aofBytes',
+    'unsavedChanges',
   ),
   ...numbers('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
   // A brief probe lacks these two.

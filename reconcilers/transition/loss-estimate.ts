@@ -4,7 +4,7 @@ import { shortestMeasureMs } from '../facts/pace.ts';
 import { maxLagSeconds } from '../fencing/isolated-writes.ts';
 import { compare, extraBytesOf, isShortOf } from '../lineage/compare.ts';
 import { missingBytes } from '../lineage/estimate.ts';
-import { branchOf, type History, isOnlyProtocol } from '../lineage/history.ts';
+import { branchOf, type History, hasNoPosition, isOnlyProtocol } from '../lineage/history.ts';
 import { type Ledger, noLedger } from '../lineage/ledger.ts';
 import { Reason } from '../reasons.ts';
 import { type LostBytes, lostBytes } from './lost-bytes.ts';
@@ -41,8 +41,8 @@ function diedIdle({ cause, startTime, lastSeen, unreplicatedSeconds = 0 }: Ended
 
 /** The bytes of the old primary's stream that the new one got after the last probe of the old one. */
 function receivedSince({ replicationId, offset }: LastSeen, current: History): number {
-  const { previousReplicationId, previousEndOffset = 0 } = current;
-  return previousReplicationId === replicationId ? Math.max(0, previousEndOffset - 1 - offset) : 0;
+  const branch = branchOf(current);
+  return branch.replicationId === replicationId ? Math.max(0, branch.offset - offset) : 0;
 }
 
 /** How long (s) a person may have waited too little for the replicas before demoting the primary. */
@@ -163,7 +163,7 @@ type Returned = History & {
 export function returnedOf({ data, memory: { run } }: NodeFacts): Returned | undefined {
   if (data === undefined) return undefined;
   const isUnwritten = data.role === 'replica' && (data.aofBytes !== undefined || data.keys === 0);
-  if (isUnwritten) return { ...data, writtenBytes: 0 };
+  if (isUnwritten || hasNoPosition(data)) return { ...data, writtenBytes: 0 };
   if (run?.startOffset === undefined || run.written === undefined) return data;
   return { ...data, writtenBytes: Math.max(0, run.written.offset - run.startOffset) };
 }

@@ -34,6 +34,7 @@ const listed = [
   'connected_slaves',
   'min_slaves_good_slaves',
   'slave_repl_offset',
+  'rdb_changes_since_last_save',
   'rdb_bgsave_in_progress',
   'rdb_last_bgsave_status',
   'aof_enabled',
@@ -145,6 +146,8 @@ function dataOf(info: InfoFields, { replicationId, offset }: Position, runId: st
   if (evictedKeys !== undefined) data.evictedKeys = evictedKeys;
   const fullResyncs = natural(info, 'sync_full');
   if (fullResyncs !== undefined) data.fullResyncs = fullResyncs;
+  const unsavedChanges = natural(info, 'rdb_changes_since_last_save');
+  if (unsavedChanges !== undefined) data.unsavedChanges = unsavedChanges;
   if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
   return Object.assign(data, version(info), history(info), appendOnlyFile(info));
 }

@@ -97,3 +97,11 @@ test('a server is idle once its stream has carried only PINGs for a while', () =
   assert.equal(idleAt(1_000, { offset: 1_051 }), 1_000);
   assert.equal(idleAt(1_000, { offset: 1_051, aofBytes: 937 }), undefined);
 });
+
+test('without an AOF, the count of unsaved changes tells the GETACK of a clean stop from a write', () => {
+  const { aofBytes: _none, ...plain } = first;
+  const before = processAfter(undefined, { ...plain, unsavedChanges: 5 }, 0);
+  const idleWith = (unsavedChanges: number) =>
+    idleFrom(processAfter(before, { ...plain, offset: 1_037, unsavedChanges }, 1_000), 1_000);
+  assert.deepEqual([idleWith(5), idleWith(6)], [1_000, undefined]);
+});

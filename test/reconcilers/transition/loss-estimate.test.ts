@@ -8,11 +8,12 @@ import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
-import { estimateLoss, recountLoss } from '../../../reconcilers/transition/loss-estimate.ts';
+import { estimateLoss, recountLoss, returnedOf } from '../../../reconcilers/transition/loss-estimate.ts';
 import { countedLosses } from '../../../reconcilers/transition/lost-writes.ts';
 import { openTransition } from '../../../reconcilers/transition/open-transition.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
 import { becomePrimary, endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { groupOf, replicaOf } from '../group-of.ts';
 
 const died = '2026-11-23T08:10:00.000Z';
 const before = (ms: number): string => new Date(Date.parse(died) - ms).toISOString();
@@ -328,4 +329,11 @@ test('a primary that dies while it is idle has lost nothing, unless its replica 
     )?.bytes;
   assert.deepEqual([lost('PrimaryProcessDead', 900), lost('PrimaryProcessDead', 914)], [0, 0]);
   assert.deepEqual([lost('PrimaryProcessDead', 940), lost('PrimaryHostDown', 900)], [500, 2_000]);
+});
+
+test('the offset 1 of a demoted server without replication state is no lost byte', () => {
+  const redis = replicaOf('ct100', { replicationId: 'restarted', offset: 1, keys: 40, link: 'down' });
+  const run = { runId: redis.runId, since: 0, keys: 40, startOffset: 0, written: { offset: 1, at: 0 } };
+  const [, node] = groupOf({ nodes: { ct101: { redis, memory: { run } } } }).nodes;
+  assert.equal(node && returnedOf(node)?.writtenBytes, 0);
 });
