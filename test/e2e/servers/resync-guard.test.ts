@@ -79,7 +79,13 @@ describe('the resync guard', { concurrency: 3 }, () => {
     await group.b.kill('SIGTERM');
     await group.untilCondition('ReplicaInSync', 'NoReplica');
     await restartEmpty(group.a);
-    await group.untilPrimary(group.a);
+    // The controller waits 90 s for a standby that it has seen with more data, unless clients write.
+    let written = 0;
+    await group.until('a to go on without b', async ({ primaryReplicationId }) => {
+      written += 1;
+      await group.a.fill(1, { prefix: `later${written}`, replicas: 0 });
+      return primaryReplicationId === (await group.a.info('master_replid'));
+    });
     await group.b.start();
     await assertPreserved(group, group.b);
     await group.untilReady();
