@@ -102,7 +102,7 @@ function changed(record: TransitionRecord, target: Target): News {
     return {
       ...common,
       severity: 'warning',
-      title: `${to} is primary now, because somebody promoted it by hand`,
+      title: `${to} is primary now, because it was promoted by hand or by its config file`,
       text: sentence([
         standstill(record),
         ...lossTexts(record),

@@ -46,10 +46,15 @@ function login(group: GroupFacts, node: NodeFacts): Effect[] {
   // A server outside the group does not know the guard users.
   if (replica !== undefined && follows === undefined)
     return isGuarded(node) && isSafeToRelease(group, node) ? set(false) : [];
-  if (isGuarded(node)) return data.guard?.needsSave === true ? set(true) : [];
+  if (isGuarded(node)) return data.guard?.needsSave === true || mayHaveOldFile(group, node) ? set(true) : [];
   // setGuard rewrites the config file, which must not record the role of a second primary.
   return replica !== undefined || name === group.status.currentPrimary ? set(true) : [];
 }
+
+/** Another node has just started as a primary from a file without the guard. The primary's own old file would make it copy that one. */
+const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts): boolean =>
+  name === status.currentPrimary &&
+  nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);
 
 /** The unknown address may be another name for a primary of the group. */
 const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { guardWhilePaused } from '../../../reconcilers/plan/paused-guard.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { changeGuard } from '../../support/world/sim-guard.ts';
 import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
 import { seconds } from '../alone.ts';
+import { groupOf, now, primaryView } from '../group-of.ts';
 
 async function paused() {
   const group = new SimGroup(['a', 'b']);
@@ -75,4 +77,19 @@ test('a group that is paused from the start gets no guard', async () => {
   group.edit({ paused: true });
   await seconds(group, 3);
   for (const name of ['a', 'b']) assert.deepEqual(group.world.get(name).guard, { isOn: false, admitted: [] });
+});
+
+test("when a node restarts as a primary from an old config file, the primary's own file is rewritten once", () => {
+  const guard = { isOn: true, admitted: [] };
+  const rewritten = (since: number) => {
+    const ct101 = {
+      redis: primaryView({ replicationId: 'id-2', guard: { ...guard, isOn: false } }),
+      memory: { run: { runId: 'restarted', since, keys: 1 } },
+    };
+    const nodes = { ct100: { redis: primaryView({ guard }) }, ct101 };
+    const { actions } = guardWhilePaused(groupOf({ spec: { paused: true }, nodes }));
+    return actions.filter(({ kind }) => kind === 'setGuard');
+  };
+  assert.deepEqual(rewritten(now), [{ kind: 'setGuard', node: 'ct100', on: true }]);
+  assert.deepEqual(rewritten(now - 1_000), []);
 });
