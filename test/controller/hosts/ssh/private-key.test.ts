@@ -3,13 +3,15 @@ import { test } from 'node:test';
 import ssh2 from 'ssh2';
 import { publicKeyOf } from '../../../../controller/hosts/ssh/transport/private-key.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
+import { newKey } from './ssh-server.ts';
 
 const read = (text: string) => publicKeyOf(new Secret(text), '/etc/understudy/ssh-key');
 
 test('a private key gives its public half, and what is none says what to give', () => {
-  const pair = ssh2.utils.generateKeyPairSync('ed25519');
+  const pair = newKey();
   assert.equal(read(pair.private), pair.public.trim());
-  const locked = ssh2.utils.generateKeyPairSync('ed25519', {
+  const locked = ssh2.utils.generateKeyPairSync('ecdsa', {
+    bits: 256,
     passphrase: 'open',
     cipher: 'aes256-cbc',
     rounds: 1,
