@@ -9,8 +9,12 @@ import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { RealGroup } from './real-group.ts';
 
-/** Restarts both servers cleanly from their AOF. A client writes to the primary before the controller is back. */
-async function rebootUnderLoad(group: RealGroup, write: readonly string[]): Promise<void> {
+/** Restarts both servers cleanly from their AOF. A client writes to the primary before or after its first probe. */
+async function rebootUnderLoad(
+  group: RealGroup,
+  write: readonly string[],
+  when: 'before its probe' | 'after its probe',
+): Promise<void> {
   const { a, b } = group;
   await group.untilGuard(true);
   await group.until('b to have its AOF', async () => {
@@ -21,10 +25,18 @@ async function rebootUnderLoad(group: RealGroup, write: readonly string[]): Prom
   });
   await group.killController('SIGTERM');
   for (const node of [a, b]) await node.kill('SIGTERM');
-  for (const node of [a, b]) await node.start();
+  await a.start();
+  if (when === 'after its probe') {
+    const id = await a.info('master_replid');
+    group.startController();
+    await group.until('the restart to be recorded', ({ lineage = [] }) =>
+      lineage.some(({ replicationId, restart }) => replicationId === id && restart !== undefined),
+    );
+  }
   await a.call('CONFIG', 'SET', 'min-replicas-to-write', 0);
   await a.call('MSET', ...write);
-  group.startController();
+  await b.start();
+  if (when === 'before its probe') group.startController();
 }
 
 const spec = { redis: { config: { 'repl-diskless-sync-delay': '0' } } };
@@ -34,7 +46,7 @@ for (const hosts of [true, false])
     const group = await RealGroup.start(t, { hosts, spec, config: { all: ['appendonly yes'] } });
     await group.a.fill(200);
 
-    await rebootUnderLoad(group, ['later', '1']);
+    await rebootUnderLoad(group, ['later', '1'], 'after its probe');
     await group.until('the snapshot to be deleted', ({ preserved, findings = [] }) => {
       assert.ok(!findings.some(({ reason }) => reason === 'DataPreserved'), 'the snapshot was reported');
       return preserved === undefined && group.log.includes('redundant snapshot deleted');
@@ -42,7 +54,7 @@ for (const hosts of [true, false])
     if (!hosts) return;
     await group.untilReady();
 
-    await rebootUnderLoad(group, ['key:1', 'changed', 'key:2', 'changed']);
+    await rebootUnderLoad(group, ['key:1', 'changed', 'key:2', 'changed'], 'before its probe');
     const { path, comparison } = await group.until('a comparison', ({ preserved }) =>
       preserved?.find((one) => one.comparison),
     );
@@ -51,6 +63,18 @@ for (const hosts of [true, false])
     const { out } = await group.command('status');
     assert.match(out.replace(/\s+/g, ' '), /0 missing on the primary, 2 with another value or TTL/);
   });
+
+test('a key that the primary has at its first probe may be a lost deletion, so the snapshot stays', async (t) => {
+  const group = await RealGroup.start(t, { hosts: false, spec, config: { all: ['appendonly yes'] } });
+  await group.a.fill(200);
+
+  await rebootUnderLoad(group, ['later', '1'], 'before its probe');
+  const { path, comparison } = await group.until('a comparison', ({ preserved }) =>
+    preserved?.find((one) => one.comparison),
+  );
+  assert.partialDeepStrictEqual(comparison, { result: 'PrimaryHasMore', missingKeys: 0, changedKeys: 0 });
+  assert.ok(existsSync(path));
+});
 
 /** Saves the primary after `before`, and compares that file with it after `after`. */
 async function comparer(t: TestContext) {
