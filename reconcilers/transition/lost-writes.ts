@@ -43,6 +43,7 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   if (lastSeen === undefined) return { ...known, ...leastSeen(open, current) };
   const unreplicated = unreplicatedInAll(group, open);
   const base = baseOf({ ...open, lastSeen }, current, group.progress);
+  // safeguard: loss-by-ledger
   const estimate = estimateLoss(ledgerOf(group), { ...open, ...unreplicated, lastSeen }, base);
   const lost = better({ bytes: open.lostBytes ?? 0, exact: open.lostBytesExact === true }, estimate);
   return { lastSeen, ...unreplicated, lostBytes: lost.bytes, lostBytesExact: lost.exact };

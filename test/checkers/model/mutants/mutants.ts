@@ -198,7 +198,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'admits a replica that it has not compared with the restarted primary',
     breaks: 'S3',
-    world: after(3, ['stop b', 'crash a (disk none)', 'start a']),
+    world: after(3, ['stop b', 'crash a (disk none)', 'start a'], { waits: true }),
     mutation: { ...shared.noResyncGate, 'unseen-replica': 'return $isAdmitted; -> return true;' },
   },
   {
@@ -267,7 +267,11 @@ export const mutants: readonly Mutant[] = [
     name: 'counts a loss by the offsets of another history',
     breaks: 'S3',
     world: after(2, ['crash a (disk full)', 'crash b (disk full)']),
-    mutation: { 'history-at-promotion': '$atPromotion ?? $current -> $current' },
+    // The ledger would relate the two histories.
+    mutation: {
+      'history-at-promotion': '$atPromotion ?? $current -> $current',
+      'loss-by-ledger': '$estimate($ledger, $change, $base) -> $estimate([], $change, $base)',
+    },
   },
   {
     name: 'switches off the machine of a Redis that merely crashed',
