@@ -77,6 +77,10 @@ export function isOnlyProtocol(bytes: number, seconds: number): boolean {
   );
 }
 
+/** Whether these bytes of the stream may be no writes: a GETACK for each WAIT, a few PINGs, and a SELECT more or less. */
+export const mayBeOverhead = (bytes: number): boolean =>
+  [-1, 0, 1, 2, 3].some((pings) => (bytes - pings * pingBytes) % getAckBytes === 0);
+
 /** A replica without replication state shows the offset 1, which is no byte of data. */
 export const hasNoPosition = ({ role, offset }: Pick<Server, 'role' | 'offset'>): boolean =>
   role === 'replica' && offset === 1;

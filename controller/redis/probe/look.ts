@@ -11,6 +11,7 @@ import { BriefLook } from './brief-look.ts';
 import { CommandTrial } from './command-trial.ts';
 import type { BesideInfo } from './info.ts';
 import { modulesIn, parseInfo, viewOfInfo } from './info.ts';
+import { UnappendedWrites } from './unappended-writes.ts';
 
 /** Sentinels that watch a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
 const sentinelChannel = '__sentinel__:hello';
@@ -66,6 +67,7 @@ export class Look {
   readonly #users = new UserList();
   readonly #trial = new CommandTrial();
   readonly #brief = new BriefLook();
+  readonly #unappended = new UnappendedWrites();
   readonly #guard: GuardProbe | undefined;
   readonly #isRotating: boolean;
   /** How often we have changed something there. */
@@ -165,7 +167,7 @@ export class Look {
       ...this.#trial.found,
     };
     const fields = parseInfo(textOf(info));
-    const view = viewOfInfo(fields, beside);
+    const view = this.#unappended.countedIn(viewOfInfo(fields, beside), fields);
     const over = this.#terseOver;
     const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
     if (over !== undefined && isSteady && !this.#isRotating && changes === this.#changes)
