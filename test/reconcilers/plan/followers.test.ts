@@ -52,6 +52,15 @@ for (const [what, how, terms, expected] of moves)
 const copy: HostCopy = { path: '/copy', bytes: 9, epoch: 3, replicationId: 'id-9', offset: 5_000 };
 const closed = { closed: { runId: 'run', ids: ['id-9'], offset: 5_000, at: now } };
 const second = { redis: primaryView(ownData) };
+const branch = (replicationId: string, offset: number) => ({
+  replicationId,
+  offset,
+  previousReplicationId: 'id-0',
+  previousEndOffset: offset + 1,
+});
+const emptied = (from: number, offset: number) => ({
+  redis: primaryView({ ...branch('id-9', from), offset, keys: 0 }),
+});
 const silentHost = { host: { state: 'silent' } } as const;
 
 /** What is done with every other node while ct100 is primary, and why one does not follow yet. */
@@ -67,6 +76,17 @@ const replicas: readonly (readonly [string, GroupTerms, readonly string[], strin
     'ct101 follows another server',
     { nodes: { ct101: { redis: replicaOf('ct102') } } },
     ['move ct101 to ct100 at 5000'],
+  ],
+  [
+    'ct101 is back as a primary, emptied by deletions that ct100 has lost',
+    { nodes: { ct100: { redis: primaryView(branch('id-2', 1_490)) }, ct101: emptied(2_517, 2_517) } },
+    ['save the data of ct101'],
+    'PreservingData',
+  ],
+  [
+    'ct101 was promoted by hand and then flushed',
+    { nodes: { ct100: { redis: primaryView(branch('id-2', 1_490)) }, ct101: emptied(1_490, 1_531) } },
+    ['demote ct101 to ct100 at 1531'],
   ],
   [
     'ct101 is a second primary, and empty',
