@@ -1,4 +1,4 @@
-import { type History, pingBytes, type Server } from './history.ts';
+import type { History } from './history.ts';
 import { entryOf, type Ledger } from './ledger.ts';
 
 /** How the data of a node relates to that of a reference. `extraBytes`: what only the node has. */
@@ -36,21 +36,6 @@ export const isShortOf = (holder: Position, position: Position): boolean =>
 /** The bytes that only the node is known to have. */
 export const extraBytesOf = (relation: Relation): number =>
   'extraBytes' in relation ? relation.extraBytes : 0;
-
-/**
- * Whether a resync from `source` may destroy data that only `node` has. Every admission and REPLICAOF asks this, and only a
- * proof answers no: a history that is not ahead, equal content, or no keys to preserve.
- */
-export function mayLoseData(ledger: Ledger, node: Server, source: Server): boolean {
-  if (node.keys === 0) return false;
-  // The primary of a history always has all of it. A greater offset elsewhere was only read a moment later.
-  if (source.role === 'primary' && node.replicationId === source.replicationId) return false;
-  if (node.hasNoBacklog === true) return true;
-  const relation = compare(ledger, node, source);
-  if (relation.kind === 'behind') return false;
-  // A paused primary may send one more PING between the last check of a handover and its demotion. No write is that short.
-  return node.role === 'primary' || extraBytesOf(relation) !== pingBytes;
-}
 
 function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
   const held = everythingIn(ledger, reference);

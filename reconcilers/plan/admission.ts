@@ -2,7 +2,7 @@ import type { Effect, EffectOf } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
-import { mayLoseData } from '../lineage/compare.ts';
+import { mayLoseData } from '../lineage/resync-risk.ts';
 import { holdsLostDeletions } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { Keeping } from './preserve.ts';

@@ -4,10 +4,9 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import { closedIds, copyHolding } from '../facts/replication/kept-copies.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
-import { mayLoseData } from '../lineage/compare.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
+import { mayLoseData } from '../lineage/resync-risk.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
-import { holdsLostDeletions } from '../primary/stale-primary.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { heldBack } from './admission.ts';
@@ -78,8 +77,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
       notFollowing[name] = waitsFor;
       continue;
     }
-    const hasOwnData =
-      mayLoseData(ledgerOf(group), data, primary.primary) || holdsLostDeletions(group, node, primary);
+    const hasOwnData = mayLoseData(ledgerOf(group), data, primary.primary);
     // safeguard: preserve-diverged
     const keep = hasOwnData ? whatKeeps(group, node, primary.name) : undefined;
     // The place of the copy is recorded first: once the node is a replica, nothing else shows it.

@@ -3,7 +3,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf } from '../facts/group-facts.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
-import { mayLoseData } from '../lineage/compare.ts';
+import { mayLoseData } from '../lineage/resync-risk.ts';
 import { withoutDependents } from './action-order.ts';
 import type { Plan } from './plan.ts';
 import { whatKeeps } from './preserve.ts';

@@ -6,6 +6,7 @@ import { compare, isShortOf } from '../lineage/compare.ts';
 import { seemsFurther } from '../lineage/estimate.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { hasLostMostKeys } from '../lineage/restart.ts';
+import { holdsDeletions } from '../lineage/resync-risk.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
@@ -66,7 +67,8 @@ function holdsMore(group: GroupFacts, node: NodeFacts, than: NodeFacts): boolean
   if (relation.kind === 'unknown') {
     const lead = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(group, one, other) : 0;
     if (lead !== 0) return lead > 0;
-    if (other.keys === 0 || one.keys === 0) return one.keys > 0;
+    if (one.keys === 0) return holdsDeletions(ledgerOf(group), one, other);
+    if (other.keys === 0) return !holdsDeletions(ledgerOf(group), other, one);
     // A server that still names the recorded history has its acknowledged writes. The other one began a new history.
     return isRecorded(group.status, node.name, one) && !isRecorded(group.status, than.name, other);
   }

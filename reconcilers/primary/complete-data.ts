@@ -1,18 +1,21 @@
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
+import { ledgerOf } from '../facts/group-facts.ts';
 import { redisCommands } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
 import { hasMoreKeys } from '../lineage/estimate.ts';
+import { holdsDeletions } from '../lineage/resync-risk.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Candidacy } from './candidacy.ts';
 import { orGiveUp } from './enough-data.ts';
 
 /** A replica flushes its data before it loads a snapshot. If the load fails, it keeps its old replication ID. */
 export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
-  const { node, from, data, accepted } = candidacy;
+  const { group, node, from, data, accepted } = candidacy;
   if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
   // A dead primary may have been filled since it was last seen empty.
   if (from.data?.keys === 0) return undefined;
+  if (from.data !== undefined && holdsDeletions(ledgerOf(group), data, from.data)) return undefined;
   return orGiveUp(candidacy, {
     reason: Reason.CandidateDataIncomplete,
     message: `${node.name} is empty: it dropped its data for a full resync that has not completed.${differences(candidacy)} Check the log of its Redis.`,

@@ -3,8 +3,9 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf, othersThan } from '../facts/group-facts.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
-import { compare, extraBytesOf, hasReached, isShortOf, mayLoseData } from '../lineage/compare.ts';
-import { branchOf, type History, isOnlyProtocol, mayBeFlushed } from '../lineage/history.ts';
+import { compare, hasReached } from '../lineage/compare.ts';
+import { branchOf, type History, mayBeFlushed } from '../lineage/history.ts';
+import { mayLoseData } from '../lineage/resync-risk.ts';
 import { leadInBytes, seemsNewer } from './newer-standby.ts';
 
 /** The server was a replica of the recorded primary `name` and is a primary now: its history continues the recorded one. */
@@ -96,15 +97,7 @@ export function holdsLostDeletions(group: GroupFacts, standby: NodeFacts, node: 
   if (data?.keys !== 0 || node.name !== currentPrimary) return false;
   // Somebody promoted it in order to flush it.
   const isDiscarded = data.replicationId !== own && data.previousReplicationId !== undefined;
-  return (!isDiscarded && holdsLostData(group, standby, node)) || wasEmptiedAhead(group, data, node);
-}
-
-/** It has accepted no write under its present ID, and the history that emptied it goes further than the primary's. */
-function wasEmptiedAhead(group: GroupFacts, data: ServerView, { primary }: NodeFacts): boolean {
-  if (primary === undefined || primary.keys === 0 || mayBeFlushed(data)) return false;
-  if (data.replicationId === primary.replicationId) return false;
-  if (data.role === 'primary' && isShortOf({ ...data, offset: branchOf(data).offset }, data)) return false;
-  return !isOnlyProtocol(extraBytesOf(compare(ledgerOf(group), data, primary)), Number.POSITIVE_INFINITY);
+  return !isDiscarded && holdsLostData(group, standby, node);
 }
 
 /**

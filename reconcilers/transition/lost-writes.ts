@@ -42,7 +42,8 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   const lastSeen = open.lastSeen ?? (isUnknown ? undefined : seenByOthers(group.status, open, current));
   if (lastSeen === undefined) return { ...known, ...leastSeen(open, current) };
   const unreplicated = unreplicatedInAll(group, open);
-  const base = baseOf({ ...open, lastSeen }, current, group.progress);
+  // The key count shows that nothing is lost between two empty data sets.
+  const base = { ...baseOf({ ...open, lastSeen }, current, group.progress), keys: current.keys };
   // safeguard: loss-by-ledger
   const estimate = estimateLoss(ledgerOf(group), { ...open, ...unreplicated, lastSeen }, base);
   const lost = better({ bytes: open.lostBytes ?? 0, exact: open.lostBytesExact === true }, estimate);

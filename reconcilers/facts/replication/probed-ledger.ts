@@ -1,8 +1,9 @@
 import type { LastSeen, Status } from '../../../crd/status.ts';
-import { isShortOf, mayLoseData } from '../../lineage/compare.ts';
+import { isShortOf } from '../../lineage/compare.ts';
 import { seemsFurther } from '../../lineage/estimate.ts';
 import { historyOf, lastWriteOf } from '../../lineage/history.ts';
 import type { BeforeRestart } from '../../lineage/restart.ts';
+import { mayLoseData } from '../../lineage/resync-risk.ts';
 import { processAfter } from '../../lineage/run.ts';
 import { ledgerAfter } from '../../lineage/update-ledger.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { compare, extraBytesOf, mayLoseData, type Relation } from '../../../reconcilers/lineage/compare.ts';
+import { compare, extraBytesOf, type Relation } from '../../../reconcilers/lineage/compare.ts';
 import type { History, Server } from '../../../reconcilers/lineage/history.ts';
 import { type Ledger, noLedger } from '../../../reconcilers/lineage/ledger.ts';
+import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 import { processAfter } from '../../../reconcilers/lineage/run.ts';
 import { ledgerAfter } from '../../../reconcilers/lineage/update-ledger.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compare, mayLoseData } from '../../../reconcilers/lineage/compare.ts';
+import { compare } from '../../../reconcilers/lineage/compare.ts';
 import { missingBytes } from '../../../reconcilers/lineage/estimate.ts';
 import type { Server } from '../../../reconcilers/lineage/history.ts';
 import { entryOf, type Ledger } from '../../../reconcilers/lineage/ledger.ts';
+import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 import { idleFrom, processAfter, type Run } from '../../../reconcilers/lineage/run.ts';
 import { ledgerAfter } from '../../../reconcilers/lineage/update-ledger.ts';
 

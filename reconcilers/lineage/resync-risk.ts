@@ -1,0 +1,32 @@
+import { compare, extraBytesOf } from './compare.ts';
+import { missingBytes, restartsBehind } from './estimate.ts';
+import { branchOf, isOnlyProtocol, mayBeFlushed, pingBytes, type Server } from './history.ts';
+import type { Ledger } from './ledger.ts';
+
+/**
+ * Whether a resync from `source` may destroy data that only `node` has. Every admission and REPLICAOF asks this, and only a
+ * proof answers no: a history that is not ahead, equal content, or neither keys nor deletions to preserve.
+ */
+export function mayLoseData(ledger: Ledger, node: Server, source: Server): boolean {
+  // The primary of a history always has all of it. A greater offset elsewhere was only read a moment later.
+  if (source.role === 'primary' && node.replicationId === source.replicationId) return false;
+  if (node.keys === 0) return holdsDeletions(ledger, node, source);
+  if (node.hasNoBacklog === true) return true;
+  const relation = compare(ledger, node, source);
+  if (relation.kind === 'behind') return false;
+  // A paused primary may send one more PING between the last check of a handover and its demotion. No write is that short.
+  return node.role === 'primary' || extraBytesOf(relation) !== pingBytes;
+}
+
+/** Whether the node was emptied by deletions that `other` lacks, and not by a restart, a resync or its own clients. */
+export function holdsDeletions(ledger: Ledger, node: Server, other: Server): boolean {
+  if (node.keys > 0 || other.keys === 0 || node.replicationId === other.replicationId) return false;
+  const hasOwnWrites = node.role === 'primary' && node.offset > branchOf(node).offset;
+  const positions = [
+    ...(hasOwnWrites || mayBeFlushed(node) ? [] : [node]),
+    ...restartsBehind(ledger, node).filter(({ keys, lostBytes }) => keys === 0 && lostBytes === 0),
+  ];
+  return positions.some(
+    (position) => !isOnlyProtocol(missingBytes(ledger, position, other) ?? 0, Number.POSITIVE_INFINITY),
+  );
+}
