@@ -1,6 +1,6 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
-import { type Finding, Reason } from '../reasons.ts';
+import { type Finding, traitsOf } from '../reasons.ts';
 
 /** A finding on its way into the list. */
 export type Found = Finding & Pick<ReportedFinding, 'condition' | 'until'>;
@@ -9,34 +9,10 @@ type Acknowledging = Pick<FailoverGroupSpec, 'acknowledge'>;
 
 export const wholeGroup = 'group';
 
-/** States that an operator asked for, or that end by themselves. */
-const expected: readonly Reason[] = [
-  Reason.Paused,
-  Reason.UnitHeld,
-  Reason.NodeDrained,
-  Reason.NodeStopping,
-  Reason.CoolingDown,
-  Reason.FailedOver,
-  Reason.ComparingData,
-  Reason.PreservingData,
-  Reason.UnitsStarting,
-  Reason.UnitsStopping,
-  Reason.SwitchoverInProgress,
-  Reason.FailoverInProgress,
-  Reason.FailbackInProgress,
-  Reason.AdoptionInProgress,
-  Reason.DrillInProgress,
-  Reason.RestoreInProgress,
-  Reason.RolloutInProgress,
-];
-
 const vital: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced', 'ProgramsAlive'];
 
-function severityOf({ reason, severity, condition }: Found): Severity {
-  if (severity !== undefined) return severity;
-  if (expected.includes(reason)) return 'info';
-  return vital.includes(condition) && reason !== Reason.HeartbeatUnreadable ? 'critical' : 'warning';
-}
+const severityOf = ({ reason, severity, condition }: Found): Severity =>
+  severity ?? traitsOf(reason).severity ?? (vital.includes(condition) ? 'critical' : 'warning');
 
 export const isAcknowledged = (
   { acknowledge = [] }: Acknowledging,

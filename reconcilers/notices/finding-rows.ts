@@ -4,26 +4,8 @@ import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import { wholeGroup } from '../findings/reported.ts';
-import { Reason } from '../reasons.ts';
+import { Reason, traitsOf } from '../reasons.ts';
 import { judgeRow, type Row, troubleTable } from './troubles.ts';
-
-const titles: Readonly<Record<string, string>> = {
-  [Reason.HeartbeatUnreadable]: 'A heartbeat cannot be read',
-  [Reason.OutOfMemory]: 'The primary is out of memory',
-  [Reason.WritesPaused]: 'Writes are paused on the primary',
-  [Reason.PrimaryRefusesWrites]: 'The primary refuses writes',
-  [Reason.MaxClientsNear]: 'Redis is running out of connections',
-  [Reason.CertificateExpiring]: 'A TLS certificate needs renewal',
-  [Reason.NoPersistence]: 'Redis has no persistence',
-  [Reason.ManualChangeUndone]: 'A manual change was undone',
-  [Reason.ActionIneffective]: 'An action of the controller has no effect',
-  [Reason.DataPreserved]: 'Diverged data was preserved',
-  [Reason.SettingsDiffer]: 'The nodes are configured differently',
-  [Reason.ResyncGuardUnavailable]: 'The resync guard is off',
-  [Reason.ResyncHeldBack]: 'A replica has data that its primary may lack',
-  [Reason.ResyncGuardBypassed]: 'A file bypasses the resync guard',
-  [Reason.CheckFailed]: 'A check failed on a standby',
-};
 
 const byCondition: Readonly<Record<string, readonly [NoticeKind, string]>> = {
   FailoverReady: ['ProtectionLost', 'A failover is at risk'],
@@ -60,7 +42,7 @@ const isUnclear = (status: Status): boolean =>
 function rowOf(finding: ReportedFinding): Row {
   const { reason, subject, severity, condition = '', message: text } = finding;
   const [kind, general] = byCondition[condition] ?? ['ActionNeeded', 'The group needs attention'];
-  const title = `${titles[reason] ?? general}${subject === wholeGroup ? '' : ` (${subject})`}`;
+  const title = `${traitsOf(reason).title ?? general}${subject === wholeGroup ? '' : ` (${subject})`}`;
   const row: Row = {
     subject: `${reason}/${subject}`,
     ...(severity === 'critical' ? { graceMs: 30_000 } : {}),

@@ -33,6 +33,7 @@ for (const [folder, allowed] of Object.entries(mayImport)) {
 /** The content of each top-level folder, in order: a folder or file imports only from those before it. */
 const order: Readonly<Record<string, readonly string[]>> = {
   reconcilers: [
+    'reasons',
     'reasons.ts',
     'checklist.ts',
     'backoff.ts',

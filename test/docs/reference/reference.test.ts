@@ -10,8 +10,7 @@ import { fieldsOf } from './extract/fields.ts';
 import { repository } from './extract/source-tree.ts';
 import { table } from './markdown.ts';
 import { annotations } from './pages/annotations.ts';
-import { sections } from './pages/conditions.ts';
-import { statementsFor } from './repairs/statements.ts';
+import { parseSection } from './reasons/catalogue.ts';
 
 const conditions = await readFile(join(repository, 'docs/reference/conditions.md'), 'utf8');
 const codeSpans = (pattern: RegExp): string[] =>
@@ -24,14 +23,18 @@ test('a missing, obsolete or repeated explanation is an error', () => {
   );
 });
 
+const added = (entry: string) => () =>
+  parseSection('new.yaml', `{ title: New, reasons: { DiskOnFire: ${entry} } }`);
+
 test('a reason that does not say whether it is repaired is an error', () => {
-  const added = { title: 'New', reasons: { DiskOnFire: { meaning: 'The disk burns.' } } };
-  assert.throws(() => statementsFor([...sections, added]), /repairs: add DiskOnFire$/);
+  assert.throws(added('{ meaning: It burns. }'), /new.yaml: reasons.DiskOnFire.repaired: say whether/);
 });
 
 test('a reason that asks a person to act cannot pass as no trouble', () => {
-  const added = { title: 'New', reasons: { Drill: { meaning: 'It is stuck.', remedy: 'Run it again.' } } };
-  assert.throws(() => statementsFor([...sections, added]), /Drill asks a person to act/);
+  assert.throws(
+    added('{ meaning: It burns., remedy: Put it out., repaired: notAFault }'),
+    /DiskOnFire: the remedy asks a person to act/,
+  );
 });
 
 test('every switch of spec.repair is named beside a reason that it repairs', () => {

@@ -1,36 +1,9 @@
 import type { ConditionType } from '../../../../reconcilers/reasons.ts';
 import { assertComplete } from '../complete.ts';
 import { literalReasonsOf } from '../extract/literal-reasons.ts';
-import { reasonsOf } from '../extract/names.ts';
 import { code, page, table } from '../markdown.ts';
-import { actions } from '../reasons/actions.ts';
-import { blocked } from '../reasons/blocked.ts';
-import { changes } from '../reasons/changes.ts';
-import { commands } from '../reasons/commands.ts';
-import { controller } from '../reasons/controller.ts';
-import { findings } from '../reasons/findings.ts';
-import { healthy } from '../reasons/healthy.ts';
-import { primary } from '../reasons/primary.ts';
-import { programs } from '../reasons/programs.ts';
-import type { Section } from '../reasons/section.ts';
-import { setup } from '../reasons/setup.ts';
-import { standby } from '../reasons/standby.ts';
-import { grounds, type Statement, statementText } from '../repairs/statement.ts';
-import { statementsFor } from '../repairs/statements.ts';
-
-export const sections: readonly Section<string>[] = [
-  primary,
-  standby,
-  blocked,
-  programs,
-  setup,
-  findings,
-  changes,
-  controller,
-  commands,
-  actions,
-  healthy,
-];
+import { type Section, sectionsOf } from '../reasons/catalogue.ts';
+import { grounds, repairedText } from '../reasons/repaired.ts';
 
 const conditions: Readonly<Record<ConditionType, string>> = {
   Ready:
@@ -51,13 +24,17 @@ const conditions: Readonly<Record<ConditionType, string>> = {
   Paused: '`spec.paused` is set. This is the only condition that is normally False.',
 };
 
-export async function conditionsPage(root: string): Promise<string> {
+export function conditionsPage(root: string): string {
+  const sections = sectionsOf(root);
+  const entries = sections.flatMap(({ reasons }) => Object.entries(reasons));
   assertComplete(
-    'test/docs/reference/reasons',
-    [...(await reasonsOf(root)), ...literalReasonsOf(root)],
-    sections.flatMap(({ reasons }) => Object.keys(reasons)),
+    'reconcilers/reasons',
+    [
+      ...entries.filter(([, { literal }]) => literal === undefined).map(([name]) => name),
+      ...literalReasonsOf(root),
+    ],
+    entries.map(([name]) => name),
   );
-  const statements = statementsFor(sections);
   return page(
     'Conditions and reasons',
     'A condition is True, False or Unknown, with a reason and a message. `understudy status` shows those that need attention, and the message usually has the exact command for your group. Events, logs and `--json` use the same reasons. To start from a symptom, see [Troubleshooting](../troubleshooting.md).',
@@ -73,26 +50,25 @@ export async function conditionsPage(root: string): Promise<string> {
       ['Ground', 'Meaning'],
       Object.values(grounds).map(({ label, meaning }) => [label, meaning]),
     ),
-    ...sections.flatMap((section) => sectionBlocks(section, statements)),
+    ...sections.flatMap(sectionBlocks),
   );
 }
 
 /** A statement that holds for a whole section is made once, above its table. */
-function sectionBlocks(section: Section<string>, statements: ReadonlyMap<string, Statement>): string[] {
-  const { title, reasons } = section;
-  const repaired = (name: string): string[] => [statements.get(name) ?? []].flat().map(statementText);
-  const [first, ...others] = new Set(Object.keys(reasons).flatMap(repaired));
+function sectionBlocks({ title, reasons }: Section): string[] {
+  const entries = Object.values(reasons);
+  const [first, ...others] = new Set(entries.map(({ repaired }) => repairedText(repaired)));
   const isUniform = others.length === 0;
   return [
     `## ${title}`,
-    isUniform && section !== healthy ? `Repaired: ${first}` : '',
+    isUniform && entries[0]?.repaired !== 'notAFault' ? `Repaired: ${first}` : '',
     table(
       ['Reason', 'Meaning', ...(isUniform ? [] : ['Repaired']), 'What to do'],
-      Object.entries(reasons).map(([name, entry]) => [
+      Object.entries(reasons).map(([name, { meaning, repaired, remedy }]) => [
         code(name),
-        entry?.meaning ?? '',
-        ...(isUniform ? [] : repaired(name)),
-        entry?.remedy ?? 'Nothing.',
+        meaning,
+        ...(isUniform ? [] : [repairedText(repaired)]),
+        remedy ?? 'Nothing.',
       ]),
     ),
   ];

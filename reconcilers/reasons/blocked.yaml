@@ -1,0 +1,108 @@
+title: Changes that wait or are blocked
+reasons:
+  Paused:
+    severity: info
+    meaning: "The group is paused: the controller changes nothing and does not fail over."
+    remedy: Run `understudy resume`.
+    repaired: { ground: deliberate }
+  OtherFailoverAgent:
+    meaning: A Sentinel also monitors these servers, so the controller changes nothing.
+    remedy: Run `SENTINEL REMOVE NAME` on every Sentinel.
+    repaired:
+      ground: choice
+      detail: only one of the two may manage the group
+  OtherController:
+    meaning: Another controller or group already manages these Redis servers, so this one changes nothing.
+    remedy: Stop one controller or delete one group; the other then takes over.
+    repaired:
+      ground: choice
+      detail: only one of the two may manage the group
+  ShardHandover:
+    meaning: The previous shard has not released the group.
+    remedy: Wait 25 s.
+    repaired: { ground: transient }
+  NoShard:
+    meaning: The group left its shard, and no other took it.
+    remedy: Correct its labels.
+    repaired:
+      ground: choice
+      detail: the labels say which shard manages it
+  FailoverIsManual:
+    meaning: "`failover.mode` is `Manual`, so a failover needs your request."
+    remedy: When the primary is down, run `understudy switchover NODE`.
+    repaired: { ground: deliberate }
+  CoolingDown:
+    severity: info
+    meaning: The last failover was less than `failover.cooldownSeconds` ago. An unresponsive primary gets twice the usual wait, and automatic failback and scheduled drills wait. A crashed primary is replaced at once.
+    remedy: "None: it ends by itself. `understudy switchover NODE` is not delayed."
+    repaired: { ground: transient }
+  FencingMissing:
+    meaning: Nothing proves, or would prove, that a failed node has stopped. Also refuses a `power-off` drill without `fence.powerOn`.
+    remedy: In an outage, power the node off, then run `understudy confirm-off NODE`. Otherwise set `nodes[].fence` or `failover.leaseSeconds`, as the message says.
+    repaired: { ground: unproved }
+  WaitingForLease:
+    meaning: An unreachable node may accept writes or run programs until its lease expires.
+    remedy: Wait until the time in the message. Or power the node off, then run `understudy confirm-off NODE`.
+    repaired: { ground: transient }
+  OldPrimaryHostSilent:
+    meaning: A host is unreachable, so nothing proves that its programs have stopped.
+    remedy: Restore SSH access to the host named in the message.
+    repaired: { ground: unproved }
+  ReplicaWritable:
+    meaning: "The primary has `replica-read-only no`: once demoted, it would accept writes and lose them. The controller corrects that first."
+    remedy: If it lasts, run `CONFIG SET replica-read-only yes` there.
+    repaired:
+      fully: sets `replica-read-only yes`
+  RetryingLater:
+    meaning: A switchover was rolled back and will be retried with backoff.
+    remedy: Fix the cause in the message. To cancel, set `spec.primary` to the current primary.
+    repaired:
+      fully: retries with backoff
+  SwitchoverFailed:
+    meaning: A switchover was rolled back and will not be retried.
+    remedy: Fix the cause in the message, then run `understudy switchover NODE`.
+    repaired:
+      ground: reach
+      detail: the cause lasts, and each attempt stops healthy programs
+  FailedOver:
+    severity: info
+    meaning: The primary has moved away from the node in `spec.primary`, usually in a failover. If an automatic failback waits for `failback.window` or the cooldown, the message says until when.
+    remedy: Run `understudy failback`, or set `spec.primary` to the current primary.
+    repaired:
+      partly: moves back if `failback.policy` is `Automatic`
+      left: any other failback, since it interrupts the programs
+      ground: choice
+  ComparingData:
+    severity: info
+    meaning: After a restart, the controller compares a replica's keys with the primary's. If they differ, the replica's data is preserved before it resyncs.
+    remedy: Wait.
+    repaired: { ground: transient }
+  PreservingData:
+    severity: info
+    meaning: A node has writes that the primary lacks. Its snapshot is being preserved before it becomes a replica.
+    remedy: Wait.
+    repaired: { ground: transient }
+  PreserveImpossible:
+    meaning: A snapshot of diverged data cannot be preserved, so the node cannot become a replica.
+    remedy: Fix the cause in the message, such as a full disk. To discard that data, run `understudy accept-data-of PRIMARY`.
+    repaired:
+      partly: retries, and deletes older preserved snapshots if the disk is short
+      left: freeing space, or discarding the data
+      ground: choice
+  SettingRefused:
+    meaning: Redis rejects a setting in `spec.redis.config`.
+    remedy: Correct or remove the setting.
+    repaired:
+      ground: choice
+      detail: only you know the intended value
+  RoleChangeRefused:
+    meaning: Redis rejects the command that changes its role.
+    remedy: Fix the error in the message on that node; the controller then continues.
+    repaired:
+      partly: retries
+      left: the cause
+      ground: reach
+  WaitingForReplica:
+    meaning: An unreachable replica may have writes that the others lack. The failover waits up to `failover.waitForReplicaSeconds` for it.
+    remedy: Bring that replica back, or wait.
+    repaired: { ground: transient }

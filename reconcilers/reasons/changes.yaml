@@ -1,0 +1,137 @@
+title: Causes and events of a change of primary
+reasons:
+  Requested:
+    meaning: "Cause: `spec.primary` was changed."
+    repaired: notAFault
+  FailbackRequested:
+    meaning: "Cause: an operator requested a failback."
+    repaired: notAFault
+  FailbackPolicy:
+    meaning: "Cause: `failback.policy` is `Automatic`, and the preferred node was in sync long enough."
+    repaired: notAFault
+  PromotedByHand:
+    meaning: "Cause: a node was promoted outside Understudy, and the controller adopted it."
+    remedy: Set `spec.primary` to that node, or run `understudy failback`.
+    repaired: { ground: deliberate }
+  PutBack:
+    meaning: "Cause: the primary returns to its previous node because a switchover failed after the promotion."
+    remedy: Read `status.failedAttempt`.
+    repaired:
+      fully: returns the primary to the node where the programs ran
+  Restored:
+    meaning: "Cause: a full restore loaded a backup into this node."
+    repaired: notAFault
+  RestoreInProgress:
+    severity: info
+    meaning: A full restore keeps the programs stopped and Redis closed to writes.
+    remedy: Wait until it ends. `status.restores.open` shows the step.
+    repaired: notAFault
+  Drill:
+    meaning: "Cause: a drill moved the primary."
+    repaired: notAFault
+  DrillInProgress:
+    severity: info
+    meaning: A drill or rollout was refused because a drill is running.
+    remedy: Wait until it ends.
+    repaired: notAFault
+  Rollout:
+    meaning: "Cause: a rollout moved the primary."
+    repaired: notAFault
+  RolloutInProgress:
+    severity: info
+    meaning: A rollout is running. It has moved the primary, or another rollout or a drill was refused.
+    remedy: Wait until it ends. `status.rollouts.open` shows the step.
+    repaired: notAFault
+  SwitchoverStarted:
+    meaning: A planned change of primary began.
+    repaired: notAFault
+  SwitchoverInProgress:
+    severity: info
+    meaning: A switchover is running, or its programs are in their `switchover.trialSeconds`. `Ready` uses it for any change of primary.
+    remedy: Wait.
+    repaired: notAFault
+  SwitchoverCompleted:
+    meaning: A planned change of primary finished.
+    repaired: notAFault
+  FailoverStarted:
+    meaning: The primary was lost, and a failover began.
+    repaired:
+      fully: this is the repair
+  FailoverInProgress:
+    severity: info
+    meaning: A standby is taking over from a failed primary.
+    remedy: Wait.
+    repaired:
+      fully: this is the repair
+  FailoverCompleted:
+    meaning: A standby has taken over.
+    remedy: Check the lost writes in `understudy status`, and find out why the old primary failed.
+    repaired:
+      see: the reason that caused it
+  FailbackStarted:
+    meaning: A switchover back to `spec.primary` began.
+    repaired: notAFault
+  FailbackInProgress:
+    severity: info
+    meaning: The primary is returning to `spec.primary`.
+    remedy: Wait.
+    repaired: notAFault
+  FailbackCompleted:
+    meaning: The node in `spec.primary` is primary again.
+    repaired: notAFault
+  AdoptionStarted:
+    meaning: The controller began to adopt a primary that it did not promote.
+    repaired: notAFault
+  AdoptionInProgress:
+    severity: info
+    meaning: Replicas and programs are moving to an adopted primary.
+    remedy: Wait.
+    repaired: notAFault
+  AdoptionCompleted:
+    meaning: The controller adopted a primary that it did not promote.
+    repaired: notAFault
+  ChangeRolledBack:
+    meaning: A switchover could not finish and was rolled back.
+    remedy: Fix the cause in the message, which also says whether it is retried.
+    repaired:
+      see: "`RetryingLater` and `SwitchoverFailed`"
+  ChangeCancelled:
+    meaning: A change of primary was dropped because it is no longer needed.
+    repaired: notAFault
+  PrimaryRecorded:
+    meaning: The controller recorded the group's first primary, as it found it.
+    repaired: notAFault
+  NodeFenced:
+    meaning: A node is proven to be stopped; the message names the proof.
+    repaired:
+      see: the reason that caused it
+  LossRecounted:
+    meaning: The count of writes lost in the last change was corrected.
+    remedy: Check the new figure.
+    repaired: { ground: over }
+  DataPreserved:
+    title: Diverged data was preserved
+    meaning: A node may have had writes that the primary lacks, so a snapshot of it was preserved on its host, or else on the controller.
+    remedy: If keys differ, list them with `understudy diff kept` and recover them with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.
+    repaired:
+      partly: deletes a snapshot whose data the primary provably has
+      left: keys that differ
+      ground: choice
+  RepairStarted:
+    meaning: The controller has begun a repair of one of the kinds in `spec.repair`.
+    remedy: None. If it recurs, look for the cause on that node.
+    repaired:
+      fully: this is the repair, such as restarting an outdated program (`repair.outdatedPrograms`)
+  SnapshotRedundant:
+    meaning: A preserved snapshot was deleted, because a comparison showed that the primary has all of its data.
+    remedy: None.
+    repaired: notAFault
+  SnapshotsDeleted:
+    meaning: A node's disk ran short, so its oldest preserved snapshots were deleted. The message names them.
+    remedy: Free disk space there or `understudy dismiss` other snapshots, or the next one deletes more.
+    repaired: { ground: over }
+  StoppedByWatch:
+    meaning: A node's watchdog stopped its programs after losing contact with the controller and every replica.
+    remedy: Check the network and the controller for the time in the message.
+    repaired:
+      fully: starts the programs on the primary once contact is back

@@ -1,0 +1,86 @@
+title: The controller and Kubernetes
+reasons:
+  SpecInvalid:
+    meaning: The document has an error. The last valid spec, if there is one, stays in force.
+    remedy: Fix the field in the message; `understudy validate FILE` shows its line.
+    repaired:
+      ground: choice
+      detail: only you know the intended value
+  Unconnected:
+    meaning: The controller cannot set up its connections, usually because a secret is missing, empty or unreadable.
+    remedy: Provide the secret named in the message, or read the controller's log.
+    repaired:
+      partly: retries
+      left: the secret
+      ground: reach
+  StoreUnavailable:
+    meaning: Status cannot be saved, so nothing is changed on the nodes and there is no failover.
+    remedy: Free disk space or fix the status file's permissions. In Kubernetes, check the API server and RBAC.
+    repaired:
+      partly: retries, and uses the writable one of several database hosts
+      left: the store
+      ground: reach
+  FileSkipped:
+    meaning: A YAML file in the controller's folder is unreadable, too large or invalid. A group in it has no failover.
+    remedy: Fix or remove the file. `understudy validate FILE` lists its problems.
+    repaired: { ground: reach }
+  CrdTooOld:
+    meaning: The installed CRD is older than the controller, so the API server drops fields.
+    remedy: Apply this version's CRD with the command in the message.
+    repaired:
+      ground: reach
+      detail: the controller may not change CRDs
+  NotLeading:
+    meaning: "An action was not sent: this replica is no longer the leader, or its term ends too soon."
+    remedy: If it recurs, check the API server's latency.
+    repaired: { ground: transient }
+  OutcomeUnknown:
+    meaning: An action timed out or lost its connection, and may have taken effect. The next probe decides.
+    remedy: If it recurs, check the node's network and load.
+    repaired: { ground: transient }
+  EpochTooOld:
+    meaning: A node refused an action because it has accepted a higher epoch.
+    remedy: If it recurs, look for a second controller.
+    repaired:
+      see: "`OtherController`"
+  CatchUpTimeout:
+    meaning: The standby did not catch up in time, so the switchover was rolled back.
+    remedy: Reduce the write load, or raise `switchover.catchUpTimeoutSeconds`.
+    repaired:
+      fully: retries with backoff
+  RoleChanged:
+    meaning: A node's role or data changed between probe and action, so the action was refused and is planned again.
+    remedy: If it recurs, look for restarts or another tool that changes roles.
+    repaired: { ground: transient }
+  LeasesLeftBehind:
+    meaning: A group was deleted while a node was unreachable. Its lease may still stop programs and make Redis refuse writes.
+    remedy: When the node is back, run the command in the message there as root.
+    repaired:
+      ground: reach
+      detail: no controller manages a deleted group
+  ServiceNameTaken:
+    meaning: A Service or endpoint object with the required name does not belong to this group.
+    remedy: 'Delete or rename it, or annotate the group with `understudy.dev/services: "off"`.'
+    repaired:
+      ground: choice
+      detail: something else may use that object
+  ServiceNameShortened:
+    meaning: The group's name is not valid for a Service, so its Services have derived names.
+    remedy: Use the names in the message.
+    repaired:
+      fully: derives valid names
+  HostUnresolved:
+    meaning: The controller cannot resolve a node's host name. Its last addresses stay published.
+    remedy: Use an IP address, or a name that the cluster's DNS resolves.
+    repaired: { ground: reach }
+  HostNotPublishable:
+    meaning: Kubernetes does not accept the node's address, such as a loopback address, as an endpoint.
+    remedy: Use an address that pods can reach.
+    repaired: { ground: reach }
+  EndpointsNotWritten:
+    meaning: A Service or its endpoints could not be written, or carry a higher epoch.
+    remedy: Check RBAC. For a higher epoch with no other controller, delete the object; it is recreated.
+    repaired:
+      partly: retries
+      left: a higher epoch, which may be that of another controller
+      ground: unproved

@@ -1,0 +1,59 @@
+title: Limits and manual changes
+reasons:
+  OutOfMemory:
+    title: The primary is out of memory
+    meaning: The primary has reached `maxmemory` and refuses writes. `Ready` is False. The controller switches over only to a standby with a higher limit.
+    remedy: Raise `maxmemory` in `spec.redis.config`, or delete data.
+    repaired:
+      partly: switches over to a standby with a higher limit (`repair.refusedWrites`)
+      left: raising the limit, or deleting data
+      ground: choice
+  MaxClientsNear:
+    title: Redis is running out of connections
+    meaning: A Redis has reached 90% of `maxclients`. Clears below 80%.
+    remedy: Raise the limit, or find leaked connections with `CLIENT LIST`.
+    repaired:
+      ground: choice
+      detail: a higher limit, or fewer clients
+  PasswordWhitespace:
+    meaning: The saved password differs from the one in use only in outer white space. It is not rotated.
+    remedy: Undo the edit, or save a different password.
+    repaired:
+      ground: choice
+      detail: the edit may be a mistake
+  CertificateExpiring:
+    title: A TLS certificate needs renewal
+    meaning: A TLS certificate has less than 14 days, and less than a fifth of its lifetime, left.
+    remedy: Renew and reload it. The finding clears after about a minute.
+    repaired: { ground: reach }
+  NoPersistence:
+    title: Redis has no persistence
+    meaning: A Redis has neither snapshots nor an AOF.
+    remedy: Set `save` or `appendonly`. For a cache, add the reason to `spec.acknowledge`.
+    repaired:
+      ground: choice
+      detail: snapshots, an AOF, or neither
+  ActionIneffective:
+    title: An action of the controller has no effect
+    meaning: An action succeeded 10 times in a row and is still needed. The controller now repeats it with a backoff of up to 30 s. An action that protects data or stops a second copy of a program is repeated every second.
+    remedy: Look for a script or another tool that undoes it on that node. If there is none, report a bug with the output of `understudy doctor`.
+    repaired:
+      partly: repeats the action
+      left: whatever undoes it
+      ground: reach
+  ManualChangeUndone:
+    title: A manual change was undone
+    meaning: In the last 10 minutes the controller reverted a manual stop, start, promotion or `CONFIG SET`.
+    remedy: Use `understudy hold` or `understudy switchover`, or edit the spec.
+    repaired:
+      fully: the change is already reverted
+  SplitBrain:
+    meaning: A second node is a primary. The controller preserves its data and demotes it.
+    remedy: If it lasts, resume the group or follow the other findings about that node.
+    repaired:
+      fully: preserves the second primary's data, and demotes it
+  UnitHeld:
+    severity: info
+    meaning: An operator keeps a program stopped.
+    remedy: Run `understudy release UNIT`.
+    repaired: { ground: deliberate }

@@ -1,0 +1,125 @@
+title: The primary
+reasons:
+  PrimaryProcessDead:
+    meaning: "Redis has exited: replicas lost their link, and the host reports a crash or the port is closed. Triggers a failover."
+    remedy: Find the cause in the Redis log.
+    repaired:
+      fully: fails over, then starts the crashed Redis as a replica (`repair.crashedRedis`)
+  PrimaryStopped:
+    meaning: Redis was stopped cleanly or is shutting down. Triggers a failover after `failover.stoppedGraceSeconds`.
+    remedy: Start Redis again. Before planned work, run `understudy drain NODE --wait`.
+    repaired:
+      partly: fails over
+      left: the stopped Redis
+      ground: deliberate
+  PrimaryPortClosed:
+    meaning: Redis is running but refuses connections. It is fenced after `failover.unreachableAfterSeconds`, and a standby takes over.
+    remedy: Check `bind`, `port` and the firewall.
+    repaired:
+      fully: fences it, fails over, and starts it again as a replica
+  PrimaryHung:
+    meaning: Redis is running but responds to neither the controller nor its replicas. It is fenced after `failover.unreachableAfterSeconds`, and a standby takes over.
+    remedy: Check the host for a stalled disk, swapping or a suspended process.
+    repaired:
+      fully: fences it, fails over, and starts it again as a replica
+  PrimaryHostDown:
+    meaning: Redis and its host are unreachable, and replicas lost their link. Triggers a failover once the node is fenced.
+    remedy: Check power and network. If the failover waits, `Ready` gives the reason.
+    repaired:
+      partly: fails over once the node is fenced
+      left: the host itself
+      ground: reach
+  PrimaryNotAnswering:
+    meaning: "The primary missed a probe, but replicas heard from it a moment ago. In `ReplicaInSync`: there is no working primary to compare with."
+    remedy: Wait, or see `PrimaryAvailable`.
+    repaired: { ground: transient }
+  PrimaryIsolatedFromController:
+    meaning: A network partition separates the controller from the primary, which still has a replica. No failover.
+    remedy: Fix routes and firewall between the controller and the primary.
+    repaired: { ground: reach }
+  PrimaryIsolated:
+    meaning: Redis runs on its host, but neither the controller nor a replica can reach it.
+    remedy: Check the node's firewall and network.
+    repaired: { ground: reach }
+  PrimaryUnreachable:
+    meaning: The primary is unreachable, and no replica is available to confirm that or take over.
+    remedy: Check the controller's network, then the nodes.
+    repaired:
+      partly: starts a crashed Redis, unless that could wipe a replica
+      left: a node that is only unreachable
+      ground: unproved
+  PrimaryUnverified:
+    meaning: The primary has restarted, and a replica may have newer data. The controller compares their keys for up to 2 s, or waits up to 90 s for a replica that was in sync.
+    remedy: Wait, or start the replica. `understudy accept-data-of PRIMARY` ends the wait.
+    repaired:
+      fully: compares the data, and continues with the newer
+  PrimaryRestartedStale:
+    meaning: The primary restarted with older data. A replica that still has the newer data takes over; without one, the loss is recorded.
+    remedy: Check the loss in `understudy status`. Set `Restart=no` on the Redis unit.
+    repaired:
+      fully: promotes the replica with the newer data
+  PrimaryDemoted:
+    meaning: The recorded primary has become a replica, and no node is primary. The controller promotes an eligible node.
+    remedy: Find what ran `REPLICAOF`, or a stale `replicaof` line in redis.conf.
+    repaired:
+      fully: promotes an eligible node
+  PrimaryLoading:
+    meaning: The primary is loading its data. Triggers a failover after half of `failover.blockedAfterSeconds`.
+    remedy: Wait, or run `understudy switchover NODE` to fail over sooner.
+    repaired:
+      fully: fails over if it lasts
+  PrimaryBlocked:
+    meaning: A command or script blocks Redis. The controller kills the script if it can, and otherwise fails over; see `failover.blockedAfterSeconds`.
+    remedy: Fix the client that sent it.
+    repaired:
+      fully: kills the script, or fails over
+  PrimaryUnauthorised:
+    meaning: The primary rejects the group's password. No failover.
+    remedy: Make `spec.redis.auth` and the node's `requirepass` or ACL user agree.
+    repaired:
+      ground: reach
+      detail: the controller cannot log in
+  PrimaryDiskFailing:
+    meaning: The primary cannot save its data. If it refuses writes for that reason, the controller switches over to a standby that can save.
+    remedy: Free disk space or memory, then run `BGSAVE` there.
+    repaired:
+      partly: switches over if it refuses all writes and a standby would accept them (`repair.refusedWrites`), and runs `BGSAVE` once the disk has room (`repair.failedSaves`)
+      left: the disk
+      ground: reach
+  PrimaryRefusesWrites:
+    title: The primary refuses writes
+    meaning: "As the cause of a switchover: the primary [refused all writes](../design/failover.md#a-primary-that-accepts-no-writes), and the standby would accept them. As a finding: `min-replicas-to-write` is not met."
+    remedy: After a switchover, fix the disk or `maxmemory` of the old primary and run `understudy failback`. The controller resets `min-replicas-to-write` itself.
+    repaired:
+      partly: switches over, at most twice an hour (`repair.refusedWrites`), or resets `min-replicas-to-write`
+      left: the old primary's disk or memory
+      ground: reach
+  WritesPaused:
+    title: Writes are paused on the primary
+    meaning: A `CLIENT PAUSE` or `FAILOVER` holds all writes on the primary. The controller ends it after 15 s by default.
+    remedy: To end it sooner, run `CLIENT UNPAUSE` or `FAILOVER ABORT` there.
+    repaired:
+      fully: ends it (`repair.pausedWrites`)
+  PrimaryUnusable:
+    meaning: The primary's address responds, but the controller cannot use the server. No failover.
+    remedy: Fix the cause in the message, such as TLS settings or a wrong address.
+    repaired: { ground: reach }
+  NoPrimaryKnown:
+    meaning: No primary is recorded. The first one is chosen only when every node responds.
+    remedy: Start Redis on every node, or fix its address or password in the spec.
+    repaired:
+      partly: starts a crashed Redis if every other node responds (`repair.crashedRedis`)
+      left: an unreachable node, which may have the newest data
+      ground: unproved
+  FollowsUnknownServer:
+    meaning: A node replicates from a server outside `spec.nodes`, so no node is promoted.
+    remedy: Add that server to `spec.nodes` and switch over. If it is gone for good, run `understudy accept-data-of NODE`.
+    repaired:
+      ground: choice
+      detail: that server may have newer data
+  SplitBrainUndecided:
+    meaning: "Split brain: several nodes have data, and none has all of it."
+    remedy: Choose with `understudy accept-data-of NODE`.
+    repaired:
+      ground: choice
+      detail: either way, one node's writes are given up

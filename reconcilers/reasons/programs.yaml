@@ -1,0 +1,112 @@
+title: Programs
+reasons:
+  UnitsWaitForPrimary:
+    meaning: Programs do not start until it is clear which node is primary.
+    remedy: See `PrimaryAvailable`.
+    repaired:
+      see: the reason of `PrimaryAvailable`
+  UnitsNotProvedStopped:
+    meaning: Programs may still run on an unreachable node, so they do not start on the primary.
+    remedy: Bring that host back. Or power it off, then run `understudy confirm-off NODE`.
+    repaired:
+      partly: asks the fence whether the node is off
+      left: a node with neither a fence nor a lease
+      ground: unproved
+  UnitsMisplaced:
+    meaning: Programs run on a node that is not the primary. The controller stops them.
+    remedy: Find what started them there.
+    repaired:
+      fully: stops them
+  UnitsStarting:
+    severity: info
+    meaning: A program on the primary is starting or stopping.
+    remedy: Wait.
+    repaired: { ground: transient }
+  UnitsStopping:
+    severity: info
+    meaning: A program is still stopping; systemd kills it after `TimeoutStopSec`.
+    remedy: Wait, or run `systemctl kill -s KILL UNIT` on that node.
+    repaired: { ground: transient }
+  UnitsNotRunning:
+    meaning: A program is stopped, fails to start or keeps exiting, or its host is unreachable. Starts are retried with backoff.
+    remedy: Read `journalctl -u UNIT` on the node in the message.
+    repaired:
+      partly: restarts it with backoff, and moves the primary once if it cannot start there (`repair.failedPrograms`)
+      left: a program that fails on every node
+      ground: reach
+  UnitNotSetUp:
+    meaning: The node's installation does not include a unit that the spec names, or is too old for timers.
+    remedy: Run `understudy node install --node NODE`.
+    repaired:
+      ground: reach
+      detail: only root may widen what the controller can do on a host
+  UnitRunsOnce:
+    meaning: The unit has `Type=oneshot`, so the controller does not start it.
+    remedy: Use `Type=simple` for a long-running program; otherwise list its [timer](../programs.md#timers) in `spec.units` instead.
+    repaired: { ground: choice }
+  ProgramHung:
+    meaning: A program's heartbeat is stale, or systemd's watchdog killed it. A stale heartbeat leads to two restarts, then one switchover.
+    remedy: Read the program's log.
+    repaired:
+      partly: restarts it twice, then moves the primary once
+      left: a program that still hangs
+      ground: reach
+  ProgramFailed:
+    meaning: A program is missing on the primary's host, does not start there or keeps exiting. The primary moves once, with this cause, unless the programs are known to fail on the standby too.
+    remedy: Read the program's log.
+    repaired:
+      partly: moves the primary once (`repair.failedPrograms`)
+      left: a program that fails on every node
+      ground: reach
+  HeartbeatUnreadable:
+    title: A heartbeat cannot be read
+    severity: warning
+    meaning: The heartbeat cannot be read or has never been seen. The controller does not act on it.
+    remedy: Check `units[].heartbeat`, its source, and that the program writes it.
+    repaired:
+      ground: unproved
+      detail: the program may be healthy
+  RunsElsewhere:
+    meaning: "A heartbeat comes from a node other than the primary: a second instance is running."
+    remedy: Stop that instance now.
+    repaired:
+      ground: reach
+      detail: that instance runs outside the units that the controller manages
+  UnitNotWarm:
+    meaning: A rollout was refused because a program is cold.
+    remedy: "Give it a gate and `standby: Warm`, or restart it with `systemctl`."
+    repaired: { ground: command }
+  GateMissing:
+    meaning: "A `standby: Warm` program has no gate on a node, so it starts cold there."
+    remedy: Run `understudy node install --node NODE`.
+    repaired:
+      ground: reach
+      detail: only root may widen what the controller can do on a host
+  ProgramOutdated:
+    meaning: A warm program waits with older code than its `sameFiles`. The controller restarts it, unless it may be the last copy that works.
+    remedy: Deploy working code, then run `understudy rollout`.
+    repaired:
+      partly: restarts the waiting copy (`repair.outdatedPrograms`)
+      left: a copy that may be the last one that works
+      ground: choice
+  IgnoresItsGate:
+    meaning: "A `standby: Warm` program did not wait at its gate and was stopped on the standby."
+    remedy: Make it [wait at the gate](../programs.md), then run `understudy node install --node NODE`.
+    repaired:
+      partly: stops it on the standby, and starts it cold in its turn
+      left: the program
+      ground: reach
+  CheckFailed:
+    title: A check failed on a standby
+    meaning: The unit in `units[].check` failed on a standby.
+    remedy: Fix what its log reports, then run `understudy rehearse`.
+    repaired:
+      partly: runs it again, up to four times (`repair.failedChecks`)
+      left: a lasting cause
+      ground: reach
+  CheckNotRun:
+    meaning: The check is not installed on a standby or cannot run there.
+    remedy: Install it and run `understudy node install --node NODE`, or remove `units[].check`.
+    repaired:
+      ground: reach
+      detail: only root may widen what the controller can do on a host

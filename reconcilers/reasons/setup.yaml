@@ -1,0 +1,159 @@
+title: Setup and maintenance
+reasons:
+  UnitEnabledAtBoot:
+    meaning: A program would start at boot even on a standby.
+    remedy: Run `systemctl disable UNIT` on every node.
+    repaired:
+      partly: stops a copy that starts on a standby
+      left: "`systemctl disable`"
+      ground: notBuilt
+  RedisRestartsItself:
+    meaning: systemd restarts Redis after a crash, possibly with an old snapshot and before a standby takes over.
+    remedy: Set `Restart=no` on the Redis unit.
+    repaired:
+      ground: choice
+      detail: change the unit, or enable the resync guard
+  RedisOutsideUnit:
+    meaning: Redis runs outside `spec.redis.unit`, so its host can neither confirm a crash nor fence it.
+    remedy: Correct `spec.redis.unit`, or pause the group and restart Redis through that unit.
+    repaired:
+      ground: choice
+      detail: either the spec or the host is wrong
+  HostUnusable:
+    meaning: "The host responds but cannot be used: an unknown host key, rejected credentials, no sudo, or an incompatible node script."
+    remedy: Follow the message; usually run `understudy node install --node NODE`.
+    repaired: { ground: reach }
+  LoginWrong:
+    meaning: A node rejects the group's password, or has a wrong `masterauth` or `masteruser`.
+    remedy: Make the node agree with `spec.redis.auth`, and allow the controller `CONFIG SET`.
+    repaired:
+      partly: corrects `masterauth` and `masteruser`
+      left: a rejected password
+      ground: reach
+  CommandDenied:
+    meaning: A command that a failover needs is renamed, or denied to the controller's Redis user.
+    remedy: Run the `ACL SETUSER` command in the message, or remove the `rename-command` lines.
+    repaired:
+      ground: reach
+      detail: the controller does not grant itself permissions
+  ConfigFileNotWritten:
+    meaning: The node's role is not saved in redis.conf, so it could restart in an old role. The rewrite failed, is overridden, or was skipped as unsafe.
+    remedy: Make the file and its directory writable for Redis, or change the line that the message names.
+    repaired:
+      partly: retries a failed rewrite
+      left: permissions or included files
+      ground: reach
+  NoRoomForCopy:
+    meaning: A node has less free disk than its data uses in memory, so a snapshot might not be preserved.
+    remedy: Free disk space.
+    repaired: { ground: reach }
+  AddressNotServed:
+    meaning: Redis does not listen on the virtual IP, or a host does not know the current `spec.address`.
+    remedy: Run the commands in the message, in their order.
+    repaired:
+      ground: choice
+      detail: it changes where clients can reach Redis
+  AddressTaken:
+    meaning: Another machine responds on the virtual IP.
+    remedy: Remove the address there, or change `spec.address`.
+    repaired: { ground: reach }
+  ControllerBesidePrimary:
+    meaning: The controller runs on the primary's machine. If that fails, nothing fails over.
+    remedy: Move the controller to a third machine, or run one on each node with a database.
+    repaired: { ground: reach }
+  PeerControllerMissing:
+    meaning: With a database, no second controller has reported for 15 s although its node is up.
+    remedy: Run `systemctl start understudy` there, and check that it uses the same database.
+    repaired:
+      ground: reach
+      detail: the controller may not start its peer
+  PeerControllerImpaired:
+    meaning: The second controller runs, but lacks a secret, has another Redis password, or cannot reach what the leader reaches.
+    remedy: Run `understudy setup` on the node whose secrets are right. It copies them to the other.
+    repaired:
+      ground: choice
+      detail: only you know which node's secrets are right
+  DatabaseOnNode:
+    meaning: The controllers' database runs on a node, so no controller can lead when that node dies.
+    remedy: Move the database to a third machine.
+    repaired: { ground: reach }
+  BackupsOnLeader:
+    meaning: With a database, a backup directory is on whichever machine leads.
+    remedy: Back up over SSH or to S3. For a shared mount, add the reason to `spec.acknowledge`.
+    repaired: { ground: choice }
+  ControllerBesideStandby:
+    meaning: The controller runs on the standby's machine. If that fails, the healthy primary refuses writes.
+    remedy: Move the controller to a third machine.
+    repaired: { ground: reach }
+  SettingsDiffer:
+    title: The nodes are configured differently
+    meaning: The nodes differ in a way that matters after a failover, such as settings or ACL users.
+    remedy: Align what the message lists. `spec.redis.config` applies a setting to every node.
+    repaired:
+      partly: applies `spec.redis.config` to every node
+      left: other differences, where either node may be right
+      ground: choice
+  SettingsNotCompared:
+    meaning: A node is unreachable or no primary is known, so settings cannot be compared.
+    remedy: See `Ready`.
+    repaired:
+      see: the reason of `Ready`
+  DrillFailed:
+    meaning: The last drill failed. Scheduled drills are suspended until one passes.
+    remedy: Fix the cause, then run `understudy drill KIND`.
+    repaired:
+      ground: choice
+      detail: another drill interrupts the programs, and may fail again
+  DrillOverdue:
+    meaning: No drill has passed for two scheduled runs. Drills begin only in a healthy group.
+    remedy: Check `FailoverReady`, then run `understudy drill KIND`.
+    repaired:
+      ground: choice
+      detail: a drill outside its schedule interrupts the programs
+  BackupFailed:
+    meaning: A backup could not be made, read or verified.
+    remedy: Fix the cause in the message, then run `understudy backup`.
+    repaired:
+      partly: repeats a scheduled backup that stored nothing, up to four times (`repair.failedBackups`)
+      left: a lasting cause
+      ground: reach
+  BackupOverdue:
+    meaning: There has been no verified backup for two scheduled runs.
+    remedy: Run `understudy backup`, and check that the controller runs at the scheduled time.
+    repaired:
+      partly: makes up for a missed run
+      left: the cause of failed runs
+      ground: reach
+  SinkFailing:
+    meaning: A sink in `spec.notify` does not accept notifications.
+    remedy: Fix its URL or credentials, then run `understudy notify test`.
+    repaired:
+      partly: retries with backoff
+      left: the sink
+      ground: reach
+  ResyncGuardUnavailable:
+    title: The resync guard is off
+    meaning: The controller's Redis user cannot manage ACL users, so a primary that restarts empty can wipe its replicas before the controller reacts.
+    remedy: Grant the permissions with the command in the message.
+    repaired:
+      ground: reach
+      detail: the controller does not grant itself permissions
+  ResyncHeldBack:
+    title: A replica has data that its primary may lack
+    meaning: The group is paused, and a replica has data that its primary may lack. The resync guard keeps it from replicating.
+    remedy: Run `understudy resume`, which promotes or preserves that data, or delete it with the command in the message.
+    repaired:
+      ground: deliberate
+      detail: the group is paused
+  ResyncGuardBypassed:
+    title: A file bypasses the resync guard
+    meaning: A file that Redis reads at start-up enables a user of the resync guard, so its next restart is unguarded.
+    remedy: Delete the users `understudy-replica-*` from the file. For an `aclfile`, run `ACL LOAD` afterwards.
+    repaired:
+      partly: rewrites redis.conf and the `aclfile`
+      left: other or read-only files
+      ground: reach
+  ResyncGuardUnverified:
+    meaning: "The controller cannot confirm that a restart would be guarded: a config file is not written, something keeps changing the guard, or the files of a Redis 6.2 cannot be read."
+    remedy: Fix `ConfigFileNotWritten` or `ActionIneffective`. For Redis 6.2, give the node host access and a current node script, or upgrade Redis.
+    repaired: { ground: reach }

@@ -1,0 +1,123 @@
+title: Replicas and standbys
+reasons:
+  NoReplica:
+    meaning: No replica is in sync.
+    remedy: Follow the message, which gives the cause for each node.
+    repaired:
+      see: each standby's reason
+  ReplicaLagging:
+    meaning: At least one replica is not in sync.
+    remedy: Wait. If it lasts, check that replica's network, load and log.
+    repaired:
+      partly: reconnects a link that stalled in a partition
+      left: a slow network or host
+      ground: reach
+  NoEligibleCandidate:
+    meaning: The primary is down, and no standby can take over.
+    remedy: Restart the old primary, or fix the cause that the message gives for each standby.
+    repaired:
+      partly: starts a crashed Redis, unless that could wipe a replica
+      left: a promotion that gives up writes
+      ground: choice
+  CandidateUnreachable:
+    meaning: The standby's Redis is unreachable or unusable.
+    remedy: If it keeps crashing, read its log. Otherwise start it, or fix its address, password or network.
+    repaired:
+      partly: starts a crashed Redis, with backoff (`repair.crashedRedis`). One that a person stopped, or on a drained node, stays stopped
+      left: restarting a hung Redis
+      ground: notBuilt
+  CandidateNotReplica:
+    meaning: The standby does not replicate from the primary.
+    remedy: Wait for the controller to repoint it. If it lasts, run `understudy plan`.
+    repaired:
+      fully: repoints it, after preserving data that only it has
+  CandidateLinkDown:
+    meaning: The standby's replication link is down, which blocks a switchover.
+    remedy: "If it lasts, read its Redis log: `masterauth` or the address may be wrong, or its Redis older than the primary's."
+    repaired:
+      partly: corrects `masterauth`, and admits the standby through the resync guard
+      left: the network or the Redis version
+      ground: reach
+  CandidateSyncing:
+    meaning: The standby is in a full resync.
+    remedy: Wait until it completes.
+    repaired: { ground: transient }
+  CandidateNeverInSync:
+    meaning: The standby has not yet been in sync with this primary.
+    remedy: Let it sync; start the primary if it is down. To accept the loss instead, run `understudy accept-data-of NODE`.
+    repaired:
+      partly: lets it catch up, and starts a crashed primary where that is safe
+      left: a promotion that gives up writes
+      ground: choice
+  CandidateHistoryUnknown:
+    meaning: The standby's replication ID does not show that it has the primary's data.
+    remedy: Start the node that has the data. If the message offers `understudy accept-data-of NODE`, that accepts the loss.
+    repaired:
+      partly: lets it catch up, and starts a crashed primary where that is safe
+      left: a promotion that gives up writes
+      ground: choice
+  CandidateTooFarBehind:
+    meaning: The standby lags by more than `failover.maxLagBytes`, or restarted without writes that it had.
+    remedy: Let it catch up; start the primary if it is down. To accept the loss instead, run `understudy accept-data-of NODE`.
+    repaired:
+      partly: lets it catch up, and starts a crashed primary where that is safe
+      left: a promotion that gives up writes
+      ground: choice
+  CandidateStalenessUnknown:
+    meaning: The standby lost its link long before the primary failed, so the possible loss is unknown.
+    remedy: Start the old primary. To accept the loss instead, run `understudy accept-data-of NODE`.
+    repaired:
+      partly: lets it catch up, and starts a crashed primary where that is safe
+      left: a promotion that gives up writes
+      ground: choice
+  CandidateDiskFailing:
+    meaning: The standby cannot write to its disk. It is refused for a switchover and loses a tie in a failover.
+    remedy: Free disk space, or fix the error in its Redis log. If it lasts, run `BGSAVE` there.
+    repaired:
+      partly: runs `BGSAVE` once the disk has room (`repair.failedSaves`)
+      left: the disk
+      ground: reach
+  CandidateTooSmall:
+    meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes."
+    remedy: Raise `maxmemory` there or in `spec.redis.config`.
+    repaired:
+      ground: choice
+      detail: the host may not have more memory
+  CandidatePriorityZero:
+    meaning: The standby has `replica-priority 0`, so it is never promoted.
+    remedy: To allow promotion, set `replica-priority 100` there.
+    repaired: { ground: deliberate }
+  CandidateHostSilent:
+    meaning: The standby's host is unreachable, so programs cannot start there.
+    remedy: Check sshd and the network; run `understudy doctor`.
+    repaired: { ground: reach }
+  CandidateUnitMissing:
+    meaning: A unit in `spec.units` is not installed on the standby.
+    remedy: Install the unit file there.
+    repaired: { ground: reach }
+  NodeDrained:
+    severity: info
+    meaning: "The node is drained: the primary moves off it, and it does not take over."
+    remedy: "After maintenance, run `understudy undrain NODE`, or remove `drain: true` from the spec."
+    repaired: { ground: deliberate }
+  NodeStopping:
+    severity: info
+    meaning: The host is shutting down or its Redis is about to stop. If it is the primary, a switchover begins.
+    repaired:
+      partly: moves the primary away first
+      left: the shutdown
+      ground: deliberate
+  NodeSwitchedOff:
+    meaning: The controller powered the node off to fence it.
+    remedy: Power it on. With `fence.powerOn`, the controller does that.
+    repaired:
+      partly: runs `fence.powerOn`
+      left: a node without that command
+      ground: reach
+  CandidateDataIncomplete:
+    meaning: "The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, it evicted keys, or it has fewer keys at the same offset."
+    remedy: Read its Redis log, align modules, version and `rename-command` with the primary, set `replica-ignore-maxmemory yes`, and resync it as the message says.
+    repaired:
+      partly: Redis repeats a failed resync
+      left: the forced resync after you have fixed the cause
+      ground: notBuilt

@@ -1,0 +1,67 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { repairedSchema } from './repaired.ts';
+
+const entrySchema = z
+  .strictObject({
+    /** A command, an adapter or the node script spells the name out, so `Reason` leaves it out. */
+    literal: z.literal(true).optional(),
+    /** The reason in plain words, for notifications and the web UI. */
+    title: z.string().optional(),
+    /** Of its findings, unless the check sets one. */
+    severity: z.enum(['critical', 'warning', 'info']).optional(),
+    meaning: z.string(),
+    /** Absent: there is nothing to do. */
+    remedy: z.string().optional(),
+    repaired: repairedSchema,
+  })
+  .refine(
+    ({ repaired, remedy = '' }) => repaired !== 'notAFault' || /^(Wait|None|$)/.test(remedy),
+    'the remedy asks a person to act, so say whether the controller repairs it',
+  );
+
+const sectionSchema = z.strictObject({ title: z.string(), reasons: z.record(z.string(), entrySchema) });
+
+/** One file of reconcilers/reasons, and one table of docs/reference/conditions.md. */
+export type Section = z.infer<typeof sectionSchema>;
+
+export function parseSection(path: string, text: string): Section {
+  const parsed = sectionSchema.safeParse(parse(text));
+  if (parsed.success) return parsed.data;
+  const problems = parsed.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`);
+  throw new Error(`${path}: ${problems.join('; ')}`);
+}
+
+/** In the order of the reference. */
+const files = [
+  'primary',
+  'standby',
+  'blocked',
+  'programs',
+  'setup',
+  'limits',
+  'changes',
+  'controller',
+  'commands',
+  'actions',
+  'healthy',
+].map((name) => `reconcilers/reasons/${name}.yaml`);
+
+export const sectionsOf = (root: string): Section[] =>
+  files.map((path) => parseSection(path, readFileSync(join(root, path), 'utf8')));
+
+/** The part of the catalogue that the controller needs, as a module. */
+export function catalogueModule(root: string): string {
+  const rows = sectionsOf(root)
+    .flatMap(({ reasons }) => Object.entries(reasons))
+    .filter(([, { literal }]) => literal === undefined)
+    .map(([name, { title, severity }]) => `  ${name}: ${JSON.stringify({ title, severity })},`);
+  return [
+    '// Generated from the YAML files in this folder by `npm run generate`. Do not edit.',
+    'export const catalogue = {',
+    ...rows,
+    '} as const;\n',
+  ].join('\n');
+}
