@@ -36,7 +36,7 @@ export interface Finding extends Advice {
   readonly retryInMs?: number;
 }
 
-/** What `status.conditions` tells, in this order. A new one also needs its judge in report/conditions.ts. */
+/** What `status.conditions` tells, in this order. A new one also needs its view in report/conditions.ts. */
 export type ConditionType =
   | 'Ready'
   | 'PrimaryAvailable'

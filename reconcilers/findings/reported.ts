@@ -1,9 +1,28 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
-import { type Finding, traitsOf } from '../reasons.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { PrimaryVerdict } from '../primary/decide-primary.ts';
+import { type Advice, type Finding, traitsOf } from '../reasons.ts';
+
+/** What every check sees: the facts, the verdict and the plan of this pass. */
+export interface Pass {
+  readonly group: GroupFacts;
+  readonly verdict: PrimaryVerdict;
+  /** The recorded primary. */
+  readonly primary: NodeFacts | undefined;
+  readonly plan: Plan;
+}
 
 /** A finding on its way into the list. */
-export type Found = Finding & Pick<ReportedFinding, 'condition' | 'until'>;
+export interface Found extends Finding, Pick<ReportedFinding, 'condition' | 'until'> {
+  /** It makes its condition Unknown instead of False. */
+  readonly isUncertain?: boolean;
+  /** Ready names it even if the primary is down. */
+  readonly overrides?: boolean;
+  /** Listed in place of a message that quotes other findings. */
+  readonly summary?: Advice;
+}
 
 type Acknowledging = Pick<FailoverGroupSpec, 'acknowledge'>;
 
@@ -11,7 +30,7 @@ export const wholeGroup = 'group';
 
 const vital: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced', 'ProgramsAlive'];
 
-const severityOf = ({ reason, severity, condition }: Found): Severity =>
+export const severityOf = ({ reason, severity, condition }: Found): Severity =>
   severity ?? traitsOf(reason).severity ?? (vital.includes(condition) ? 'critical' : 'warning');
 
 export const isAcknowledged = (
@@ -31,7 +50,8 @@ export const isAcknowledged = (
 
 /** A finding as status records it. */
 export function reported(spec: Acknowledging, found: Found): ReportedFinding {
-  const { reason, subject = wholeGroup, message, remedies, condition, until } = found;
+  const { reason, subject = wholeGroup, condition, until } = found;
+  const { message, remedies } = found.summary ?? found;
   const severity = severityOf(found);
   return {
     reason,
@@ -45,11 +65,10 @@ export function reported(spec: Acknowledging, found: Found): ReportedFinding {
   };
 }
 
-type Identity = Pick<ReportedFinding, 'reason' | 'subject' | 'message'>;
+type Identity = { readonly reason: string } & Pick<Finding, 'subject'>;
 
-/** Two checks may find one fault and give it different subjects, or different words. */
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
-  one.reason === other.reason && (one.subject === other.subject || one.message === other.message);
+  one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
 
 const ranks: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 const rankOf = ({ severity, acknowledged }: ReportedFinding): number =>
@@ -60,3 +79,13 @@ export const inOrder = (findings: readonly ReportedFinding[]): ReportedFinding[]
   findings
     .filter((one, at) => findings.findIndex((other) => isSameFinding(one, other)) === at)
     .sort((one, other) => rankOf(one) - rankOf(other));
+
+/** The list in status: each fault once, under the first condition that it affects. */
+export const listed = (spec: Acknowledging, found: readonly Found[]): ReportedFinding[] =>
+  inOrder(
+    found.map((one) => {
+      const condition =
+        one.condition ?? found.find((twin) => twin.condition && isSameFinding(one, twin))?.condition;
+      return reported(spec, { ...one, condition });
+    }),
+  );

@@ -107,8 +107,10 @@ const attemptIsDue: Check<Switchover> = ({ group: { status, now }, to }) => {
   };
 };
 
-const targetCanTakeOver: Check<Switchover> = ({ group, from, to }) =>
-  whyNotTakeOver({ group, node: to, from, planned: true });
+const targetCanTakeOver: Check<Switchover> = ({ group, from, to }) => {
+  const finding = whyNotTakeOver({ group, node: to, from, planned: true });
+  return finding && { subject: to.name, ...finding };
+};
 
 /** Units can be moved only from hosts that say whether they run. */
 const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
@@ -118,7 +120,7 @@ const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
   );
   if (unreachable === undefined) return undefined;
   const message = `${hostTrouble(unreachable.name, unreachable.host)}, so nothing proves that its units are stopped.`;
-  return { reason: Reason.OldPrimaryHostSilent, message };
+  return { reason: Reason.OldPrimaryHostSilent, subject: unreachable.name, message };
 };
 
 /** Otherwise, clients of the old primary could go on writing to it, and those acknowledged writes would be lost. */

@@ -65,11 +65,11 @@ export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group 
 };
 
 /** Two machines with one address: some clients find the one, some the other. */
-export const isTaken: Check<Place> = ({ node: { host } }) => {
+export const isTaken: Check<Place> = ({ node: { name, host } }) => {
   if (host.state !== 'answers' || host.addressTaken === undefined) return undefined;
   const [ip, machine] = host.addressTaken.split(' ');
   const message = `Another machine (${machine}) answers for ${ip}, the address of the primary: some clients reach that one. Take the address away from it, or choose another for spec.address.`;
-  return { reason: Reason.AddressTaken, message };
+  return { reason: Reason.AddressTaken, subject: name, message };
 };
 
 /** Clients outside do not reach the primary at its address, though it is well. */

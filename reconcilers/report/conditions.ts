@@ -1,229 +1,174 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Condition, Status } from '../../crd/status.ts';
-import { say } from '../facts/advice.ts';
+import type { Condition } from '../../crd/status.ts';
+import { joined } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { understudy } from '../facts/operator-command.ts';
-import { blockedWrites } from '../findings/blocked-writes.ts';
-import { findingList, type Judgement, type Pass } from '../findings/finding-list.ts';
-import { failingSinks, pausedFinding } from '../findings/group-state.ts';
-import { outOfMemory } from '../findings/redis-limits.ts';
-import { isAcknowledged } from '../findings/reported.ts';
+import { pausedFinding } from '../findings/group-state.ts';
+import { type Found, isAcknowledged, isSameFinding, listed, type Pass } from '../findings/reported.ts';
 import type { Plan } from '../plan/plan.ts';
-import { unitsFinding } from '../plan/programs/unit-placement.ts';
-import { switchedOff } from '../plan/switched-off.ts';
-import { whyNotTakeOver } from '../primary/candidate.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
-import type { ConditionType } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
-import { isPlanned } from '../transition/change.ts';
-import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
-import { whyNoBackup } from './backup-findings.ts';
-import { whyNotDrilled } from './drill-findings.ts';
-import { everyObstacle } from './failover-readiness.ts';
-import { resyncGuarded } from './guard-findings.ts';
-import { whyNotAlive } from './hung-units.ts';
-import type { Judge } from './judgement.ts';
-import { no, noBecauseOf, yes } from './judgement.ts';
-import { primaryAsRequested } from './primary-as-requested.ts';
+import { type ConditionType, type Finding, Reason } from '../reasons.ts';
+import { findingList, partsOfReady } from './finding-list.ts';
+import { guardDoubts } from './guard-findings.ts';
 import { formatTime } from './quantities.ts';
-import { settingsAlike } from './settings-alike.ts';
+import { whyNotCompared } from './settings-alike.ts';
 
-const primaryAvailable: Judge = ({ verdict: { current, analysis, blocked } }) => {
-  if (current !== undefined && analysis?.verdict === 'alive')
-    return analysis.reason === Reason.PrimaryDiskFailing
-      ? no(analysis)
-      : yes(Reason.PrimaryAlive, `${current} answers as the primary.`);
-  if (analysis === undefined)
-    return {
-      status: 'Unknown',
-      ...(blocked ?? { reason: Reason.NoPrimaryKnown, message: 'No primary is known.' }),
-    };
-  const finding = { reason: analysis.reason, ...say`${analysis}` };
-  return analysis.reason === Reason.PrimaryIsolatedFromController
-    ? { status: 'Unknown', ...finding }
-    : no(finding);
-};
+type State = Pick<Condition, 'status'> & Finding;
 
-const replicaInSync: Judge = ({ group, primary, plan }) => {
-  if (primary === undefined)
-    return { status: 'Unknown', reason: Reason.NoPrimaryKnown, message: 'No primary is known.' };
-  if (primary.primary === undefined)
-    return {
-      status: 'Unknown',
-      reason: Reason.PrimaryNotAnswering,
-      message: `${primary.name} does not answer as the primary, so no replica can be in sync with it.`,
-    };
-  const others = othersThan(group.nodes, primary);
-  const lacking = others.filter(({ inSyncWith }) => inSyncWith !== primary.name);
-  if (lacking.length === 0) return yes(Reason.InSync, 'Every replica is connected and in sync.');
-  const why = lacking.map((node) => ({
-    subject: node.name,
-    ...(plan.notFollowing?.[node.name] ??
-      switchedOff(node) ??
-      whyNotTakeOver({ group, node, from: primary, planned: true }) ?? {
-        reason: Reason.ReplicaLagging,
-        message: `${node.name} is not in sync yet.`,
-      }),
-  }));
-  const reason = lacking.every((node) => isDrained(group, node))
-    ? Reason.NodeDrained
-    : lacking.length === others.length
-      ? Reason.NoReplica
-      : Reason.ReplicaLagging;
-  return noBecauseOf(reason, why);
-};
-
-const unitsPlaced: Judge = ({ group, verdict, primary, plan }) => {
-  if (group.spec.units.length === 0) return yes(Reason.NoUnits, 'The group has no units.');
-  if (primary === undefined || !verdict.settled)
-    return {
-      status: 'Unknown',
-      reason: Reason.UnitsWaitForPrimary,
-      message: 'Units start when it is clear which node is primary.',
-    };
-  const finding = plan.unitsBlocked ?? unitsFinding(group, primary);
-  return finding === undefined
-    ? yes(Reason.Placed, `Every unit runs on ${primary.name} and nowhere else${heldOnes(group)}.`)
-    : no(isSetUpOtherwise({ group }) ?? finding);
-};
-
-function heldOnes({ held }: GroupFacts): string {
-  return held.length === 0 ? '' : `, except ${held.map(({ name }) => name).join(', ')}, which you hold`;
+/** A condition as a view of the findings that keep it from being True. */
+interface View {
+  /** Whether the group has this condition. Default: every group has it. */
+  readonly applies?: (group: GroupFacts) => boolean;
+  /** Its reason and message, if there are findings. Default: those of the first. */
+  readonly summary?: (own: readonly [Found, ...Found[]], group: GroupFacts) => Found;
+  /** Its state without findings. It is Unknown where the checks had nothing to go on. */
+  readonly otherwise: (pass: Pass) => State;
 }
 
-const programsAlive: Judge = ({ group, primary }) => {
-  const why = primary === undefined ? undefined : whyNotAlive(group, primary);
-  return why ?? yes(Reason.ProgramsAlive, 'Every program with a heartbeat gives signs of life.');
-};
-
-const failoverReady: Judge = ({ group, primary }) => {
-  const all = everyObstacle(group, primary);
-  const finding = all.find((one) => !isAcknowledged(group.spec, one)) ?? all[0];
-  return finding === undefined
-    ? yes(Reason.WouldSucceed, 'A failover would succeed now.')
-    : { ...no(finding), all };
-};
-
-const alike: Judge = ({ group, verdict }) => settingsAlike(group, verdict.current);
-
-const drillsPass: Judge = ({ group }) => {
-  const finding = whyNotDrilled(group);
-  if (finding !== undefined) return no(finding);
-  const last = group.status.drills?.lastPassTime;
-  return last === undefined
-    ? yes(Reason.NoDrillYet, 'The schedule is in force, and no drill was due yet.')
-    : yes(Reason.DrillPassed, `The last good drill was on ${formatTime(last)}.`);
-};
-
-const backupsGood: Judge = ({ group }) => {
-  const finding = whyNoBackup(group);
-  if (finding !== undefined) return no(finding);
-  const last = group.status.backups?.lastGoodTime;
-  return last === undefined
-    ? yes(Reason.NoBackupYet, 'The schedule is in force, and no backup was due yet.')
-    : yes(Reason.BackupMade, `The last good backup was made on ${formatTime(last)}.`);
-};
-
-const notified: Judge = ({ group }) => {
-  const failing = failingSinks(group);
-  return failing.length === 0
-    ? yes(Reason.Delivered, 'Every sink takes its messages.')
-    : noBecauseOf(Reason.SinkFailing, failing);
-};
-
-const paused: Judge = ({ group }) =>
-  group.spec.paused
-    ? { status: 'True', ...pausedFinding(group) }
-    : no({ reason: Reason.NotPaused, message: 'The group is not paused.' });
-
-const judges: readonly (readonly [ConditionType, Judge])[] = [
-  ['PrimaryAvailable', primaryAvailable],
-  ['PrimaryAsRequested', primaryAsRequested],
-  ['ReplicaInSync', replicaInSync],
-  ['UnitsPlaced', unitsPlaced],
-  ['ProgramsAlive', programsAlive],
-  ['FailoverReady', failoverReady],
-  ['SettingsAlike', alike],
-  ['ResyncGuarded', ({ group }) => resyncGuarded(group)],
-  ['DrillsPass', drillsPass],
-  ['BackupsGood', backupsGood],
-  ['NotificationsDelivered', notified],
-  ['Paused', paused],
-];
+const yes = (reason: Reason, message: string): State => ({ status: 'True', reason, message });
+const unknown = (reason: Reason, message: string): State => ({ status: 'Unknown', reason, message });
+const allOf = (own: readonly [Found, ...Found[]]): Found => ({ reason: own[0].reason, ...joined(own, '\n') });
 
 /**
- * The conditions that the API server accepts. The present CRD takes any type, so a new one needs nothing here. An old CRD
- * refuses a whole status because of the type SettingsAlike. It drops the field primaryLastSeen, so that type is used once the
- * server has returned the field.
+ * An old CRD refuses a whole status because of a condition type that it does not know. It also drops the field
+ * primaryLastSeen, so the newer types are used once the API server has returned that field.
  */
-function judgesFor(group: GroupFacts): typeof judges {
-  const { spec, status, nodes } = group;
-  const isKnown = status.primaryLastSeen !== undefined;
-  const hasSinks = (spec.notify ?? []).length > 0;
-  const hasHeartbeats = spec.units.some(({ heartbeat }) => heartbeat !== undefined);
-  // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only if there is a problem.
-  const showsGuard =
-    nodes.some(({ data }) => data?.guard !== undefined) &&
-    (!spec.paused || (status.currentPrimary !== undefined && resyncGuarded(group).status !== 'True'));
-  return judges.filter(
-    ([type]) =>
-      (type !== 'SettingsAlike' || isKnown) &&
-      (type !== 'ResyncGuarded' || (isKnown && showsGuard)) &&
-      (type !== 'ProgramsAlive' || (isKnown && hasHeartbeats)) &&
-      (type !== 'DrillsPass' || (isKnown && spec.drill !== undefined)) &&
-      (type !== 'BackupsGood' || (isKnown && spec.backup?.schedule !== undefined)) &&
-      (type !== 'NotificationsDelivered' || (isKnown && hasSinks)),
-  );
-}
+const acceptsNewTypes = ({ status }: GroupFacts): boolean => status.primaryLastSeen !== undefined;
 
-function underWay({ transition: open }: Status, { current, change }: PrimaryVerdict): string {
-  if (change !== undefined || open?.from === undefined || open.to !== current || !isPlanned(open))
-    return 'A change of primary is under way.';
-  return `${open.to} is primary. The switchover is complete when its programs have stayed up for a while. If one of them ends before that, ${open.from} becomes primary again.`;
+/** In the order of status.conditions, between Ready and Paused. */
+const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> = {
+  PrimaryAvailable: {
+    otherwise: ({ verdict }) => yes(Reason.PrimaryAlive, `${verdict.current} answers as the primary.`),
+  },
+  PrimaryAsRequested: {
+    otherwise: ({ group }) =>
+      yes(Reason.AsRequested, `${group.spec.primary} is primary, as spec.primary asks.`),
+  },
+  ReplicaInSync: {
+    summary: (own, group) => {
+      const areDrained = own.every(({ subject: name = '' }) => isDrained(group, { name }));
+      const reason = own.length < group.nodes.length - 1 ? Reason.ReplicaLagging : Reason.NoReplica;
+      return { ...allOf(own), reason: areDrained ? Reason.NodeDrained : reason };
+    },
+    otherwise: ({ primary }) => {
+      if (primary === undefined) return unknown(Reason.NoPrimaryKnown, 'No primary is known.');
+      if (primary.primary !== undefined) return yes(Reason.InSync, 'Every replica is connected and in sync.');
+      const message = `${primary.name} does not answer as the primary, so no replica can be in sync with it.`;
+      return unknown(Reason.PrimaryNotAnswering, message);
+    },
+  },
+  UnitsPlaced: {
+    otherwise: ({ group: { spec, held }, verdict, primary }) => {
+      if (spec.units.length === 0) return yes(Reason.NoUnits, 'The group has no units.');
+      if (primary === undefined || !verdict.settled)
+        return unknown(Reason.UnitsWaitForPrimary, 'Units start when it is clear which node is primary.');
+      const except =
+        held.length === 0 ? '' : `, except ${held.map(({ name }) => name).join(', ')}, which you hold`;
+      return yes(Reason.Placed, `Every unit runs on ${primary.name} and nowhere else${except}.`);
+    },
+  },
+  ProgramsAlive: {
+    applies: (group) => acceptsNewTypes(group) && group.spec.units.some(({ heartbeat }) => heartbeat),
+    otherwise: () => yes(Reason.ProgramsAlive, 'Every program with a heartbeat gives signs of life.'),
+  },
+  FailoverReady: {
+    summary: (own, { spec }) => own.find((one) => !isAcknowledged(spec, one)) ?? own[0],
+    otherwise: () => yes(Reason.WouldSucceed, 'A failover would succeed now.'),
+  },
+  SettingsAlike: {
+    applies: acceptsNewTypes,
+    summary: allOf,
+    otherwise: ({ group, primary }) => {
+      const why = whyNotCompared(group, primary);
+      return why === undefined
+        ? yes(Reason.SettingsSame, 'All nodes have the same settings and users.')
+        : unknown(Reason.SettingsNotCompared, why);
+    },
+  },
+  ResyncGuarded: {
+    applies: (group) =>
+      acceptsNewTypes(group) &&
+      group.nodes.some(({ data }) => data?.guard !== undefined) &&
+      (!group.spec.paused || group.status.currentPrimary !== undefined),
+    summary: allOf,
+    otherwise: ({ group }) => {
+      const doubts = guardDoubts(group);
+      return doubts.length === 0
+        ? yes(
+            Reason.ResyncGuardAvailable,
+            'Replicas resync only from a primary that the controller has checked.',
+          )
+        : unknown(Reason.ResyncGuardUnverified, doubts.join('\n'));
+    },
+  },
+  DrillsPass: {
+    applies: (group) => acceptsNewTypes(group) && group.spec.drill !== undefined,
+    otherwise: ({ group: { status } }) =>
+      status.drills?.lastPassTime === undefined
+        ? yes(Reason.NoDrillYet, 'The schedule is in force, and no drill was due yet.')
+        : yes(Reason.DrillPassed, `The last good drill was on ${formatTime(status.drills.lastPassTime)}.`),
+  },
+  BackupsGood: {
+    applies: (group) => acceptsNewTypes(group) && group.spec.backup?.schedule !== undefined,
+    otherwise: ({ group: { status } }) =>
+      status.backups?.lastGoodTime === undefined
+        ? yes(Reason.NoBackupYet, 'The schedule is in force, and no backup was due yet.')
+        : yes(
+            Reason.BackupMade,
+            `The last good backup was made on ${formatTime(status.backups.lastGoodTime)}.`,
+          ),
+  },
+  NotificationsDelivered: {
+    applies: (group) => acceptsNewTypes(group) && (group.spec.notify ?? []).length > 0,
+    summary: allOf,
+    otherwise: () => yes(Reason.Delivered, 'Every sink takes its messages.'),
+  },
+};
+
+const viewTypes = Object.keys(views) as (keyof typeof views)[];
+
+/** The findings of one condition, each in the words that status lists it with. */
+const ownOf = (found: readonly Found[], type: ConditionType): Found[] =>
+  found
+    .filter(({ condition }) => condition === type)
+    .map((one) => ({ ...one, message: (found.find((first) => isSameFinding(first, one)) ?? one).message }));
+
+function stateOf({ summary, otherwise }: View, [first, ...others]: readonly Found[], pass: Pass): State {
+  if (first === undefined) return otherwise(pass);
+  const status = first.isUncertain === true ? 'Unknown' : 'False';
+  return { ...(summary?.([first, ...others], pass.group) ?? first), status };
 }
 
 /** Ready: the primary works, its standby is in sync, its units run there, and no change is under way. */
-function ready(
-  parts: readonly (readonly [ConditionType, Judgement])[],
-  { group, verdict, primary, plan }: Pass,
-): Judgement {
-  const { spec, status, problem } = group;
-  const changing = verdict.change !== undefined || status.transition !== undefined;
-  if (changing && spec.paused)
-    return no({
-      reason: Reason.Paused,
-      ...say`A change of primary is due, but the group is paused. To resume it, run: ${understudy(group, 'resume')}`,
-    });
-  // An old CRD is not urgent, since everything still works. Every other problem comes first.
-  const isUrgent = problem?.reason !== Reason.CrdTooOld;
-  if (problem !== undefined && isUrgent) return no(problem);
-  // Programs that do not run are worse than a standby that is missing.
-  for (const type of ['PrimaryAvailable', 'UnitsPlaced', 'ReplicaInSync'] as const) {
-    const part = parts.find(([name]) => name === type)?.[1];
-    if (part === undefined || part.status === 'True') continue;
-    // The reason for waiting helps more than the symptom.
-    return no(type === 'PrimaryAvailable' ? (plan.blocked ?? verdict.blocked ?? part) : part);
-  }
-  const alive = parts.find(([name]) => name === 'ProgramsAlive')?.[1];
-  // A source that cannot be read says nothing against the programs.
-  if (alive?.status === 'False') return no(alive);
-  const blocked = plan.blocked ?? blockedWrites(group, primary) ?? outOfMemory(group, primary);
-  if (blocked !== undefined) return no(blocked);
-  const unreached = primary === undefined ? undefined : whyNotReached(group, primary);
-  if (unreached !== undefined) return no(unreached);
-  if (changing) return no({ reason: Reason.SwitchoverInProgress, message: underWay(status, verdict) });
-  if (problem !== undefined) return no(problem);
-  return yes(Reason.Converged, 'Healthy');
+function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State>): State {
+  const own = ownOf(found, 'Ready');
+  // A heartbeat that cannot be read says nothing against the programs.
+  const part = partsOfReady
+    .map((type) => states.get(type))
+    .find((state) => state && state.status !== 'True' && state.reason !== Reason.HeartbeatUnreadable);
+  // Why no other node takes over helps more than what is wrong with the primary.
+  const cause =
+    own.find(({ overrides }) => overrides) ?? ownOf(found, 'PrimaryAvailable').at(-1) ?? part ?? own[0];
+  return cause === undefined ? yes(Reason.Converged, 'Healthy') : { ...cause, status: 'False' };
 }
 
-/**
- * All conditions, in their fixed order. lastTransitionTime changes only when a condition's status does. `asksForData`: one of
- * them asks the operator whose data may be given up.
- */
+const paused = (group: GroupFacts): State =>
+  group.spec.paused
+    ? { status: 'True', ...pausedFinding(group) }
+    : { status: 'False', reason: Reason.NotPaused, message: 'The group is not paused.' };
+
+type Moment = Pick<GroupFacts, 'status' | 'generation' | 'now'>;
+
+/** lastTransitionTime changes only when the condition's status does. */
+export function asCondition(at: Moment, type: string, { status, reason, message }: State): Condition {
+  const before = at.status.conditions?.find((condition) => condition.type === type);
+  const lastTransitionTime = before?.status === status ? before.lastTransitionTime : isoTime(at.now);
+  return { type, status, reason, message, observedGeneration: at.generation, lastTransitionTime };
+}
+
+/** The findings of a pass, and the conditions that follow. `asksForData`: one asks the operator whose data may be given up. */
 export function conditionsOf(
   group: GroupFacts,
   verdict: PrimaryVerdict,
@@ -231,21 +176,15 @@ export function conditionsOf(
 ): { readonly conditions: Condition[]; readonly findings: ReportedFinding[]; readonly asksForData: boolean } {
   const primary = verdict.current === undefined ? undefined : nodeOf(group, verdict.current);
   const pass = { group, verdict, primary, plan };
-  const parts = judgesFor(group).map(([type, judge]) => [type, judge(pass)] as const);
-  const all = [['Ready', ready(parts, pass)] as const, ...parts];
-  const asksForData = all.some(([, judgement]) => judgement.asksForData === true);
-  const conditions = all.map(([type, judgement]) => {
-    const before = group.status.conditions?.find((condition) => condition.type === type);
-    const kept = before?.status === judgement.status ? before.lastTransitionTime : isoTime(group.now);
-    const { status, reason, message } = judgement;
-    return {
-      type,
-      status,
-      reason,
-      message,
-      observedGeneration: group.generation,
-      lastTransitionTime: kept,
-    };
-  });
-  return { conditions, findings: findingList(pass, all), asksForData };
+  const types = viewTypes.filter((type) => views[type].applies?.(group) ?? true);
+  const found = findingList(pass, ['Ready', ...types]);
+  const states = new Map(types.map((type) => [type, stateOf(views[type], ownOf(found, type), pass)]));
+  // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only if there is a problem.
+  if (group.spec.paused && states.get('ResyncGuarded')?.status === 'True') states.delete('ResyncGuarded');
+  const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', paused(group)] as const];
+  return {
+    conditions: all.map(([type, state]) => asCondition(group, type, state)),
+    findings: listed(group.spec, found),
+    asksForData: all.some(([, state]) => state.asksForData === true),
+  };
 }

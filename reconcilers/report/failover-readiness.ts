@@ -1,4 +1,4 @@
-import type { Check } from '../checklist.ts';
+import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
@@ -18,7 +18,6 @@ import { Reason } from '../reasons.ts';
 import { doesNotListen, isSetUpOtherwise, isTaken } from './address-findings.ts';
 import type { Place } from './fencing-readiness.ts';
 import { besideStandby, unfenced } from './fencing-readiness.ts';
-import { missingCommand } from './missing-command.ts';
 import { whyNotRehearsed } from './rehearsal-findings.ts';
 import { whyNotWarm } from './warm-findings.ts';
 
@@ -136,6 +135,23 @@ const wrongLogin: Check<Place> = ({ group, node: { name, redis } }) => {
   return { reason: Reason.LoginWrong, message };
 };
 
+/** A command that the controller may not run on the node. It would be missed only during a failover. */
+function missingCommand({ group: { spec }, node }: Place): Finding | undefined {
+  const { name, data } = node;
+  const { deniedCommands = [], renamedCommands = [] } = data ?? {};
+  const reason = Reason.CommandDenied;
+  if (renamedCommands.length > 0) {
+    const message = `${name}'s redis.conf renames ${renamedCommands.join(', ')}: a failover would fail there. Remove those rename-command lines and restart Redis.`;
+    return { reason, message };
+  }
+  if (deniedCommands.length === 0) return undefined;
+  const user = spec.redis.auth?.username ?? 'default';
+  const rules = deniedCommands.map((command) => `+${command}`);
+  const command = redisCommand(spec, node, ['ACL', 'SETUSER', user, ...rules]);
+  const advice = say`The Redis user ${user} may not run ${deniedCommands.join(', ')} on ${name}: a failover would fail there. To allow it, run on ${name}: ${command}\nTo keep that after a restart, then run ACL SAVE in the same way, or CONFIG REWRITE if Redis has no aclfile.`;
+  return { reason, ...advice };
+}
+
 /** A missing unit is a finding per unit; the other reasons concern the whole node. */
 const cannotRunUnits: Checks<Place> = (place) => {
   const finding = whyNotRunUnits(place.group, place.node);
@@ -214,13 +230,13 @@ const checks: readonly Checks<Rehearsal>[] = [
   anyNode(unusableHost),
   thePrimary(silentHost),
   anyNode(wrongLogin),
-  anyNode(({ group, node }) => missingCommand(node, group.spec)),
+  anyNode(missingCommand),
   anyNode(({ group, node }) => whyNotWritten(node, group.status)),
   anyStandby(({ group, node, from }) => from && tooSmallFor(node, from, group)),
   thePrimary(unfenced),
   thePrimary(besideStandby),
   isSetUpOtherwise,
-  anyNode(isTaken),
+  ({ group }) => firstAmong(group.nodes, (node) => isTaken({ group, node })),
   doesNotListen,
   ...passingGuards,
   anyStandby(cannotRunUnits),
@@ -234,6 +250,13 @@ const checks: readonly Checks<Rehearsal>[] = [
   thePrimary(restartsItself),
 ];
 
+/** Findings that add nothing to another one about the same node. */
+const explainedBy: Partial<Record<Reason, readonly Reason[]>> = {
+  FencingMissing: [Reason.CandidateUnreachable, Reason.NodeSwitchedOff, Reason.NodeDrained],
+  CandidateHostSilent: [Reason.HostUnusable],
+  OldPrimaryHostSilent: [Reason.HostUnusable],
+};
+
 /** Everything that would keep a failover from succeeding now. */
 export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): readonly Finding[] {
   let all: readonly Finding[] = [];
@@ -241,5 +264,8 @@ export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): r
     const found = check({ group, from });
     if (found !== undefined) all = all.concat(found);
   }
-  return all;
+  return all.filter(
+    ({ reason, subject }) =>
+      !all.some((cause) => cause.subject === subject && explainedBy[reason]?.includes(cause.reason)),
+  );
 }

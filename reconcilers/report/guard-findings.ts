@@ -2,27 +2,20 @@ import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit, guardUserPrefix } from '../facts/replication/resync-guard.ts';
-import type { Judgement } from '../findings/finding-list.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { whyNotWritten } from '../plan/settings/config-files.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
-import { noBecauseOf, yes } from './judgement.ts';
 
-/** The condition ResyncGuarded. What the plan repairs in the same pass does not count. */
-export function resyncGuarded(group: GroupFacts): Judgement {
+/** What keeps the resync guard from working. What the plan repairs in the same pass does not count. */
+export function guardFindings(group: GroupFacts): Finding[] {
   const denied = missingPermissions(group);
-  if (denied.length > 0) return noBecauseOf(Reason.ResyncGuardUnavailable, denied);
-  const saved = group.nodes.flatMap((node) => savedAdmission(group, node) ?? []);
-  if (saved.length > 0) return noBecauseOf(Reason.ResyncGuardBypassed, saved);
-  const doubts = group.nodes.flatMap((node) => whyUnverified(group, node) ?? []);
-  if (doubts.length > 0)
-    return { status: 'Unknown', reason: Reason.ResyncGuardUnverified, message: doubts.join('\n') };
-  return yes(
-    Reason.ResyncGuardAvailable,
-    'Replicas resync only from a primary that the controller has checked.',
-  );
+  return denied.length > 0 ? denied : group.nodes.flatMap((node) => savedAdmission(group, node) ?? []);
 }
+
+/** Why it is not known whether the resync guard works. */
+export const guardDoubts = (group: GroupFacts): string[] =>
+  group.nodes.flatMap((node) => whyUnverified(group, node) ?? []);
 
 /** The nodes that keep the resync guard from being used in this group. */
 const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>

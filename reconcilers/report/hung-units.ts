@@ -8,7 +8,7 @@ import { isHeld } from '../facts/programs/held-units.ts';
 import { startedUpProcess } from '../facts/programs/started-up.ts';
 import { calmMs } from '../facts/programs/unit-failures.ts';
 import { unitLog } from '../facts/programs/unit-log.ts';
-import type { Judgement } from '../findings/finding-list.ts';
+import type { Found } from '../findings/reported.ts';
 import { type HungProgram, hungPrograms } from '../primary/hung-programs.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -100,21 +100,16 @@ function isOver(
   return !hasHeartbeat || (memory.heartbeats?.[name]?.beatenAt ?? 0) > step;
 }
 
-/** Why the programs beside the primary may not be working. Unknown: nobody can tell, and so nothing is done. */
-export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Judgement | undefined {
+/** Why the programs beside the primary may not be working. Where that is uncertain, nothing is done. */
+export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Found[] {
   const silent = hungPrograms(group, primary);
-  const faults = [
+  const doubts = [...silent.filter(({ next }) => next === 'doubt').map(neverSeen), ...unreadable(group)];
+  return [
     ...silent.filter(({ next }) => next !== 'doubt').map((hung) => hungFinding(group, primary, hung)),
     ...notYetBack(group, primary),
     ...secondCopies(group, primary),
+    ...doubts.map((doubt) => ({ ...doubt, isUncertain: true })),
   ];
-  const all = [
-    ...faults,
-    ...silent.filter(({ next }) => next === 'doubt').map(neverSeen),
-    ...unreadable(group),
-  ];
-  const [first] = all;
-  return first === undefined ? undefined : { status: faults.length > 0 ? 'False' : 'Unknown', ...first, all };
 }
 
 function hungFinding({ whyIdle }: GroupFacts, primary: NodeFacts, hung: HungProgram): Finding {

@@ -6,15 +6,14 @@ import { othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
+import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
-import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { failbackWait } from '../primary/policy/failback-wait.ts';
 import { isLeftForRefusing } from '../primary/request.ts';
 import type { Advice, Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
-import { wasMovedForProgram } from '../transition/change.ts';
+import { isPlanned, wasMovedForProgram } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { type Judge, no, yes } from './judgement.ts';
 
 const inProgress: Readonly<Record<string, Reason>> = {
   Switchover: Reason.SwitchoverInProgress,
@@ -23,36 +22,62 @@ const inProgress: Readonly<Record<string, Reason>> = {
   Adoption: Reason.AdoptionInProgress,
 };
 
-/** Whether the node that spec.primary names leads; if not, why, and how it can. */
-export const primaryAsRequested: Judge = ({ group, verdict, plan }) => {
+/** Gives an obstacle of the verdict or the plan the subject under which the other checks report it. */
+export function aboutNode({ verdict, plan }: Pass, blocked: Finding | undefined): Finding | undefined {
+  if (blocked === undefined || blocked.subject !== undefined) return blocked;
+  const { analysis, current } = verdict;
+  const replica = Object.entries(plan.notFollowing ?? {}).find(([, why]) => why === blocked)?.[0];
+  const isOfPrimary = analysis === undefined || analysis.reason === blocked.reason;
+  const subject = replica ?? (isOfPrimary ? current : undefined);
+  return subject === undefined ? blocked : { ...blocked, subject };
+}
+
+export function pausedChange({ group, verdict: { change } }: Pass): Finding | undefined {
+  const to = (change ?? group.status.transition)?.to;
+  if (to === undefined || !group.spec.paused) return undefined;
+  const fact =
+    change === undefined
+      ? 'A change of primary is due'
+      : `${to} would take over from ${change.from} now (${change.cause})`;
+  const advice = say`${fact}, but the group is paused. To resume it, run: ${understudy(group, 'resume')}`;
+  return { reason: Reason.Paused, subject: to, ...advice };
+}
+
+export function changeInProgress({ group, verdict: { current, change } }: Pass): Finding | undefined {
+  const open = group.status.transition;
+  if (change === undefined && open === undefined) return undefined;
+  const message =
+    change === undefined && open?.from !== undefined && open.to === current && isPlanned(open)
+      ? `${open.to} is primary. The switchover is complete when its programs have stayed up for a while. If one of them ends before that, ${open.from} becomes primary again.`
+      : 'A change of primary is under way.';
+  return { reason: Reason.SwitchoverInProgress, message };
+}
+
+/** Why the node that spec.primary names is not primary, and how it can be. */
+export function whyNotAsRequested(pass: Pass): Finding | undefined {
+  const { group, verdict, plan } = pass;
   const { spec, status } = group;
   const { current, change } = verdict;
   const wanted = spec.primary;
-  if (change !== undefined && spec.paused)
-    return no({
-      reason: Reason.Paused,
-      ...say`${change.to} would take over from ${change.from} now (${change.cause}), but the group is paused. To resume it, run: ${understudy(group, 'resume')}`,
-    });
-  if (change !== undefined && plan.blocked !== undefined) return no(plan.blocked);
-  if (change !== undefined)
-    return no({
-      reason: inProgress[change.kind] ?? Reason.SwitchoverInProgress,
-      message: `${change.to} is taking over from ${change.from}.`,
-    });
-  const stuck = current === undefined ? undefined : whyNotDrained(group, current, verdict);
-  if (stuck !== undefined) return no(stuck);
-  if (current === wanted) return yes(Reason.AsRequested, `${wanted} is primary, as spec.primary asks.`);
-  if (verdict.blocked !== undefined) return no(verdict.blocked);
+  if (change !== undefined) {
+    const reason = inProgress[change.kind] ?? Reason.SwitchoverInProgress;
+    const message = `${change.to} is taking over from ${change.from}.`;
+    return pausedChange(pass) ?? aboutNode(pass, plan.blocked) ?? { reason, message };
+  }
+  const blocked = aboutNode(pass, verdict.blocked);
+  const stuck = current === undefined ? undefined : whyNotDrained(group, current, blocked);
+  if (stuck !== undefined || current === wanted) return stuck;
+  if (blocked !== undefined) return blocked;
   if (status.rollouts?.open !== undefined)
-    return no({
+    return {
       reason: Reason.RolloutInProgress,
       message: `${current ?? 'No node'} is primary during a rollout.`,
-    });
+    };
   const attempt = status.failedAttempt;
   if (attempt?.to === wanted && waitsForPerson(attempt)) {
     const again = understudy(group, 'switchover', wanted);
     const advice = say`The switchover to ${wanted} failed and was rolled back: ${attempt}\nThe controller does not try again by itself. Fix this, then run: ${again}`;
-    return no({ reason: Reason.SwitchoverFailed, ...advice });
+    return { reason: Reason.SwitchoverFailed, ...advice };
   }
   const again = say`run: ${understudy(group, 'failback')}`;
   const hindrance = current === undefined ? undefined : lastingHindrance(group, current, wanted);
@@ -68,11 +93,8 @@ export const primaryAsRequested: Judge = ({ group, verdict, plan }) => {
       ? automaticFailback(group)
       : byCommand;
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
-  return no({
-    reason: Reason.FailedOver,
-    ...say`${current ?? 'No node'} is primary ${since}. ${how}`,
-  });
-};
+  return { reason: Reason.FailedOver, ...say`${current ?? 'No node'} is primary ${since}. ${how}` };
+}
 
 /** When the failback policy moves the primary back. */
 function automaticFailback(group: GroupFacts): Advice | string {
@@ -85,7 +107,11 @@ function automaticFailback(group: GroupFacts): Advice | string {
 }
 
 /** Why the primary is still on a node that is drained, if it is. */
-function whyNotDrained(group: GroupFacts, current: string, { blocked }: PrimaryVerdict): Finding | undefined {
+function whyNotDrained(
+  group: GroupFacts,
+  current: string,
+  blocked: Finding | undefined,
+): Finding | undefined {
   if (!isDrained(group, { name: current })) return undefined;
   const attempt = group.status.failedAttempt;
   if (attempt !== undefined && waitsForPerson(attempt)) {

@@ -1,15 +1,13 @@
-import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
+import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
-import type { Judgement } from '../findings/finding-list.ts';
 import { comparedSettings } from '../plan/settings/compared-settings.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
-import { noBecauseOf } from './judgement.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
 
 type Difference = Omit<Finding, 'reason'>;
@@ -26,17 +24,12 @@ interface Pair {
   readonly other: NodeFacts;
 }
 
-/** Whether every node has the same settings as the primary. While one does not answer, the last result stays. */
-export function settingsAlike(
-  group: Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now'>,
-  primary: string | undefined,
-): Judgement {
-  const { nodes, spec, status } = group;
-  const silent = nodes.filter(({ data }) => data === undefined).map(({ name }) => name);
-  const from = nodes.find(({ name }) => name === primary);
-  const wanted = from?.data;
-  if (primary === undefined || from === undefined || wanted === undefined || silent.length > 0)
-    return asBefore(status, silent);
+/** Where a node differs from the primary. While one is unreachable, the last result stays. */
+export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefined): Finding[] {
+  const { nodes, spec } = group;
+  if (from?.data === undefined || nodes.some(({ data }) => data === undefined))
+    return recordedDifferences(group).map(asFinding);
+  const { name: primary, data: wanted } = from;
   const differences = othersThan(nodes, { name: primary }).flatMap((other) => {
     const { name: node, data: shown } = other;
     if (shown === undefined) return [];
@@ -48,31 +41,28 @@ export function settingsAlike(
       ...userDifferences(spec, pair),
     ];
   });
-  const all = [...differences, ...fileDifferences(group, from)];
-  if (all.length > 0) return noBecauseOf(Reason.SettingsDiffer, all.map(asFinding));
-  return {
-    status: 'True',
-    reason: Reason.SettingsSame,
-    message: 'All nodes have the same settings and users.',
-  };
+  return [...differences, ...fileDifferences(group, from)].map(asFinding);
 }
 
-function asBefore(status: Status, silent: readonly string[]): ReturnType<typeof settingsAlike> {
-  const before = status.conditions?.find(({ type }) => type === 'SettingsAlike');
-  const all = (status.findings ?? []).filter(({ reason }) => reason === Reason.SettingsDiffer).map(asFinding);
-  if (all.length > 0) return noBecauseOf(Reason.SettingsDiffer, all);
-  // Only this file judges the condition, so a known status always has a reason from here.
-  if (before !== undefined && before.status !== 'Unknown')
-    return { status: before.status, reason: before.reason as Reason, message: before.message };
+/** An older release recorded only the condition. */
+function recordedDifferences({ status }: GroupFacts): Difference[] {
+  const listed = (status.findings ?? []).filter(({ reason }) => reason === Reason.SettingsDiffer);
+  const before = conditionOf(status, 'SettingsAlike');
+  return listed.length === 0 && before?.status === 'False' ? [{ message: before.message }] : listed;
+}
+
+/** Why there is neither a comparison nor an earlier result. */
+export function whyNotCompared(
+  { nodes, status }: GroupFacts,
+  primary: NodeFacts | undefined,
+): string | undefined {
+  const silent = nodes.filter(({ data }) => data === undefined).map(({ name }) => name);
+  if ((primary !== undefined && silent.length === 0) || isTrue(status, 'SettingsAlike')) return undefined;
   const who =
     silent.length === 0
       ? 'No primary is known'
       : `${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`;
-  return {
-    status: 'Unknown',
-    reason: Reason.SettingsNotCompared,
-    message: `${who}, so the settings cannot be compared.`,
-  };
+  return `${who}, so the settings cannot be compared.`;
 }
 
 /**

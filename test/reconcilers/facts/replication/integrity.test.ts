@@ -7,7 +7,7 @@ import {
   integrityOnRecord,
   type KnownIntegrity,
 } from '../../../../reconcilers/facts/replication/integrity.ts';
-import { settingsAlike } from '../../../../reconcilers/report/settings-alike.ts';
+import { settingsDifferences } from '../../../../reconcilers/report/settings-alike.ts';
 import { groupOf, primaryView, replicaOf } from '../../group-of.ts';
 
 type Probe = readonly [replica: Partial<ReplicaView>, primary?: Partial<PrimaryView>];
@@ -94,8 +94,9 @@ test('the evictions of a primary neither change status nor count against it once
 
 test('a module that the standby lacks is reported before any write is dropped', () => {
   const redis = primaryView(modulesIn('# Modules\r\nmodule:name=ReJSON,ver=20609,api=1\r\n'));
+  const group = groupOf({ nodes: { ct100: { redis } } });
   assert.match(
-    settingsAlike(groupOf({ nodes: { ct100: { redis } } }), 'ct100').message,
+    settingsDifferences(group, group.nodes[0])[0]?.message ?? '',
     /module ReJSON is missing on ct101/,
   );
 });

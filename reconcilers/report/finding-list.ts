@@ -1,0 +1,146 @@
+import { say } from '../facts/advice.ts';
+import { othersThan } from '../facts/group-facts.ts';
+import { isCrashLooping } from '../facts/programs/crash-loop.ts';
+import { blockedWrites } from '../findings/blocked-writes.ts';
+import { failedProgramFindings } from '../findings/failed-programs.ts';
+import { failingSinks, operatorRequests, preservedSnapshots, splitBrain } from '../findings/group-state.ts';
+import { undoneChanges } from '../findings/manual-changes.ts';
+import { redisFindings } from '../findings/redis-limits.ts';
+import { type Found, type Pass, severityOf } from '../findings/reported.ts';
+import { unitsFinding } from '../plan/programs/unit-placement.ts';
+import { ineffectiveActions } from '../plan/repeated-actions.ts';
+import { switchedOff } from '../plan/switched-off.ts';
+import { whyNotTakeOver } from '../primary/candidate.ts';
+import { cooldownFindings } from '../primary/policy/cooldown.ts';
+import { wayBack } from '../primary/remedy.ts';
+import { type ConditionType, Reason } from '../reasons.ts';
+import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
+import { whyNoBackup } from './backup-findings.ts';
+import { whyNotDrilled } from './drill-findings.ts';
+import { everyObstacle } from './failover-readiness.ts';
+import { guardFindings } from './guard-findings.ts';
+import { whyNotAlive } from './hung-units.ts';
+import { aboutNode, changeInProgress, pausedChange, whyNotAsRequested } from './primary-as-requested.ts';
+import { settingsDifferences } from './settings-alike.ts';
+
+interface Check {
+  /** The condition that its findings keep from being True, unless they name their own. */
+  readonly keeps?: ConditionType;
+  /** A message must not contain a number that keeps changing, or status would be written at every probe. */
+  readonly find: (pass: Pass, earlier: readonly Found[]) => Found | readonly Found[] | undefined;
+}
+
+/** Every check, the most important first. Where several report the same fault, the first one words it. */
+const checks: readonly Check[] = [
+  { find: ({ group }) => operatorRequests(group) },
+  { keeps: 'PrimaryAvailable', find: primaryFaults },
+  { keeps: 'UnitsPlaced', find: unitFaults },
+  { keeps: 'ProgramsAlive', find: ({ group, primary }) => primary && whyNotAlive(group, primary) },
+  { keeps: 'FailoverReady', find: ({ group, primary }) => everyObstacle(group, primary) },
+  { keeps: 'SettingsAlike', find: ({ group, primary }) => settingsDifferences(group, primary) },
+  { keeps: 'ResyncGuarded', find: ({ group }) => guardFindings(group) },
+  { keeps: 'DrillsPass', find: ({ group }) => whyNotDrilled(group) },
+  { keeps: 'BackupsGood', find: ({ group }) => whyNoBackup(group) },
+  { keeps: 'NotificationsDelivered', find: ({ group }) => failingSinks(group) },
+  { keeps: 'ReplicaInSync', find: replicasOutOfSync },
+  { keeps: 'PrimaryAsRequested', find: whyNotAsRequested },
+  { keeps: 'Ready', find: (pass) => overriding(pausedChange(pass)) },
+  // An old CRD is not urgent, since everything still works.
+  { keeps: 'Ready', find: ({ group: { problem } }) => (isOldCrd(problem) ? [] : overriding(problem)) },
+  { keeps: 'Ready', find: (pass) => aboutNode(pass, pass.plan.blocked) },
+  { keeps: 'Ready', find: ({ group, primary }) => blockedWrites(group, primary) },
+  { find: ({ group, primary }) => redisFindings(group, primary) },
+  { find: ({ group, primary }) => splitBrain(group, primary) },
+  { find: ({ group, primary }) => failedProgramFindings(group, primary) },
+  { find: ({ group }) => cooldownFindings(group) },
+  { find: ({ group }) => preservedSnapshots(group) },
+  { find: ({ group, plan }) => undoneChanges(group, plan.actions) },
+  { find: ({ group }) => ineffectiveActions(group) },
+  { keeps: 'Ready', find: ({ group, primary }) => primary && whyNotReached(group, primary) },
+  { keeps: 'Ready', find: (pass, earlier) => (earlier.some(keepsReady) ? [] : changeInProgress(pass)) },
+  { keeps: 'Ready', find: ({ group: { problem } }) => (isOldCrd(problem) ? problem : []) },
+];
+
+/**
+ * Every finding of this pass, without those of conditions that the group does not have. A fault that affects several
+ * conditions appears once for each.
+ */
+export function findingList(pass: Pass, conditions: readonly ConditionType[]): Found[] {
+  const found: Found[] = [];
+  for (const { keeps, find } of checks) {
+    const result = keeps === undefined || conditions.includes(keeps) ? find(pass, found) : undefined;
+    if (result === undefined) continue;
+    for (const one of 'reason' in result ? [result] : result)
+      found.push({ ...one, condition: one.condition ?? keeps ?? (isOutage(one) ? 'Ready' : undefined) });
+  }
+  return found.concat(pass.group.contributed ?? []);
+}
+
+/** Ready requires these conditions. Programs that do not run are worse than a standby that is missing. */
+export const partsOfReady = ['PrimaryAvailable', 'UnitsPlaced', 'ReplicaInSync', 'ProgramsAlive'] as const;
+
+const keepsReady = ({ condition, isUncertain }: Found): boolean =>
+  condition === 'Ready' || (isUncertain !== true && partsOfReady.some((part) => part === condition));
+
+/** A critical finding affects writes or programs now. A past event does not, and open connections outlive a certificate. */
+const isOutage = (found: Found): boolean =>
+  severityOf(found) === 'critical' &&
+  found.until === undefined &&
+  found.reason !== Reason.CertificateExpiring;
+
+const overriding = (found: Found | undefined): Found | undefined => found && { ...found, overrides: true };
+
+const isOldCrd = (problem: Found | undefined): boolean => problem?.reason === Reason.CrdTooOld;
+
+/** What is wrong with the primary, then why no other node takes over. */
+function primaryFaults(pass: Pass): Found | Found[] {
+  const { group, verdict, primary, plan } = pass;
+  const { analysis } = verdict;
+  if (analysis?.verdict === 'alive' && analysis.reason !== Reason.PrimaryDiskFailing) return [];
+  const blocked = aboutNode(pass, plan.blocked ?? verdict.blocked);
+  if (analysis === undefined || primary === undefined)
+    return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.', ...blocked, isUncertain: true };
+  const { reason } = analysis;
+  const isUncertain = reason === Reason.PrimaryIsolatedFromController;
+  const fault = { reason, subject: primary.name, isUncertain, ...say`${analysis}` };
+  if (blocked === undefined || blocked.reason === reason) return { ...fault, ...blocked };
+  if (blocked.reason !== Reason.NoEligibleCandidate) return [fault, { ...blocked, isUncertain }];
+  const summary = say`No node can take over from ${primary.name}.${wayBack(group, primary, verdict.remedy)}`;
+  return [fault, { ...blocked, summary }];
+}
+
+/** The first kind of fault among the programs, then each program that fails in another way. */
+function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
+  if (group.spec.units.length === 0 || primary === undefined || !verdict.settled) return [];
+  const { host, name } = primary;
+  const fault = plan.unitsBlocked ?? unitsFinding(group, primary);
+  if (fault === undefined) return [];
+  const first = isSetUpOtherwise({ group }) ?? { ...fault, subject: name };
+  const others = (host.state === 'answers' ? host.units : []).flatMap((unit) => {
+    if (unit.runsOnce !== true && unit.result !== 'watchdog' && !isCrashLooping(primary, unit.name))
+      return [];
+    const node = { ...primary, host: { ...host, units: [unit] }, activeUnits: [] };
+    const spec = { ...group.spec, units: [{ name: unit.name }] };
+    const finding = unitsFinding({ ...group, nodes: [node], spec }, node);
+    return finding === undefined ? [] : { ...finding, subject: `${name}/${unit.name}` };
+  });
+  // UnitsNotRunning names all the programs that do not run, and any other reason only the first.
+  const alike = others.filter(({ reason }) => reason === first.reason);
+  const named = first.reason === Reason.UnitsNotRunning ? alike : alike.slice(0, 1);
+  return [first, ...others.filter((one) => !named.includes(one))];
+}
+
+function replicasOutOfSync({ group, primary, plan }: Pass): Found[] {
+  if (primary?.primary === undefined) return [];
+  return othersThan(group.nodes, primary)
+    .filter(({ inSyncWith }) => inSyncWith !== primary.name)
+    .map((node) => ({
+      ...(plan.notFollowing?.[node.name] ??
+        switchedOff(node) ??
+        whyNotTakeOver({ group, node, from: primary, planned: true }) ?? {
+          reason: Reason.ReplicaLagging,
+          message: `${node.name} is not in sync yet.`,
+        }),
+      subject: node.name,
+    }));
+}
