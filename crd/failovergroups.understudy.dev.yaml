@@ -2157,6 +2157,9 @@ spec:
                             items:
                               description: The program, or one argument
                               type: string
+                    unitResult:
+                      description: How the program ended that did not stay up, if that was seen
+                      type: string
                     time:
                       description: Timestamp (RFC 3339, UTC)
                       type: string

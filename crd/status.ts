@@ -236,6 +236,10 @@ const attemptSchema = z
     reason: z.string().describe('Why it failed, in one word'),
     message: z.string().describe('Why it failed, and what to do'),
     remedies: remediesSchema,
+    unitResult: z
+      .string()
+      .optional()
+      .describe('How the program ended that did not stay up, if that was seen'),
     time,
     fromEpoch: epoch
       .optional()

@@ -21,12 +21,13 @@ export const waitsForPerson = ({ time, retryTime }: FailedAttempt): boolean => t
 /** Why a change was given up: the reason of an action or of a finding. */
 export interface Cause extends Advice {
   readonly reason: string;
+  readonly unitResult?: string;
 }
 
 /** Status without its transition, with the reason for the reader. The next try comes later, or when somebody asks for it. */
 export function withFailedAttempt(
   { status, now }: Pick<GroupFacts, 'status' | 'now'>,
-  { reason, message, remedies }: Cause,
+  { reason, message, remedies, unitResult }: Cause,
   next: 'later' | 'asked',
 ): Status {
   const { transition, ...rest } = status;
@@ -38,6 +39,7 @@ export function withFailedAttempt(
     reason,
     message,
     ...(remedies && { remedies: [...remedies] }),
+    ...(unitResult && { unitResult }),
     time: isoTime(now),
   };
   if (next === 'asked')

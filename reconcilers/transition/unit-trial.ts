@@ -7,8 +7,8 @@ import { unitsToRun } from '../facts/programs/held-units.ts';
 import { unitLog } from '../facts/programs/unit-log.ts';
 import { provedAt } from '../facts/programs/unit-run.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
-import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
+import type { Cause } from './failed-attempt.ts';
 
 /** A unit that we had to start more often than this in a short time counts as failed, even if it ends without an error. */
 const toleratedStarts = 2;
@@ -58,7 +58,7 @@ export function isRefusalExpected({ host }: NodeFacts, group: Wanted): boolean {
 }
 
 /** A unit that ended by itself after a planned change had started it on `node`, and what to do about it. */
-export function failedTrial(node: NodeFacts, group: Wanted): Finding | undefined {
+export function failedTrial(node: NodeFacts, group: Wanted): Cause | undefined {
   const { host, memory } = node;
   if (host.state !== 'answers') return undefined;
   const { unitRuns, unitStarts } = memory;
@@ -69,5 +69,7 @@ export function failedTrial(node: NodeFacts, group: Wanted): Finding | undefined
   // safeguard: unit-trial
   if (ended === undefined) return undefined;
   const advice = say`${ended.name} did not stay up on ${node.name}. ${unitLog(node, ended.name)}`;
-  return { reason: Reason.UnitsNotRunning, ...advice };
+  // The supervisor forgets the result when it restarts the program.
+  const isKnown = ended.result !== 'success' || ended.state === 'stopped';
+  return { reason: Reason.UnitsNotRunning, ...advice, ...(isKnown && { unitResult: ended.result }) };
 }
