@@ -32,7 +32,11 @@ export function chooseSuccessor(
   }
   const refusals = refused.map(({ finding }) => finding);
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
-  const eligible = allowed.filter((node) => !stale.some((other) => isBehind(node, other.node)));
+  const current = allowed.filter((node) => !stale.some((other) => isBehind(node, other.node)));
+  // The replica of a node that was promoted by hand has no more data than that node, and its promotion would be refused.
+  const eligible = current.filter(
+    ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),
+  );
   eligible.sort((a, b) => rank(group, a, from) - rank(group, b, from) || byPreference(group, a, b));
   const most = withMostData(group, eligible);
   if (most === undefined) return { refusals };
