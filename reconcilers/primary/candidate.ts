@@ -196,6 +196,7 @@ export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | un
   if (missing === undefined) return undefined;
   return {
     reason: Reason.CandidateUnitMissing,
+    subject: `${name}/${missing.name}`,
     message: `The unit ${missing.name}${isTimer(missing.name) ? ', or the service that it triggers,' : ''} is not installed on ${name}. Install it there.`,
   };
 }
