@@ -1,4 +1,5 @@
 import { say } from '../facts/advice.ts';
+import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
@@ -77,10 +78,15 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
 /** Second primaries, except during a change of primary, which demotes them. */
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
-  return extraPrimaries(nodes, primary.name).map(({ name }) => ({
-    reason: Reason.SplitBrain,
-    severity: 'critical',
-    subject: name,
-    message: `${name} is a second primary. Anything written there is missing on ${primary.name}, the recorded one.`,
-  }));
+  return extraPrimaries(nodes, primary.name).map(({ name, primary: view }) => {
+    const isFenced = view !== undefined && (view.writeBlock === 'replicas' || isClosedToWrites(view));
+    return {
+      reason: Reason.SplitBrain,
+      severity: isFenced ? 'warning' : 'critical',
+      subject: name,
+      message: isFenced
+        ? `${name} still has the role of a primary, but is fenced and refuses writes. Only ${primary.name} accepts them.`
+        : `${name} is a second primary. Anything written there is missing on ${primary.name}, the recorded one.`,
+    };
+  });
 }

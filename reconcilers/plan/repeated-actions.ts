@@ -118,6 +118,11 @@ export function withoutBackedOff({ memory, now }: GroupFacts, plan: Plan): Plan 
 export const ineffectiveActions = (group: GroupFacts): Finding[] =>
   ineffective(group.memory)
     .filter(({ doneAt, neededAt, count }) => neededAt > doneAt || count > mostRepetitions)
+    // stopUnits and shutOut have one purpose.
+    .filter(
+      (one, at, all) =>
+        at === all.findIndex(({ node, purpose }) => node === one.node && purpose === one.purpose),
+    )
     .map(({ kind, node, purpose }) => {
       const clients = redisCommand(group.spec, nodeOf(group, node), ['CLIENT', 'LIST']);
       return {
