@@ -1,8 +1,10 @@
 import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
+import { needsStopProof } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
+import { calmMs } from '../facts/programs/unit-failures.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
@@ -17,7 +19,7 @@ import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { doesNotListen, isSetUpOtherwise, isTaken } from './address-findings.ts';
 import type { Place } from './fencing-readiness.ts';
-import { besideStandby, unfenced } from './fencing-readiness.ts';
+import { besideStandby, lostStandby, unfenced } from './fencing-readiness.ts';
 import { whyNotRehearsed } from './rehearsal-findings.ts';
 import { whyNotWarm } from './warm-findings.ts';
 
@@ -73,7 +75,7 @@ const somebodyTakesOver: Checks<Rehearsal> = ({ group, from }) => {
       switchedOff(node) ??
       whyNotTakeOver({ group, node, from, planned: false }) ??
       notSynced({ group, node, from });
-    return finding && { ...finding, subject: node.name };
+    return finding && { subject: node.name, ...finding };
   });
   return findings.every((finding) => finding !== undefined) ? findings : undefined;
 };
@@ -158,11 +160,17 @@ const cannotRunUnits: Checks<Place> = (place) => {
   return finding?.reason === Reason.CandidateUnitMissing ? eachUnit(whyNotRunUnits)(place) : finding;
 };
 
-/** The last switchover there was rolled back, since a program did not stay up. A failover would not roll back. */
-const programsFail: Check<Place> = ({ group: { status }, node: { name } }) => {
-  const attempt = status.failedAttempt;
+/**
+ * The last switchover there was rolled back, since a program did not stay up. A failover would not roll back. One kill from
+ * outside says nothing about the node, and one exit of unknown cause counts only for a while.
+ */
+const programsFail: Check<Place> = ({ group, node: { name } }) => {
+  const attempt = group.status.failedAttempt;
   if (attempt?.to !== name || attempt.reason !== Reason.UnitsNotRunning) return undefined;
-  const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}`;
+  const isOld = group.now - Date.parse(attempt.time) > calmMs;
+  if (attempt.count === 1 && (attempt.unitResult === undefined ? isOld : attempt.unitResult === 'signal'))
+    return undefined;
+  const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}\nTo show that they do, run: ${understudy(group, 'switchover', name)}`;
   return { reason: Reason.UnitsNotRunning, ...advice };
 };
 
@@ -233,7 +241,7 @@ const checks: readonly Checks<Rehearsal>[] = [
   anyNode(missingCommand),
   anyNode(({ group, node }) => whyNotWritten(node, group.status)),
   anyStandby(({ group, node, from }) => from && tooSmallFor(node, from, group)),
-  thePrimary(unfenced),
+  thePrimary((place) => (needsStopProof(place.group.spec) ? unfenced(place) : undefined)),
   thePrimary(besideStandby),
   isSetUpOtherwise,
   ({ group }) => firstAmong(group.nodes, (node) => isTaken({ group, node })),
@@ -248,6 +256,9 @@ const checks: readonly Checks<Rehearsal>[] = [
   anyNode(mayNotCopy),
   anyNode(outsideUnit),
   thePrimary(restartsItself),
+  anyStandby(lostStandby),
+  // Last, since such a group may live with it for good, and it must not hide a new obstacle.
+  thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : unfenced(place))),
 ];
 
 /** Findings that add nothing to another one about the same node. */

@@ -1,11 +1,13 @@
 import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
+import { needsStopProof } from '../facts/condition-of.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { installNode } from '../facts/operator-command.ts';
+import { confirmOff, installNode } from '../facts/operator-command.ts';
 import { canUseRefusal } from '../fencing/isolated-writes.ts';
 import { isKeptWriting, isWatched } from '../fencing/lease.ts';
+import { proofOfStop } from '../fencing/proofs.ts';
 import { missingNode } from '../fencing/replica-contact.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -16,24 +18,27 @@ export interface Place {
   readonly node: NodeFacts;
 }
 
-/** Finds a primary whose units nothing could prove stopped if its machine fell silent. */
+/** Finds a primary that would not be replaced, or whose programs would not, if its machine became unreachable. */
 export const unfenced: Check<Place> = ({ group, node }) => {
-  const { units, failover } = group.spec;
+  const { units, failover, paused } = group.spec;
   const { name, spec } = node;
-  if (units.length === 0 || failover.fencing === 'BestEffort' || spec === undefined) return undefined;
   const beside = besidePrimary(group.nodes, node);
-  if (spec.local !== undefined || beside !== undefined) return beside;
-  if (spec.fence !== undefined) return undefined;
-  if (isWatched(node)) return keptGoing(group, node);
-  // The lease is off on purpose.
-  if (failover.leaseSeconds > 0 && (group.spec.paused || hasNoHeir(group.nodes, group.drained, name)))
-    return undefined;
+  if (spec === undefined || spec.local !== undefined || beside !== undefined) return beside;
+  if (spec.fence !== undefined || failover.fencing === 'BestEffort') return undefined;
+  if (isWatched(node) && units.length > 0) return keptGoing(group, node);
+  // Nothing would take over anyway, so the lease is off on purpose.
+  if (failover.leaseSeconds > 0 && (paused || hasNoHeir(group.nodes, group.drained, name))) return undefined;
+  const reason = Reason.FencingMissing;
+  if (units.length === 0) {
+    const message = `If ${name}'s machine fails or is cut off, the failover waits for an operator, because nothing would prove that ${name} has stopped accepting writes. A crash of Redis still fails over. Give ${name} a spec.nodes[].fence, or a lease, which needs spec.nodes[].ssh and a program or spec.address. Or accept two primaries during a partition with spec.failover.fencing: BestEffort. To keep it as it is, add FencingMissing to spec.acknowledge.`;
+    return { reason, message };
+  }
   const how =
     failover.leaseSeconds === 0
       ? `Give it spec.nodes[].fence, or set spec.failover.leaseSeconds.`
       : say`Its watchdog is not running yet; the controller starts it. If this lasts, run on ${name}: ${runOn(name, 'systemctl', 'status', 'understudy-lease-*')}`;
   const advice = say`If ${name}'s machine fails, its units cannot start on another node, because nothing would prove that they have stopped on ${name}. ${how}`;
-  return { reason: Reason.FencingMissing, ...advice };
+  return { reason, ...advice };
 };
 
 /** A watch stops nothing while a replica acknowledges writes, and a replica that the controller cannot see might do so. */
@@ -44,10 +49,25 @@ function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
     const message = `If ${name}'s machine fell silent, its watch would prove nothing: ${missing} does not answer and might still be its replica. Bring ${missing} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
     return { reason: Reason.FencingMissing, subject: missing, message };
   }
+  // The proof waits for `aloneSince`, which not even a stopped Redis allows.
+  const unseen = othersThan(group.nodes, node).find(({ data }) => data === undefined)?.name;
+  if (unseen !== undefined) {
+    const message = `If ${name}'s machine failed, its programs would wait for an operator: its lease proves that they have stopped only while Redis answers on every other node. Start Redis on ${unseen}, or remove ${unseen} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
+    return { reason: Reason.FencingMissing, subject: unseen, message };
+  }
   if (!isKeptWriting(node)) return undefined;
   const advice = say`${name} has a replica that is not in spec.nodes. If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over. Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
   return { reason: Reason.FencingMissing, ...advice };
 }
+
+/** Programs start only once they are proved stopped on every other node, also on a standby that is lost. */
+export const lostStandby: Check<Place> = ({ group, node }) => {
+  const { name, data } = node;
+  if (data !== undefined || !needsStopProof(group.spec) || proofOfStop(node, group) !== undefined)
+    return undefined;
+  const advice = say`After a failover the programs would wait, because nothing proves that they have stopped on ${name}. Bring ${name} back, or power it off and run: ${confirmOff(group, name)}`;
+  return { reason: Reason.FencingMissing, ...advice };
+};
 
 /** A controller on the primary's machine dies with it. That does not matter if the whole group is on one machine. */
 function besidePrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding | undefined {

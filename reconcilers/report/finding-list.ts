@@ -37,6 +37,7 @@ const checks: readonly Check[] = [
   { keeps: 'UnitsPlaced', find: unitFaults },
   { keeps: 'ProgramsAlive', find: ({ group, primary }) => primary && whyNotAlive(group, primary) },
   { keeps: 'FailoverReady', find: ({ group, primary }) => everyObstacle(group, primary) },
+  { keeps: 'FailoverReady', find: stuckFailover },
   { keeps: 'SettingsAlike', find: ({ group, primary }) => settingsDifferences(group, primary) },
   { keeps: 'ResyncGuarded', find: ({ group }) => guardFindings(group) },
   { keeps: 'DrillsPass', find: ({ group }) => whyNotDrilled(group) },
@@ -109,6 +110,24 @@ function primaryFaults(pass: Pass): Found | Found[] {
   return [fault, { ...blocked, summary }];
 }
 
+/** These end by themselves, or when the primary dies. */
+const passing: readonly Reason[] = [
+  Reason.PrimaryNotAnswering,
+  Reason.PrimaryIsolatedFromController,
+  Reason.PrimaryBlocked,
+  Reason.PreservingData,
+];
+
+/** The primary is already lost, and the real failover waits for something that no check has foreseen. */
+function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined {
+  const { verdict, plan } = pass;
+  const blocked = plan.blocked ?? verdict.blocked;
+  if (verdict.settled || blocked === undefined || passing.includes(blocked.reason)) return undefined;
+  const hasDeadline = (plan.blocked === undefined ? verdict.decidesInMs : plan.retryInMs) !== undefined;
+  const isForeseen = earlier.some(({ condition }) => condition === 'FailoverReady');
+  return hasDeadline || isForeseen ? undefined : aboutNode(pass, blocked);
+}
+
 /** The first kind of fault among the programs, then each program that fails in another way. */
 function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   if (group.spec.units.length === 0 || primary === undefined || !verdict.settled) return [];
@@ -135,12 +154,12 @@ function replicasOutOfSync({ group, primary, plan }: Pass): Found[] {
   return othersThan(group.nodes, primary)
     .filter(({ inSyncWith }) => inSyncWith !== primary.name)
     .map((node) => ({
+      subject: node.name,
       ...(plan.notFollowing?.[node.name] ??
         switchedOff(node) ??
         whyNotTakeOver({ group, node, from: primary, planned: true }) ?? {
           reason: Reason.ReplicaLagging,
           message: `${node.name} is not in sync yet.`,
         }),
-      subject: node.name,
     }));
 }

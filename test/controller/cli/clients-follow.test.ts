@@ -89,9 +89,8 @@ const address = (client: Redis) => client.call('SENTINEL', 'get-master-addr-by-n
 test('who asks right after a crash is not sent to the dead primary', async () => {
   const client = asSentinel();
   assert.deepEqual(await address(client), ['127.0.0.1', portOf('b')]);
-  await stage.untilStatus('a failover to be possible', ({ conditions }) =>
-    conditions?.some(({ type, status }) => type === 'FailoverReady' && status === 'True'),
-  );
+  // The last obstacle of a group without hosts, and none for a crash.
+  await stage.untilCondition('FailoverReady', 'FencingMissing');
   await stage.pair.replica.kill();
   const named = await until('somebody to be named', async () => (await address(client)) ?? false);
   assert.deepEqual(named, ['127.0.0.1', portOf('a')]);

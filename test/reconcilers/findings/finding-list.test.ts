@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
+import type { FailedAttempt } from '../../../crd/status.ts';
 import { examine } from '../../../reconcilers/doctor/examine.ts';
 import { printed } from '../../../reconcilers/facts/advice.ts';
+import { closedToWrites } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { withMemory } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts } from '../../../reconcilers/facts/group-facts.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
@@ -14,6 +16,7 @@ import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
 import {
+  ago,
   crashed,
   type GroupTerms,
   groupOf,
@@ -54,6 +57,12 @@ const atBoot = {
     }),
   },
 };
+const rolledBack = (seconds: number, more: Partial<FailedAttempt> = {}): GroupTerms => {
+  const time = ago(seconds);
+  const cause = { reason: 'UnitsNotRunning', message: 'It did not stay up.' };
+  return { status: { failedAttempt: { to: 'ct101', count: 1, time, retryTime: time, ...cause, ...more } } };
+};
+const unfit = 'warning UnitsNotRunning ct101';
 const oom = 'critical OutOfMemory ct100';
 const wasNear = { findings: judged(groupOf(clients(95))).findings };
 
@@ -101,6 +110,23 @@ const cases: readonly (readonly [string, GroupTerms, ...string[]])[] = [
     'critical SplitBrain ct101',
     'warning CandidateNotReplica ct101',
   ],
+  [
+    'a second primary that is closed to writes',
+    { nodes: { ct101: { redis: primaryView({ replicationId: 'other', config: closedToWrites }) } } },
+    'warning CandidateNotReplica ct101',
+    'warning SplitBrain ct101',
+  ],
+  [
+    'a second primary whose watchdog refuses writes',
+    { nodes: { ct101: { redis: primaryView({ replicationId: 'other', writeBlock: 'replicas' }) } } },
+    'warning CandidateNotReplica ct101',
+    'warning SplitBrain ct101',
+  ],
+  ['a program that was killed in its trial', rolledBack(5, { unitResult: 'signal' })],
+  ['a program that was killed in two trials', rolledBack(5, { unitResult: 'signal', count: 2 }), unfit],
+  ['a program that failed in its trial long ago', rolledBack(9_000, { unitResult: 'exit-code' }), unfit],
+  ['a program that just ended in its trial for an unknown cause', rolledBack(5), unfit],
+  ['a program that ended in its trial long ago for an unknown cause', rolledBack(9_000)],
   ['a drained standby', { overrides: { drains: [{ node: 'ct101' }] } }, 'info NodeDrained ct101'],
   [
     'one of two acknowledged subjects',
@@ -150,6 +176,30 @@ test('a controller on the standby hides neither crashing programs nor failed che
     'warning ControllerBesideStandby ct100',
     ...units.map((unit) => `warning CheckFailed ct101/${unit}`),
     ...units.map((unit) => `warning UnitsNotRunning ct101/${unit}`),
+  ]);
+});
+
+test('a critical finding about writes is the reason of Ready, and an expired certificate is not', () => {
+  const ready = (terms: GroupTerms) => judged(groupOf(terms)).conditions[0]?.reason;
+  assert.deepEqual(
+    [ready(primary(full('noeviction'))), ready(valid(-350, -1))],
+    ['OutOfMemory', 'Converged'],
+  );
+});
+
+test('two ineffective actions that stop the same programs are one finding', () => {
+  const group = groupOf({});
+  const stop = {
+    node: 'ct101',
+    purpose: 'stop bot-a.service',
+    epoch: 3,
+    count: 11,
+    doneAt: now,
+    neededAt: now,
+  };
+  const repetitions = (['stopUnits', 'shutOut'] as const).map((kind) => ({ ...stop, kind, id: kind }));
+  assert.deepEqual(listed({ ...group, memory: { ...group.memory, repetitions } }), [
+    'warning ActionIneffective ct101/stopUnits',
   ]);
 });
 

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
 import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { happen } from '../../support/world/events.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 
 /** A converged group of two machines with leases, as the last pass saw it. */
@@ -186,3 +188,26 @@ const withoutLease: Change = (node) => {
   const { lease: _lease, ...rest } = node.host;
   return { ...node, host: rest };
 };
+
+test('a group without hosts is not FailoverReady, is told every way out, and still holds a drill', async () => {
+  const group = new SimGroup(['a', 'b']);
+  group.edit({ units: [], nodes: group.spec.nodes.map(({ name, redis }) => ({ name, redis })) });
+  assert.ok(await group.settle());
+  assert.equal(group.condition('FailoverReady')?.reason, 'FencingMissing');
+  assert.match(group.condition('FailoverReady')?.message ?? '', /fence.*ssh.*BestEffort.*acknowledge/);
+  assert.equal(whyNoDrill(group, 'switchover'), undefined);
+  group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+  await group.pass();
+  assert.equal(whyNoDrill(group, 'switchover')?.reason, 'FailoverIsManual');
+});
+
+test('when the primary is lost and an operator has already promoted a third node, the failover goes there', async () => {
+  const group = new SimGroup(['a', 'b', 'c']);
+  assert.ok(await group.settle());
+  await happen(group, { kind: 'crash', node: 0 });
+  await happen(group, { kind: 'swapByHand', node: 2 });
+  group.world.advance(3_000);
+  group.world.advance(3_000);
+  assert.ok(await group.settle(60));
+  assert.equal(group.status.currentPrimary, 'c');
+});

@@ -4,7 +4,7 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { besideStandby, unfenced } from '../../../reconcilers/report/fencing-readiness.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
-import { groupOf, powerFence, silentFor } from '../group-of.ts';
+import { crashed, groupOf, powerFence, silentFor } from '../group-of.ts';
 
 const unwatched = { recorded: { lease: { state: 'absent', seconds: 0 } as const } };
 const nodesWith = (ct100: object, ct101: object = {}) => {
@@ -35,7 +35,7 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
   [
     'no watch runs, and there are no programs',
     { nodes: { ct100: unwatched }, spec: { units: [] } },
-    undefined,
+    'FencingMissing',
   ],
   [
     'no watch runs, and the operator chose BestEffort',
@@ -45,6 +45,12 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined])[] = [
   ['its watch runs, and ct101 is out of sight', { nodes: { ct101: silentFor(5) } }, 'FencingMissing'],
   ['a replica outside the spec would keep it writing', { nodes: { ct100: oldScript } }, 'FencingMissing'],
   ['the controller runs on its machine', { spec: nodesWith(local) }, 'ControllerBesidePrimary'],
+  [
+    'the controller runs on its machine, and the operator chose BestEffort',
+    { spec: nodesWith(local), failover: { fencing: 'BestEffort' } },
+    'ControllerBesidePrimary',
+  ],
+  ['a third node has crashed', { nodes: { ct102: crashed } }, 'FencingMissing'],
   ['everything runs on one machine', { spec: nodesWith(local, local) }, undefined],
   ['the controller runs beside the only standby', { spec: nodesWith({}, local) }, 'ControllerBesideStandby'],
   [

@@ -2,6 +2,7 @@ import { Observer } from '../../../controller/loop/observe.ts';
 import type { PassEvent, PassResult } from '../../../controller/loop/reconcile-pass.ts';
 import { reconcilePass } from '../../../controller/loop/reconcile-pass.ts';
 import type { ProgramLook } from '../../../controller/loop/watches/program-watch.ts';
+import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -62,6 +63,8 @@ export class SimGroup {
   storeFails = false;
   /** What is known of the programs beside what their hosts' supervisors say. */
   programs: () => ProgramLook = () => ({});
+  /** The node on whose machine the controller runs. */
+  controllerOn: string | undefined;
   #memory: Memory = emptyMemory;
   #observer: Observer;
   #absences: readonly Absence[] = [];
@@ -115,11 +118,24 @@ export class SimGroup {
     this.meddling.killAfter = undefined;
   }
 
+  /** A node without `ssh` or `local` has no host. */
+  #nodes(): Map<string, GroupNode> {
+    const nodes = simNodes(this.world, this.meddling, this.preserved);
+    for (const { name, ssh, local } of this.spec.nodes) {
+      const node = nodes.get(name);
+      if (node === undefined) continue;
+      const { host: _host, ...hostless } = node;
+      const connected = ssh === undefined && local === undefined ? hostless : node;
+      nodes.set(name, name === this.controllerOn ? { ...connected, hasController: true } : connected);
+    }
+    return nodes;
+  }
+
   /** One pass; a kill in the middle of it is survived by the next process. */
   async pass(): Promise<PassResult['result'] | 'killed'> {
     this.events.length = 0;
-    const { world, meddling } = this;
-    const nodes = simNodes(world, meddling, this.preserved);
+    const { world } = this;
+    const nodes = this.#nodes();
     try {
       const { memory, result } = await reconcilePass(
         {

@@ -37,7 +37,8 @@ async function served(
   options: StageOptions = { unit: true },
   spoil?: (stage: GroupStage) => Promise<void>,
 ): Promise<Served> {
-  const stage = await GroupStage.start(options);
+  const accepted = options.unit === true ? '' : '  acknowledge: [{ reason: FencingMissing }]\n';
+  const stage = await GroupStage.start({ ...options, spec: `${options.spec ?? ''}${accepted}` });
   t.after(() => stage.stop());
   await spoil?.(stage);
   const port = await freePort();
@@ -46,9 +47,7 @@ async function served(
   writeFileSync(file, `${token}\n`);
   stage.startController('--http', String(port), '--http-token-from', file);
   if (spoil === undefined)
-    await stage.untilStatus('a group that is ready', ({ conditions }) =>
-      conditions?.some(({ type, status }) => type === 'FailoverReady' && status === 'True'),
-    );
+    await stage.untilCondition('FailoverReady', options.unit === true ? 'WouldSucceed' : 'FencingMissing');
   else await until('the page', async () => (await fetch(url).catch(() => undefined))?.ok);
   return { stage, url };
 }
