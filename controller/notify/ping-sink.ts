@@ -1,7 +1,7 @@
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
-import type { Status } from '../../crd/status.ts';
+import { conditionOf, isStandbyReady, isTrue } from '../../reconcilers/facts/condition-of.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
-import { Reason } from '../../reconcilers/reasons.ts';
+import { type ConditionType, Reason } from '../../reconcilers/reasons.ts';
 import { Attempts } from './attempts.ts';
 import { attempted, type Delivery, failed } from './delivery.ts';
 import { send } from './http-request.ts';
@@ -29,11 +29,13 @@ function counted(delivery: Delivery): Delivery {
 }
 
 /** Healthy, and a failover would succeed, but for a node that somebody has drained: no alarm is needed then. */
-function isProtected({ conditions = [] }: Status): boolean {
-  return (['Ready', 'FailoverReady'] as const).every((type) => {
-    const found = conditions.find((condition) => condition.type === type);
-    return found?.status === 'True' || found?.reason === Reason.NodeDrained;
-  });
+function isProtected({ group, status }: OnRecord): boolean {
+  const isDrained = (type: ConditionType): boolean =>
+    conditionOf(status, type)?.reason === Reason.NodeDrained;
+  return (
+    (isTrue(status, 'Ready') || isDrained('Ready')) &&
+    (isStandbyReady(group.spec, status) || isDrained('FailoverReady'))
+  );
 }
 
 /**
@@ -50,13 +52,13 @@ export class PingSink implements Sink {
     this.#attempts = new Attempts(terms.clock);
   }
 
-  offer({ status }: OnRecord): void {
+  offer(stored: OnRecord): void {
     const { spec, secrets, clock } = this.#terms;
     const { ping: target } = spec;
     if (target === undefined) return;
     const { everySeconds, onlyWhenReady } = target;
     const isDue = clock.now() - this.#calledAt >= everySeconds * 1000;
-    if (!isDue || (onlyWhenReady && !isProtected(status))) return;
+    if (!isDue || (onlyWhenReady && !isProtected(stored))) return;
     this.#calledAt = clock.now();
     void this.#attempts.make(() => ping(target, secrets));
   }

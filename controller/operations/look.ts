@@ -1,4 +1,4 @@
-import { isTrue } from '../../reconcilers/facts/condition-of.ts';
+import { isStandbyReady, isTrue } from '../../reconcilers/facts/condition-of.ts';
 import type { NodeObservation, Observation } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
@@ -58,7 +58,9 @@ export const hostsStillLoggingIn = (look: Look): readonly string[] =>
 const contradictsController = (look: Look): boolean =>
   look.controllerRunning &&
   (hostsStillLoggingIn(look).length > 0 ||
-    (isTrue(look.recorded, 'Ready') && isTrue(look.recorded, 'FailoverReady') && isProbablySlow(look)));
+    (isTrue(look.recorded, 'Ready') &&
+      isStandbyReady(look.situation.spec, look.recorded) &&
+      isProbablySlow(look)));
 
 /** Looks at a group's nodes and changes nothing there: no call is made that asks for a claim. */
 export class Looker {

@@ -1,7 +1,7 @@
 import type { Drill, DrillKind } from '../../crd/spec/drill-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Status } from '../../crd/status.ts';
-import { conditionOf, isTrue } from '../facts/condition-of.ts';
+import { conditionOf, isStandbyReady, isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
@@ -61,13 +61,13 @@ export function whyNoDrill(
     spec,
     status,
   }: {
-    readonly spec: Pick<GroupFacts['spec'], 'primary' | 'nodes' | 'units'>;
+    readonly spec: Pick<GroupFacts['spec'], 'primary' | 'nodes' | 'units' | 'failover'>;
     readonly status: Status;
   },
   kind: DrillKind,
 ): Finding | undefined {
   for (const type of ['Ready', 'FailoverReady'] as const)
-    if (!isTrue(status, type)) {
+    if (!(type === 'Ready' || kind === 'power-off' ? isTrue(status, type) : isStandbyReady(spec, status))) {
       const { reason = Reason.NoPrimaryKnown, message = 'The controller has not looked at the group yet.' } =
         conditionOf(status, type) ?? {};
       return { reason: reason as Reason, message };

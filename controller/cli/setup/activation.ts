@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Status } from '../../../crd/status.ts';
 import type { Action } from '../../../reconcilers/action.ts';
-import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { isStandbyReady, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { lookBeforeChange } from '../../operations/look.ts';
@@ -69,9 +68,6 @@ export async function resumeAfterPlan(
   return undefined;
 }
 
-const isProtected = (status: Status): boolean =>
-  !isTrue(status, 'Paused') && isTrue(status, 'Ready') && isTrue(status, 'FailoverReady');
-
 /** Waits until a failover would succeed. */
 export async function awaitProtection({ terminal }: Session, access: GroupAccess): Promise<CommandOutcome> {
   const { metadata, spec } = await access.read();
@@ -91,14 +87,16 @@ export async function awaitProtection({ terminal }: Session, access: GroupAccess
       shown.add(open.reason);
       terminal.err(`      ${open.message}\n`);
     }
-    return isProtected(status);
+    return !isTrue(status, 'Paused') && isTrue(status, 'Ready') && isStandbyReady(spec, status);
   });
   if (!isDone) {
     const message = `${metadata.name} is installed, but not protected yet. To follow it, run: ${operatorCommand(access, 'status --watch')}`;
     return { code: ExitCode.timeout, text: message, document: { outcome: 'timeout', message } };
   }
-  const { currentPrimary: primary } = (await access.record()).status;
+  const { status } = await access.record();
+  const { currentPrimary: primary } = status;
+  const scope = isTrue(status, 'FailoverReady') ? '' : ' against a crash of Redis only';
   const standby = spec.nodes.find(({ name }) => name !== primary)?.name;
-  const text = `${metadata.name} is protected, and ${primary} is primary. To try it, run: ${operatorCommand(access, `switchover ${standby}`)}`;
+  const text = `${metadata.name} is protected${scope}, and ${primary} is primary. To try it, run: ${operatorCommand(access, `switchover ${standby}`)}`;
   return { code: ExitCode.done, text, document: { outcome: 'done', primary } };
 }
