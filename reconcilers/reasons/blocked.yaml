@@ -38,7 +38,7 @@ reasons:
     repaired: { ground: transient }
   FencingMissing:
     meaning: Nothing proves, or would prove, that a failed node has stopped. Also refuses a `power-off` drill without `fence.powerOn`.
-    remedy: In an outage, power the node off, then run `understudy confirm-off NODE`. Otherwise set `nodes[].fence` or `failover.leaseSeconds`, as the message says.
+    remedy: In an outage, power the node off, then run `understudy confirm-off NODE`. Otherwise set `nodes[].fence`, get a lease (`nodes[].ssh`, a program and `failover.leaseSeconds`), choose `BestEffort` fencing, or acknowledge it.
     repaired: { ground: unproved }
   WaitingForLease:
     meaning: An unreachable node may accept writes or run programs until its lease expires.

@@ -48,7 +48,7 @@ reasons:
     repaired:
       fully: the change is already reverted
   SplitBrain:
-    meaning: A second node is a primary. The controller preserves its data and demotes it.
+    meaning: A second node is a primary. It is only a warning once that node refuses writes. The controller preserves its data and demotes it.
     remedy: If it lasts, resume the group or follow the other findings about that node.
     repaired:
       fully: preserves the second primary's data, and demotes it
