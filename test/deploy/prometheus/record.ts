@@ -16,7 +16,9 @@ const isNeeded = (series: string): boolean =>
   );
 
 async function record(name: string, scene: Scene): Promise<void> {
-  const stage = await GroupStage.start(scene.options);
+  // Without programs there is no lease, so FailoverReady stays False.
+  const options = scene.options ?? { spec: '  acknowledge: [{ reason: FencingMissing }]\n' };
+  const stage = await GroupStage.start(options);
   try {
     await scene.prepare?.(stage);
     const place = `127.0.0.1:${await freePort()}`;
@@ -25,7 +27,8 @@ async function record(name: string, scene: Scene): Promise<void> {
       `${name}: a healthy group`,
       async () =>
         (await stage.status()).conditions?.some(
-          ({ type, status }) => type === 'FailoverReady' && status === 'True',
+          ({ type, reason }) =>
+            type === 'FailoverReady' && reason === (options.unit ? 'WouldSucceed' : 'FencingMissing'),
         ),
       { timeoutMs: 30_000 },
     ).catch((cause: Error) => process.stderr.write(`${cause.message}\n${stage.log.slice(-500)}\n`));
