@@ -25,7 +25,7 @@ export function lastOutOfMemory({ primary, memory }: NodeFacts, now: number): nu
   return hasRefused || (memoryShare(primary) >= 1 && cannotEvict(primary)) ? now : memory.outOfMemoryAt;
 }
 
-export function outOfMemory({ spec, now }: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
+function outOfMemory({ spec, now }: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
   const at = node?.memory.outOfMemoryAt;
   if (node === undefined || at === undefined || now - at > oomLingerMs) return undefined;
   return {
