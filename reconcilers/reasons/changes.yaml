@@ -22,6 +22,7 @@ reasons:
     meaning: "Cause: a full restore loaded a backup into this node."
     repaired: notAFault
   RestoreInProgress:
+    title: A restore has not finished
     severity: info
     meaning: A full restore keeps the programs stopped and Redis closed to writes.
     remedy: Wait until it ends. `status.restores.open` shows the step.

@@ -34,6 +34,7 @@ reasons:
     remedy: Wait, or see `PrimaryAvailable`.
     repaired: { ground: transient }
   PrimaryIsolatedFromController:
+    title: Understudy cannot reach the primary
     meaning: A network partition separates the controller from the primary, which still has a replica. No failover.
     remedy: Fix routes and firewall between the controller and the primary.
     repaired: { ground: reach }
@@ -42,6 +43,7 @@ reasons:
     remedy: Check the node's firewall and network.
     repaired: { ground: reach }
   PrimaryUnreachable:
+    title: Understudy cannot reach the primary
     meaning: The primary is unreachable, and no replica is available to confirm that or take over.
     remedy: Check the controller's network, then the nodes.
     repaired:
@@ -74,12 +76,14 @@ reasons:
     repaired:
       fully: kills the script, or fails over
   PrimaryUnauthorised:
+    title: The primary rejects the group's password
     meaning: The primary rejects the group's password. No failover.
     remedy: Make `spec.redis.auth` and the node's `requirepass` or ACL user agree.
     repaired:
       ground: reach
       detail: the controller cannot log in
   PrimaryDiskFailing:
+    title: The primary cannot save its data
     meaning: The primary cannot save its data. If it refuses writes for that reason, the controller switches over to a standby that can save.
     remedy: Free disk space or memory, then run `BGSAVE` there.
     repaired:
@@ -118,6 +122,7 @@ reasons:
       ground: choice
       detail: that server may have newer data
   SplitBrainUndecided:
+    title: Split brain needs your decision
     meaning: "Split brain: several nodes have data, and none has all of it."
     remedy: Choose with `understudy accept-data-of NODE`.
     repaired:

@@ -13,6 +13,7 @@ reasons:
       left: a node with neither a fence nor a lease
       ground: unproved
   UnitsMisplaced:
+    title: Programs run on a node that is not the primary
     meaning: Programs run on a node that is not the primary. The controller stops them.
     remedy: Find what started them there.
     repaired:
