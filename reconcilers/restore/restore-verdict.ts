@@ -5,7 +5,7 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
-import { jobOf } from './holders.ts';
+import { isLongGone, jobOf } from './holders.ts';
 
 export function restoreStepText({ step, backup, before, to, failure }: Restore): string {
   const isWayBack = failure !== undefined;
@@ -29,10 +29,13 @@ function finding(group: GroupFacts, restore: Restore): Finding {
   const reason = Reason.RestoreInProgress;
   const state = group.whyIdle === undefined ? 'running' : `waiting, because ${group.whyIdle}`;
   const message = `A restore is ${state} (${restoreStepText(restore)}). Programs and writes resume when it ends.`;
-  if (restore.step !== 'Load' || restore.failure === undefined) return { reason, message };
+  const isStuck = group.whyIdle !== undefined || group.nodes.every((node) => isLongGone(node, group));
+  const severity = isStuck || restore.failure?.kind === 'Failed' ? 'critical' : 'info';
+  if (restore.step !== 'Load' || restore.failure === undefined) return { reason, severity, message };
   const why = (jobOf(group, restore)?.failure ?? restore.failure).message;
   return {
     reason,
+    severity: 'critical',
     asksForData: true,
     ...say`${message} ${why} If this keeps failing, continue with whatever ${restore.to} has: ${acceptDataOf(group, restore.to)}`,
   };
