@@ -4,17 +4,31 @@ import { noticeKinds } from './spec/notify-spec.ts';
 
 const sinkName = z.string().describe('Name of a sink: an entry of spec.notify');
 
+const kind = z.enum(noticeKinds).describe('Kind of notification');
+const severity = z.enum(['info', 'warning', 'critical']).describe('Severity of the notification');
+const title = z.string().describe('What happened');
+const text = z.string().describe('What that means, and what to do');
+const alert = z
+  .strictObject({ time, revision: z.int().min(0).describe('How often the problem was notified before') })
+  .optional()
+  .describe('Identifies the firing notification at sinks that keep alerts open');
+
 const noticeSchema = z
   .strictObject({
     id: z.int().min(1).describe('Sequence number; a sink receives notifications in this order'),
-    kind: z.enum(noticeKinds).describe('Kind of notification'),
+    kind,
     state: z
       .enum(['news', 'firing', 'resolved'])
       .describe('news: a one-time event. firing: a problem is active. resolved: it is over'),
     subject: z.string().describe('Identifies the problem; the same in its firing and resolved notifications'),
-    severity: z.enum(['info', 'warning', 'critical']).describe('Severity of the notification'),
-    title: z.string().describe('What happened'),
-    text: z.string().describe('What that means, and what to do'),
+    severity,
+    title,
+    text,
+    alert,
+    replaces: z
+      .strictObject({ kind, severity, alert })
+      .optional()
+      .describe('The notification that it updates'),
     time,
     to: z.array(sinkName).describe('Sinks that have not accepted it yet'),
   })
@@ -23,19 +37,14 @@ const noticeSchema = z
 const troubleSchema = z
   .strictObject({
     subject: z.string().describe('Identifies the problem'),
-    reason: z.string().describe('Reason of the condition that reports it'),
+    reason: z.string().describe('Reason of the finding that is its cause. Empty once that is gone'),
     since: time,
     reasonSince: time,
     wellSince: time.optional().describe('When it was resolved. If it recurs soon, the durations add up'),
-    toldReason: z.string().optional().describe('Reason given in the last notification'),
+    toldReason: z.string().optional().describe('The findings in the last notification, the cause first'),
     told: z.array(sinkName).optional().describe('Sinks that were notified'),
     as: z
-      .strictObject({
-        kind: noticeSchema.shape.kind,
-        severity: noticeSchema.shape.severity,
-        title: noticeSchema.shape.title,
-        text: noticeSchema.shape.text,
-      })
+      .strictObject({ kind, severity, title, text, alert })
       .optional()
       .describe('The notification that they received'),
   })

@@ -1,11 +1,11 @@
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
-import { kindOf, type NoticeKind, sinkNames, wantedKinds } from '../../crd/spec/notify-spec.ts';
+import { kindOf, type NoticeKind, sinkNames, wantedKinds, wordless } from '../../crd/spec/notify-spec.ts';
 
 /** A sink that gets messages, as far as it matters when and for whom one is written. */
 export interface Recipient {
   readonly name: string;
   readonly kinds: readonly NoticeKind[];
-  /** How long (ms) a failover must have been impossible before it is told. */
+  /** How long (ms) a warning must last before it is sent. */
   readonly afterMs: number;
 }
 
@@ -15,7 +15,7 @@ export function recipientsOf(sinks: readonly SinkSpec[]): readonly Recipient[] {
   const names = sinkNames(sinks);
   return sinks.flatMap((sink, at) => {
     const kind = kindOf(sink);
-    if (kind === 'postgres' || kind === 'ping') return [];
+    if (wordless.includes(kind)) return [];
     const afterMs = (sink.afterSeconds ?? defaultAfterSeconds) * 1000;
     return [{ name: names[at] ?? kind, kinds: wantedKinds(sink), afterMs }];
   });

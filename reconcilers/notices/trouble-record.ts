@@ -1,110 +1,221 @@
+import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { wholeGroup } from '../findings/reported.ts';
+import { Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import type { Draft } from './draft.ts';
-import { rowsFor } from './finding-rows.ts';
 import type { Recipient } from './recipients.ts';
-import { type Finding, judgeRow, type Row } from './troubles.ts';
+import {
+  isAlarming,
+  keyOf,
+  provesOutage,
+  standbyIsOut,
+  topicOf,
+  topicsWith,
+  troublesIn,
+} from './troubles.ts';
 
-/** It must be over for so long (ms) before that is told. If it comes back sooner, it was never over. */
+/** A trouble is resolved once it has been gone for this long (ms). If it returns sooner, it was never over. */
 const calmMs = 30_000;
-/** What nobody was told of is remembered for so long (ms) after it went. If it comes back, its times add up. */
+/** One that was not notified is remembered for this long (ms), so that recurrences add up. */
 const rememberedMs = 300_000;
-/** What lasted less than this (ms) is not remembered. */
+/** One that lasted less than this (ms) is not remembered. */
 const shortestMs = 3_000;
-
-interface Told {
-  readonly troubles: readonly Trouble[];
-  readonly drafts: readonly Draft[];
-}
-
-/** What is wrong after this pass, and the messages that are due because of it. */
-export function troublesAfter(
-  before: readonly Trouble[],
-  status: Status,
-  { recipients, now }: { readonly recipients: readonly Recipient[]; readonly now: number },
-): Told {
-  const all = rowsFor(status, before).map((row): Told => {
-    const known = before.find(({ subject }) => subject === row.subject);
-    const judged = judgeRow(row, status);
-    if (known?.told === undefined && (judged === 'unclear' || judged === 'well'))
-      return { troubles: untold(known, now), drafts: [] };
-    if (judged === 'unclear') return { troubles: known === undefined ? [] : [known], drafts: [] };
-    if (judged === 'well') return ended(row, known, { recipients, now });
-    return lasting(row, judged, { known, recipients, now });
-  });
-  return {
-    troubles: all.flatMap(({ troubles }) => troubles),
-    drafts: all.flatMap(({ drafts }) => drafts),
-  };
-}
+const criticalGraceMs = 30_000;
 
 interface Context {
+  readonly status: Status;
   readonly recipients: readonly Recipient[];
   readonly now: number;
+  /** The command that lists the group's findings. */
+  readonly statusCommand: string;
 }
 
-/** Nobody knows of it, and it is not so now. What comes and goes for hours must be told some time, too. */
-function untold(known: Trouble | undefined, now: number): Trouble[] {
-  if (known === undefined) return [];
+interface Step {
+  readonly trouble?: Trouble;
+  readonly draft?: Draft;
+}
+
+/** The troubles after this pass, and the notifications that are due. */
+export function troublesAfter(context: Context): { troubles: Trouble[]; drafts: Draft[] } {
+  const { findings = [], notices: { troubles: before = [] } = {} } = context.status;
+  if (findings.length === 0 && before.length === 0) return { troubles: [], drafts: [] };
+  const standing = troublesIn(findings);
+  const steps = [...new Set([...before.map(({ subject }) => subject), ...standing.keys()])].map((subject) => {
+    const known = before.find((trouble) => trouble.subject === subject);
+    const [cause, ...others] = standing.get(subject) ?? [];
+    if (cause !== undefined)
+      return lasting(resumed(known, subject, cause, context.now), [cause, ...others], context);
+    if (known?.as === undefined) return unnotified(known, context.now);
+    return ending({ ...differing(known, context.now), reason: '' }, known.as, standing, context);
+  });
+  return {
+    troubles: steps.flatMap(({ trouble }) => trouble ?? []),
+    drafts: steps.flatMap(({ draft }) => draft ?? []),
+  };
+}
+
+/** Gone before any sink was notified. One that comes and goes for hours must be notified at some point. */
+function unnotified(known: Trouble | undefined, now: number): Step {
+  if (known === undefined) return {};
   const wellSince = known.wellSince ?? isoTime(now);
   const lasted = Date.parse(wellSince) - Date.parse(known.since);
-  const isOver = lasted < shortestMs || now - Date.parse(wellSince) >= rememberedMs;
-  return isOver ? [] : [{ ...known, wellSince }];
+  return lasted < shortestMs || now - Date.parse(wellSince) >= rememberedMs
+    ? {}
+    : { trouble: { ...known, wellSince } };
 }
 
-/** It is so again. If nobody was told, the time in between does not count. */
-function again({ wellSince, ...known }: Trouble, now: number): Trouble {
-  if (wellSince === undefined || known.told !== undefined) return known;
-  const away = now - Date.parse(wellSince);
-  const later = (time: string): string => isoTime(Date.parse(time) + away);
-  return { ...known, since: later(known.since), reasonSince: later(known.reasonSince) };
+/** A gap before the first notification does not count towards the grace period, and only a brief one towards the length. */
+function resumed(
+  known: Trouble | undefined,
+  subject: string,
+  { reason }: ReportedFinding,
+  now: number,
+): Trouble {
+  if (known === undefined) return { subject, reason, since: isoTime(now), reasonSince: isoTime(now) };
+  const { wellSince, ...trouble } = known;
+  if (known.as !== undefined)
+    return { ...trouble, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
+  const gap = wellSince === undefined ? 0 : now - Date.parse(wellSince);
+  const later = (time: string): string => isoTime(Date.parse(time) + gap);
+  const since = gap < calmMs ? known.since : later(known.since);
+  return { ...trouble, reason, since, reasonSince: later(known.reasonSince) };
 }
 
+/** Notes when a notified trouble began to differ from its notification. Until then, reasonSince equals since. */
+const differing = (trouble: Trouble, now: number): Trouble =>
+  trouble.reasonSince === trouble.since ? { ...trouble, reasonSince: isoTime(now) } : trouble;
+
+/** Earlier releases recorded only the reason. */
+const wasNotified = ({ toldReason }: Trouble, finding: ReportedFinding): boolean =>
+  [keyOf(finding), finding.reason].some((word) => ` ${toldReason} `.includes(` ${word} `));
+
+/** The reason of the notified cause, then the parts of its subject. */
+const notifiedCause = ({ subject, toldReason = '' }: Trouble): string[] =>
+  (subject.includes('/') ? subject : (toldReason.split(' ')[0] ?? '')).split('/');
+
+/** Fires at each sink after its grace period. A new cause, severity or finding updates all that were notified. */
 function lasting(
-  row: Row,
-  found: Finding,
-  { known, recipients, now }: Context & { known: Trouble | undefined },
-): Told {
-  const { subject, graceMs, toldAgain } = row;
-  const { reason, kind, severity, title, text } = found;
-  const time = isoTime(now);
-  const kept = again(known ?? { subject, reason, since: time, reasonSince: time }, now);
-  const trouble: Trouble = kept.reason === reason ? kept : { ...kept, reason, reasonSince: time };
-  const isNews = toldAgain === true && trouble.toldReason !== undefined && trouble.toldReason !== reason;
-  const told = isNews ? [] : (trouble.told ?? []);
-  const since = Date.parse(isNews ? trouble.reasonSince : trouble.since);
-  const due = recipients.filter(
-    ({ name, kinds, afterMs }) =>
-      kinds.includes(kind) && !told.includes(name) && now - since >= (graceMs ?? afterMs),
-  );
-  if (due.length === 0) return { troubles: [trouble], drafts: [] };
-  const to = due.map(({ name }) => name);
-  const all = [...new Set([...(trouble.told ?? []), ...to])];
+  known: Trouble,
+  findings: readonly [ReportedFinding, ...ReportedFinding[]],
+  { recipients, now }: Context,
+): Step {
+  const [cause, ...others] = findings;
+  const { subject, told = [], as: sent } = known;
+  const { kind, graceMs } = topicOf(cause);
+  const severity = findings.some((one) => one.severity === 'critical') ? 'critical' : 'warning';
+  const isChanged =
+    sent?.severity !== severity ||
+    notifiedCause(known)[0] !== cause.reason ||
+    findings.some((one) => !wasNotified(known, one));
+  const unchanged = { ...known, reasonSince: known.since };
+  const trouble = sent === undefined ? known : isChanged ? differing(known, now) : unchanged;
+  const due = recipients.filter(({ name, kinds, afterMs }) => {
+    const isTold = told.includes(name);
+    const since = isTold || sent === undefined ? trouble.reasonSince : trouble.since;
+    const hasLasted =
+      now - Date.parse(since) >= (graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs));
+    return hasLasted && (isTold ? isChanged : kinds.includes(kind));
+  });
+  if (due.length === 0) return { trouble };
+  const all = recipients.filter((one) => due.includes(one) || told.includes(one.name));
+  // A long text is truncated, so new findings come before those already sent.
+  others.sort((one, other) => Number(wasNotified(known, one)) - Number(wasNotified(known, other)));
+  const lines = [cause, ...others].map(({ message }) => message);
+  if (cause.reason === Reason.SpecInvalid && severity !== 'critical')
+    lines.push('Until then, the controller works with the last valid settings.');
+  const text = lines.join('\n');
+  const revision = sent === undefined ? 0 : (sent.alert?.revision ?? 0) + 1;
+  const alert = isChanged ? { time: isoTime(now), revision } : sent?.alert;
+  const as = { kind, severity, title: titleOf(cause, others), text, ...(alert && { alert }) } as const;
+  const { title: _title, text: _text, ...replaces } = sent ?? as;
+  const to = (isChanged ? all : due).map(({ name }) => name);
   return {
-    troubles: [{ ...trouble, toldReason: reason, told: all, as: { kind, severity, title, text } }],
-    drafts: [{ kind, state: 'firing', subject, severity, title, text, to }],
+    trouble: {
+      ...unchanged,
+      toldReason: findings.map(keyOf).join(' '),
+      told: all.map(({ name }) => name),
+      as,
+    },
+    draft: { ...as, state: 'firing', subject, to, ...(isChanged && sent && { replaces }) },
   };
 }
 
-function ended({ subject, over }: Row, known: Trouble | undefined, { recipients, now }: Context): Told {
-  const told = known?.told ?? [];
-  if (known === undefined || told.length === 0) return { troubles: [], drafts: [] };
-  const wellSince = known.wellSince ?? isoTime(now);
-  if (now - Date.parse(wellSince) < calmMs) return { troubles: [{ ...known, wellSince }], drafts: [] };
+function titleOf(cause: ReportedFinding, others: readonly ReportedFinding[]): string {
+  const { subject, outage, title } = topicOf(cause);
+  if (outage !== undefined && provesOutage(cause) && !others.some(({ reason }) => reason === outage.unless))
+    return outage.title;
+  const place = subject === undefined && cause.subject !== wholeGroup ? ` (${cause.subject})` : '';
+  return `${traitsOf(cause.reason).title ?? title}${place}`;
+}
+
+type Standing = ReturnType<typeof troublesIn>;
+
+/** A node with one of these is not fully checked, so its other findings disappear without being fixed. */
+const hidesOthers: readonly string[] = [
+  ...standbyIsOut,
+  Reason.NodeDrained,
+  Reason.NodeStopping,
+  Reason.HostUnusable,
+  Reason.CandidateHostSilent,
+  Reason.OldPrimaryHostSilent,
+];
+
+/** Whether a finding continues a trouble whose own findings are gone: it hides them, replaces them, or is worse. */
+function continues(
+  finding: ReportedFinding,
+  trouble: Trouble,
+  standing: Standing,
+  { notices }: Status,
+): boolean {
+  const { reason, severity, condition, acknowledged } = finding;
+  // After a failover, no request is waiting.
+  if (acknowledged === true || reason === Reason.FailedOver) return false;
+  const topic = topicOf(finding);
+  const isCritical = severity === 'critical';
+  // Without connections or a primary, nothing else can be checked.
+  if (topic.subject === 'primary' || (topic.subject === 'settings' && isCritical)) return true;
+  if (topic.subject === trouble.subject || keyOf(finding) === trouble.subject) return true;
+  if (condition !== undefined && topicsWith(trouble.subject).some((own) => own.condition === condition))
+    return true;
+  const [, ...about] = notifiedCause(trouble);
+  const isRelated = finding.subject.split('/').some((part) => about.includes(part));
+  if (isCritical) return isRelated || (topic.kind === 'ProgramTrouble' && trouble.as?.kind === topic.kind);
+  if (trouble.as?.severity === 'critical') return false;
+  if (hidesOthers.includes(reason)) return isRelated || about.includes(wholeGroup);
+  const [subject] = [...standing].find(([, findings]) => findings.includes(finding)) ?? [];
+  const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
+  const isNew = since === undefined || Date.parse(since) > Date.parse(trouble.reasonSince) - calmMs;
+  return isRelated && subject !== undefined && isNew;
+}
+
+/** Resolves a notified trouble, once neither its findings nor any that continue it have stood for a while. */
+function ending(
+  known: Trouble,
+  sent: NonNullable<Trouble['as']>,
+  standing: Standing,
+  context: Context,
+): Step {
+  const { status, recipients, now, statusCommand } = context;
+  const { findings = [] } = status;
+  const { wellSince = isoTime(now), ...trouble } = known;
+  const { subject, told = [], since } = trouble;
+  const [topic] = topicsWith(subject);
+  // A change of primary suspends the checks that have no condition.
+  const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
+  if (isSuspended || findings.some((one) => continues(one, trouble, standing, status))) return { trouble };
+  if (now - Date.parse(wellSince) < calmMs) return { trouble: { ...trouble, wellSince } };
+  const accepted = findings.filter(({ acknowledged }) => acknowledged === true);
+  const isPartly = accepted.some((one) => topicOf(one).subject === subject);
+  const title = accepted.some((one) => wasNotified(trouble, one))
+    ? 'A warning was acknowledged'
+    : ((isPartly ? undefined : topic?.resolved) ?? `Resolved: ${sent.title}`);
+  const next = findings.some((one) => isAlarming(one) || (one.severity !== 'info' && !accepted.includes(one)))
+    ? `Other problems remain. To list them, run: ${statusCommand}`
+    : 'You need not do anything.';
+  const text = `The trouble lasted ${formatSeconds((Date.parse(wellSince) - Date.parse(since)) / 1000)}. ${next}`;
   const to = told.filter((name) => recipients.some((one) => one.name === name));
-  const lasted = (Date.parse(wellSince) - Date.parse(known.since)) / 1000;
-  const text = `The trouble lasted ${formatSeconds(lasted)}. You need not do anything.`;
-  const kind = known.as?.kind ?? 'ActionNeeded';
-  const draft: Draft = {
-    kind,
-    state: 'resolved',
-    subject,
-    severity: known.as?.severity ?? 'warning',
-    title: over,
-    text,
-    to,
-  };
-  return { troubles: [], drafts: to.length === 0 ? [] : [draft] };
+  return { draft: { ...sent, state: 'resolved', subject, title, text, to } };
 }

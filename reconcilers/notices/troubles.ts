@@ -1,242 +1,197 @@
-import type { Notice } from '../../crd/notice-status.ts';
+import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
-import type { Condition, Status } from '../../crd/status.ts';
-import { withCause } from '../findings/current.ts';
-import type { ConditionType } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type ConditionType, Reason } from '../reasons.ts';
 
-/** Something that is wrong now, in the words of a message. */
-export interface Finding {
-  readonly reason: string;
-  readonly kind: NoticeKind;
-  readonly severity: Notice['severity'];
-  readonly title: string;
-  readonly text: string;
-}
-
-type Conditions = (type: ConditionType) => Condition | undefined;
-
-/** well: it is not so, or no longer. unclear: nobody can say now, so nothing is told, neither the one nor the other. */
-type Judgement = Finding | 'well' | 'unclear';
-
-/** One kind of trouble that people are told of when it lasts. */
-export interface Row {
-  readonly subject: string;
-  /** How long (ms) it must last; absent: as the sink has it (afterSeconds). */
-  readonly graceMs?: number;
-  /** It is told again when it has another reason: then another command may help. */
-  readonly toldAgain?: true;
-  /** Acknowledging every finding of this condition silences the row. */
+/** How some findings are notified. */
+export interface Topic {
+  /** It takes the findings that have one of these reasons, or this condition. */
+  readonly reasons?: readonly string[];
   readonly condition?: ConditionType;
-  /** The message when it is over. */
-  readonly over: string;
-  readonly judge: (conditions: Conditions, status: Status) => Judgement;
+  /** Its findings are one trouble with this subject, which is public. Absent: each is a trouble, REASON/SUBJECT. */
+  readonly subject?: string;
+  /** While one of these troubles stands, its findings are consequences, and are sent with that one. */
+  readonly partOf?: readonly string[];
+  readonly kind: NoticeKind;
+  /** How long (ms) a trouble must last. Default: by its severity. */
+  readonly graceMs?: number;
+  /** For a cause whose reason has no title. */
+  readonly title: string;
+  /** The reasons that prove an outage rather than a risk, one that disproves it, and the title that says so. */
+  readonly outage?: { readonly title: string; readonly reasons: readonly string[]; readonly unless?: Reason };
+  readonly resolved?: string;
 }
 
-const unusable: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected, Reason.OtherController];
-/** Units on their way. That ends by itself, or with another reason. */
-const inMotion: readonly string[] = [Reason.UnitsStarting, Reason.UnitsStopping];
-/** The change of primary tells these itself, or a person has just asked for them. */
-const toldElsewhere: readonly string[] = [
-  Reason.FailedOver,
-  Reason.SwitchoverFailed,
-  Reason.RetryingLater,
-  Reason.NodeDrained,
-  Reason.NodeStopping,
-  Reason.Paused,
-  Reason.SwitchoverInProgress,
-  Reason.FailoverInProgress,
-  Reason.FailbackInProgress,
-  Reason.AdoptionInProgress,
-  Reason.RolloutInProgress,
+/** A standby with one of these is down, or does not replicate. */
+export const standbyIsOut: readonly string[] = [
+  Reason.CandidateUnreachable,
+  Reason.CandidateNotReplica,
+  Reason.CandidateLinkDown,
+  Reason.CandidateSyncing,
+  Reason.CandidateNeverInSync,
+  Reason.CandidateHistoryUnknown,
+  Reason.CandidateTooFarBehind,
+  Reason.CandidateStalenessUnknown,
+  Reason.CandidateDataIncomplete,
+  Reason.NodeSwitchedOff,
 ];
 
-const isUnseen = (condition: Condition | undefined): boolean =>
-  condition === undefined || unusable.includes(condition.reason);
-const hasNoPrimary = (conditions: Conditions): boolean => conditions('PrimaryAvailable')?.status !== 'True';
+const units = { subject: 'units', partOf: ['primary'], resolved: 'Every program runs again' } as const;
 
-/** In the order of urgency. A row is unclear while a row above it explains it. */
-export const troubleTable: readonly Row[] = [
+/** A finding belongs to the first topic that takes it. */
+const topics: readonly Topic[] = [
   {
+    reasons: [Reason.SpecInvalid, Reason.Unconnected, Reason.OtherController],
     subject: 'settings',
+    kind: 'ActionNeeded',
     graceMs: 30_000,
-    toldAgain: true,
-    over: 'Understudy uses the present settings again',
-    judge: (conditions) => {
-      const ready = conditions('Ready');
-      if (ready === undefined || !unusable.includes(ready.reason)) return 'well';
-      const { reason, message } = ready;
-      // While the other conditions are known, the controller works with the last settings that were valid.
-      const meanwhile = isUnseen(conditions('PrimaryAvailable'))
-        ? ''
-        : '\nUntil then the last valid settings hold: a failover still happens.';
-      const text = `${message}${meanwhile}`;
-      const title = 'Understudy cannot use the present settings';
-      return { reason, kind: 'ActionNeeded', severity: 'warning', title, text };
-    },
+    title: 'Understudy cannot use the present settings',
+    resolved: 'Understudy uses the present settings again',
   },
   {
+    condition: 'PrimaryAvailable',
     subject: 'primary',
-    graceMs: 30_000,
-    toldAgain: true,
-    over: 'The primary takes writes again',
-    judge: (conditions) => {
-      const [available, ready] = [conditions('PrimaryAvailable'), conditions('Ready')];
-      if (available === undefined || isUnseen(available)) return 'unclear';
-      if (available.status === 'True') return 'well';
-      const isRefused = available.reason === Reason.PrimaryIsolatedFromController;
-      const title = isRefused ? 'Understudy cannot reach the primary' : 'No primary takes writes';
-      const text = withCause(available, ready ?? available).message;
-      const reason = ready?.reason ?? available.reason;
-      return { reason, kind: 'ActionNeeded', severity: 'critical', title, text };
+    kind: 'ActionNeeded',
+    title: 'The primary needs attention',
+    outage: {
+      title: 'No primary takes writes',
+      reasons: [
+        Reason.PrimaryProcessDead,
+        Reason.PrimaryStopped,
+        Reason.PrimaryHung,
+        Reason.PrimaryHostDown,
+        Reason.PrimaryDemoted,
+        Reason.PrimaryLoading,
+        Reason.PrimaryBlocked,
+      ],
+      unless: Reason.PrimaryIsolated,
     },
+    resolved: 'The primary takes writes again',
   },
   {
+    reasons: [Reason.SplitBrain],
     subject: 'second-primary',
-    graceMs: 30_000,
-    over: 'Only one node takes writes again',
-    judge: (conditions, { currentPrimary: primary, transition, nodes = [] }) => {
-      if (primary === undefined || transition !== undefined || hasNoPrimary(conditions)) return 'unclear';
-      const others = nodes.filter(({ name, role }) => role === 'primary' && name !== primary);
-      if (others.length === 0) return 'well';
-      const names = others.map(({ name }) => name).join(' and ');
-      const [paused, ready] = [conditions('Paused'), conditions('Ready')];
-      const next = paused?.status === 'True' ? paused.message : (ready?.message ?? '');
-      return {
-        reason: Reason.SplitBrainUndecided,
-        kind: 'ActionNeeded',
-        severity: 'critical',
-        title: 'Two nodes take writes',
-        text: `${primary} is the primary, but ${names} would take writes, too. What is written there is missing on ${primary}. ${next}`,
-      };
-    },
+    partOf: ['primary'],
+    kind: 'ActionNeeded',
+    title: 'Two nodes are primaries',
+    resolved: 'Only one node takes writes again',
   },
   {
-    subject: 'units',
-    graceMs: 30_000,
-    toldAgain: true,
-    over: 'Every program runs again',
-    judge: (conditions) => {
-      const placed = conditions('UnitsPlaced');
-      if (placed === undefined || placed.status === 'Unknown' || hasNoPrimary(conditions)) return 'unclear';
-      if (placed.status === 'True') return 'well';
-      const { reason, message: text } = placed;
-      if (inMotion.includes(reason)) return 'unclear';
-      if (reason === Reason.UnitsNotProvedStopped)
-        return {
-          reason,
-          kind: 'ActionNeeded',
-          severity: 'critical',
-          title: 'The programs wait for your answer',
-          text,
-        };
-      const title =
-        reason === Reason.UnitsMisplaced
-          ? 'Programs run on a node that is not the primary'
-          : 'A program does not run';
-      return { reason, kind: 'ProgramTrouble', severity: 'critical', title, text };
-    },
+    ...units,
+    reasons: [Reason.UnitsNotProvedStopped],
+    kind: 'ActionNeeded',
+    title: 'The programs wait for your answer',
   },
+  { ...units, condition: 'UnitsPlaced', kind: 'ProgramTrouble', title: 'A program does not run' },
   {
+    reasons: [Reason.RunsElsewhere],
     subject: 'second-copy',
+    kind: 'ProgramTrouble',
     graceMs: 5_000,
-    over: 'Every program runs once again',
-    judge: (conditions) => {
-      const alive = conditions('ProgramsAlive');
-      if (alive?.status !== 'False' || alive.reason !== Reason.RunsElsewhere) return 'well';
-      const { reason, message: text } = alive;
-      const title = 'A second copy of a program runs';
-      return { reason, kind: 'ProgramTrouble', severity: 'critical', title, text };
-    },
+    title: 'A second copy of a program runs',
+    resolved: 'Every program runs once again',
   },
+  { reasons: [Reason.HeartbeatUnreadable], kind: 'ProgramTrouble', title: 'A program needs attention' },
   {
+    condition: 'ProgramsAlive',
     subject: 'programs',
-    // That it was restarted is told at once (change-notices.ts). This is for one that still hangs.
-    graceMs: 30_000,
-    toldAgain: true,
-    over: 'Every program gives signs of life again',
-    judge: (conditions) => {
-      const alive = conditions('ProgramsAlive');
-      if (alive === undefined) return 'well';
-      if (alive.status === 'Unknown' || hasNoPrimary(conditions)) return 'unclear';
-      if (alive.status === 'True' || alive.reason === Reason.RunsElsewhere) return 'well';
-      const { reason, message: text } = alive;
-      return { reason, kind: 'ProgramTrouble', severity: 'critical', title: 'A program hangs', text };
-    },
+    partOf: ['primary', 'units'],
+    kind: 'ProgramTrouble',
+    title: 'A program hangs',
+    resolved: 'Every program gives signs of life again',
   },
   {
-    subject: 'request',
-    condition: 'PrimaryAsRequested',
-    graceMs: 60_000,
-    toldAgain: true,
-    over: 'No request waits any more',
-    judge: (conditions) => {
-      const asked = conditions('PrimaryAsRequested');
-      if (isUnseen(asked) || asked === undefined || hasNoPrimary(conditions)) return 'unclear';
-      if (asked.status !== 'False' || toldElsewhere.includes(asked.reason)) return 'well';
-      const { reason, message: text } = asked;
-      const title = 'The requested primary cannot take over';
-      return { reason, kind: 'ActionNeeded', severity: 'warning', title, text };
-    },
-  },
-  {
-    subject: 'protection',
+    reasons: [Reason.Paused],
     condition: 'FailoverReady',
-    toldAgain: true,
-    over: 'Protected again: a failover would succeed now',
-    judge: (conditions) => {
-      const ready = conditions('FailoverReady');
-      if (isUnseen(ready) || ready === undefined || hasNoPrimary(conditions)) return 'unclear';
-      // Who drains a node knows that it does not take over.
-      if (ready.reason === Reason.NodeDrained) return 'unclear';
-      if (ready.status !== 'False') return ready.status === 'True' ? 'well' : 'unclear';
-      const paused = conditions('Paused');
-      const why = paused?.status === 'True' ? paused.message : ready.message;
-      const text = `If the primary fails now, no other node takes over by itself. ${why}`;
-      const title = 'No failover is possible';
-      return { reason: ready.reason, kind: 'ProtectionLost', severity: 'warning', title, text };
+    subject: 'protection',
+    partOf: ['primary', 'second-primary'],
+    kind: 'ProtectionLost',
+    title: 'A failover is at risk',
+    outage: {
+      title: 'No failover is possible',
+      reasons: [...standbyIsOut, Reason.CandidatePriorityZero, Reason.FailoverIsManual, Reason.Paused],
     },
+    resolved: 'Protected again: a failover would succeed now',
   },
   {
-    subject: 'drills',
+    condition: 'ReplicaInSync',
+    partOf: ['primary', 'second-primary', 'protection'],
+    kind: 'ProtectionLost',
+    title: 'A standby is not in sync',
+  },
+  {
+    condition: 'PrimaryAsRequested',
+    subject: 'request',
+    partOf: ['primary'],
+    kind: 'ActionNeeded',
+    graceMs: 60_000,
+    title: 'The requested primary cannot take over',
+    resolved: 'No request waits any more',
+  },
+  {
     condition: 'DrillsPass',
-    over: 'Drills pass again',
-    judge: (conditions) => {
-      const drills = conditions('DrillsPass');
-      // One that has just failed is told by itself.
-      if (drills?.status !== 'False' || drills.reason === Reason.DrillFailed) return 'well';
-      const { reason, message: text } = drills;
-      return { reason, kind: 'ActionNeeded', severity: 'warning', title: 'No drill has passed lately', text };
-    },
+    subject: 'drills',
+    kind: 'ActionNeeded',
+    title: 'No drill has passed lately',
+    resolved: 'Drills pass again',
   },
   {
-    subject: 'backups',
     condition: 'BackupsGood',
-    over: 'There is a good backup again',
-    judge: (conditions) => {
-      const backups = conditions('BackupsGood');
-      if (backups?.status !== 'False') return 'well';
-      const { reason, message: text } = backups;
-      return { reason, kind: 'ActionNeeded', severity: 'warning', title: 'There is no good backup', text };
-    },
+    subject: 'backups',
+    kind: 'ActionNeeded',
+    title: 'There is no good backup',
+    resolved: 'There is a good backup again',
   },
   {
-    subject: 'sinks',
     condition: 'NotificationsDelivered',
+    subject: 'sinks',
+    kind: 'ActionNeeded',
     // Most services are back by then.
     graceMs: 600_000,
-    over: 'Messages arrive everywhere again',
-    judge: (conditions) => {
-      const arrive = conditions('NotificationsDelivered');
-      if (arrive?.status !== 'False') return 'well';
-      const { reason, message: text } = arrive;
-      const title = 'Some messages do not arrive';
-      return { reason, kind: 'ActionNeeded', severity: 'warning', title, text };
-    },
+    title: 'Some messages do not arrive',
+    resolved: 'Messages arrive everywhere again',
   },
 ];
 
-export function judgeRow({ judge }: Row, status: Status): Judgement {
-  const { conditions = [] } = status;
-  return judge((type) => conditions.find((condition) => condition.type === type), status);
+const otherTopic: Topic = { kind: 'ActionNeeded', title: 'The group needs attention' };
+
+export const topicOf = ({ reason, condition }: ReportedFinding): Topic =>
+  topics.find(
+    (topic) => topic.reasons?.includes(reason) || (condition !== undefined && topic.condition === condition),
+  ) ?? otherTopic;
+
+export const topicsWith = (subject: string): readonly Topic[] =>
+  topics.filter((topic) => topic.subject === subject);
+
+export const keyOf = ({ reason, subject }: ReportedFinding): string => `${reason}/${subject}`;
+
+/** change-notices.ts reports these when they happen. */
+const sentAsNews: readonly string[] = [Reason.SwitchoverFailed, Reason.RetryingLater, Reason.DrillFailed];
+
+/** Whether a finding is worth a notification. A pause is expected, but a forgotten one leaves the group unprotected. */
+export const isAlarming = ({ reason, severity, acknowledged }: ReportedFinding): boolean =>
+  acknowledged !== true && (severity !== 'info' || reason === Reason.Paused) && !sentAsNews.includes(reason);
+
+export const provesOutage = (finding: ReportedFinding): boolean =>
+  topicOf(finding).outage?.reasons.includes(finding.reason) === true;
+
+/** The findings of each trouble that stands, by its subject. The cause comes first, and its consequences last. */
+export function troublesIn(findings: readonly ReportedFinding[]): Map<string, ReportedFinding[]> {
+  const troubles = new Map<string, ReportedFinding[]>();
+  // A restore stops programs and replication on purpose. Its finding turns critical if it fails or is stuck.
+  if (findings.some((one) => one.reason === Reason.RestoreInProgress && !isAlarming(one))) return troubles;
+  const alarming = findings
+    .filter(isAlarming)
+    .sort((one, other) => Number(provesOutage(other)) - Number(provesOutage(one)));
+  for (const topic of [...topics, otherTopic]) {
+    const parent = topic.partOf?.find((subject) => troubles.has(subject));
+    for (const finding of alarming.filter((one) => topicOf(one) === topic)) {
+      const subject = parent ?? topic.subject ?? keyOf(finding);
+      troubles.set(subject, [...(troubles.get(subject) ?? []), finding]);
+    }
+  }
+  // An expected state, such as a cooldown or a drain, may be why nobody replaces the primary.
+  troubles
+    .get('primary')
+    ?.push(...findings.filter((one) => one.condition === 'PrimaryAvailable' && !isAlarming(one)));
+  return troubles;
 }

@@ -1,6 +1,7 @@
 import type { FailingSink, Notice, NoticeRecord } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { operatorCommand } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
 import { changeNotices } from './change-notices.ts';
 import type { Draft } from './draft.ts';
@@ -30,11 +31,14 @@ export function withNotices(
   if (notify.length === 0) return after.notices === undefined ? after : rest;
   const recipients = recipientsOf(notify);
   const target = { spec, ...(commandOptions === undefined ? {} : { commandOptions }) };
-  const news = changeNotices(before, after, target).map((one): Draft => {
-    const to = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
-    return { ...one, state: 'news', to };
-  });
-  const { troubles, drafts } = troublesAfter(known.troubles ?? [], after, { recipients, now });
+  const news = [...changeNotices(before, after, target), ...failedRestore(before, after)].map(
+    (one): Draft => {
+      const to = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
+      return { ...one, state: 'news', to };
+    },
+  );
+  const statusCommand = operatorCommand(target, 'status');
+  const { troubles, drafts } = troublesAfter({ status: after, recipients, now, statusCommand });
   const fresh = [...news, ...drafts].filter(({ to }) => to.length > 0);
   const { outbox: _sent, troubles: _known, failing: _failed, ...kept } = known;
   const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, now)];
@@ -45,9 +49,17 @@ export function withNotices(
     last: known.last + fresh.length,
     ...(outbox.length === 0 ? {} : { outbox }),
     ...(failing.length === 0 ? {} : { failing }),
-    ...(troubles.length === 0 ? {} : { troubles: [...troubles] }),
+    ...(troubles.length === 0 ? {} : { troubles }),
   };
   return { ...rest, notices };
+}
+
+/** A restore that was refused or cancelled is an answer to the operator, and needs no notification. */
+function failedRestore(before: Status, { restores }: Status): Omit<Draft, 'to' | 'state'>[] {
+  const { request, failure } = restores?.last ?? {};
+  if (failure?.kind !== 'Failed' || request === before.restores?.last?.request) return [];
+  const title = 'The restore failed';
+  return [{ kind: 'ActionNeeded', subject: 'restore', severity: 'warning', title, text: failure.message }];
 }
 
 /** Whoever reads that a sink fails also learns how many messages it will never get. */

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { Notice } from '../../crd/notice-status.ts';
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
+import type { Status } from '../../crd/status.ts';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
 import { answerQuestions } from '../support/world/operator.ts';
@@ -113,4 +116,120 @@ test('what heals within seconds is told to nobody', async () => {
     }),
     { ...propertyRuns(), numRuns: 50 },
   );
+});
+
+/** Faults that stay for a while, so that troubles fire, replace each other and end. */
+const episodes = fc.array(
+  fc.record({
+    faults: fc.array(anything, { minLength: 1, maxLength: 4 }),
+    healsFirst: fc.boolean(),
+    seconds: fc.constantFrom(12, 80),
+  }),
+  { minLength: 2, maxLength: 4, size: 'max' },
+);
+type Episodes = typeof episodes extends fc.Arbitrary<infer All> ? All : never;
+
+/** Calls `check` after every pass, with the notifications that this pass wrote and all earlier ones. */
+async function watch(
+  all: Episodes,
+  check: (status: Status, now: number, fresh: readonly Notice[], sent: readonly Notice[]) => void,
+): Promise<void> {
+  const group = new SimGroup(['a', 'b'], 15);
+  new SimPostman(group);
+  group.edit({ notify: [{ afterSeconds: 5, slack: { urlFrom } }] });
+  assert.ok(await group.settle());
+  const sent: Notice[] = [];
+  for (const { faults, healsFirst, seconds } of all) {
+    if (healsFirst) healEverything(group);
+    for (const fault of faults) if (fault.kind !== 'pass') await happen(group, fault);
+    for (let second = 0; second < seconds; second += 1) {
+      await rest(group, 1);
+      const fresh = (group.status.notices?.outbox ?? []).filter(({ id }) => id > (sent.at(-1)?.id ?? 0));
+      sent.push(...fresh);
+      check(group.status, group.world.now, fresh, sent);
+    }
+  }
+}
+
+const isProblem = ({ severity, acknowledged }: ReportedFinding): boolean =>
+  severity !== 'info' && acknowledged !== true;
+const nodeOf = ({ subject }: ReportedFinding): string => subject.split('/')[0] ?? '';
+
+/** The condition that a resolved notification with this subject declares healthy. */
+const declaredHealthy: Readonly<Record<string, string>> = {
+  primary: 'PrimaryAvailable',
+  units: 'UnitsPlaced',
+  protection: 'FailoverReady',
+};
+
+test('nothing is resolved while its finding stands, or a worse one about the same node', async () => {
+  let resolved = 0;
+  await fc.assert(
+    fc.asyncProperty(episodes, async (all) => {
+      const causes = new Map<string, ReportedFinding | undefined>();
+      await watch(all, ({ findings = [], conditions = [] }, _now, fresh) => {
+        for (const { subject, state, text, severity } of fresh) {
+          if (state === 'firing')
+            causes.set(
+              subject,
+              findings.find(({ message }) => text.split('\n')[0]?.includes(message.split('\n')[0] ?? '')),
+            );
+          if (state !== 'resolved') continue;
+          resolved += 1;
+          const cause = causes.get(subject);
+          assert.ok(cause, `${subject} fired without a finding`);
+          const worse = findings
+            .filter((one) => isProblem(one) && nodeOf(one) === nodeOf(cause))
+            .filter(
+              (one) =>
+                one.reason === cause.reason ||
+                one.severity === 'critical' ||
+                (severity === 'warning' && one.reason === 'CandidateUnreachable'),
+            );
+          assert.deepEqual(worse, [], `${subject} was resolved`);
+          const condition = conditions.find(({ type }) => type === declaredHealthy[subject]);
+          assert.equal(condition?.status ?? 'True', 'True', `${subject} was resolved`);
+          if (findings.some(isProblem)) assert.doesNotMatch(text, /need not do anything/);
+        }
+      });
+    }),
+    fewRuns(),
+  );
+  assert.ok(resolved > 0, 'no history resolved anything');
+});
+
+test('every warning or critical finding that lasts is notified', async () => {
+  // The rollback of the switchover is news, and has its own wording.
+  const asNews = ['SwitchoverFailed', 'RetryingLater'];
+  let lasting = 0;
+  await fc.assert(
+    fc.asyncProperty(episodes, async (all) => {
+      // A finding is notified once, though its message may change.
+      const messages = new Map<string, Set<string>>();
+      let seen = new Map<string, { since: number; isNotified: boolean }>();
+      await watch(all, ({ findings = [] }, now, _fresh, sent) => {
+        const latest = [...new Map(sent.map((notice) => [notice.subject, notice])).values()];
+        const entries = findings.filter(isProblem).map(({ reason, subject, message }) => {
+          const key = `${reason}/${subject} ${message}`;
+          const { since, isNotified } = seen.get(key) ?? { since: now, isNotified: false };
+          const wordings = [...(messages.get(`${reason}/${subject}`) ?? []), message];
+          messages.set(`${reason}/${subject}`, new Set(wordings));
+          const isSent =
+            isNotified ||
+            asNews.includes(reason) ||
+            latest.some(
+              ({ state, text }) => state === 'firing' && wordings.some((one) => text.includes(one)),
+            );
+          if (now - since > 70_000) {
+            lasting += 1;
+            assert.ok(isSent, `nobody was notified of ${key}`);
+          }
+          return [key, { since, isNotified: isSent }] as const;
+        });
+        seen = new Map(entries);
+      });
+    }),
+    fewRuns(),
+  );
+  assert.ok(lasting > 0, 'no history had a lasting finding');
 });
