@@ -12,14 +12,14 @@ const longestTryMs = 60_000;
 
 /** The attempts to reach one sink: when the next is due, and since when they have failed. */
 export class Attempts {
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, 'now'>;
   #failures = 0;
   #since: number | undefined;
   #problem = '';
   #nextAt = 0;
   #isTried = false;
 
-  constructor(clock: Clock) {
+  constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
   }
 

@@ -1,13 +1,28 @@
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
-import { type Delivery, failed } from './delivery.ts';
+import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
 import { type Message, markOf, subjectOf } from './message.ts';
-import { requiresStartTls, smtpUrl } from './smtp-url.ts';
-import { specialCharacters, whyNoAnswer } from './why-no-answer.ts';
 
 type EmailSpec = NonNullable<SinkSpec['email']>;
 
 /** Neither the connection nor an answer may take longer (ms). */
 const limitMs = 15_000;
+
+/** The server of an email sink. undefined: it is no SMTP URL, has an unknown option, or an unescaped password cuts it short. */
+export function smtpUrl(text: string): URL | undefined {
+  const url = URL.parse(text);
+  if (url === null || !/^smtps?:$/.test(url.protocol)) return undefined;
+  const isWhole = /^\/?(\?requireTLS=(true|false))?$/i.test(`${url.pathname}${url.search}${url.hash}`);
+  return isWhole && !/%(?![0-9a-f]{2})/i.test(`${url.username}${url.password}`) ? url : undefined;
+}
+
+const requiresStartTls = ({ search }: URL): boolean => /=true$/i.test(search);
+
+/** A warning if the URL lets the password travel unencrypted. */
+export function plainLoginWarning(url: URL | undefined): string | undefined {
+  if (url === undefined || url.username === '' || url.protocol === 'smtps:' || requiresStartTls(url))
+    return undefined;
+  return 'The SMTP password is sent without TLS if the server offers no STARTTLS. Add ?requireTLS=true to the URL, or use smtps://.';
+}
 
 /** The mailboxes of one sink. It remembers who has got a message that others refuse, so that only those get it again. */
 export class Mailer {
@@ -23,7 +38,7 @@ export class Mailer {
     const url = smtpUrl(server);
     if (url === undefined)
       return failed(
-        `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true. ${specialCharacters}`,
+        `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true. In a user name or password, special characters are written as in a URL: @ as %40, # as %23, / as %2F, % as %25.`,
       );
     const { to: all, from = senderOf(url) } = this.#spec;
     const reached = this.#reached.get(message.id) ?? [];

@@ -1,7 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { type Delivery, failed } from './delivery.ts';
+import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
 import { lookUp } from './look-up.ts';
-import { whyNoAnswer } from './why-no-answer.ts';
 
 export interface HttpRequest {
   readonly method?: 'GET' | 'POST';

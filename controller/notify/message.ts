@@ -1,8 +1,7 @@
 import type { Notice } from '../../crd/notice-status.ts';
 
 /** A notice as it goes out. Its id is the same however often it is sent. */
-export interface Message
-  extends Pick<Notice, 'kind' | 'state' | 'subject' | 'severity' | 'title' | 'text' | 'time'> {
+export interface Message extends Omit<Notice, 'id' | 'to'> {
   readonly id: string;
   readonly group: string;
 }
@@ -20,3 +19,22 @@ export function markOf({ state, severity }: Pick<Message, 'state' | 'severity'>)
   if (state === 'resolved') return '✅';
   return severity === 'critical' ? '🔴' : severity === 'warning' ? '🟠' : '🔵';
 }
+
+/** Mattermost, Rocket.Chat and Telegram notify whoever `@name` names, even in plain text. `bot@live.service` names nobody. */
+const withoutMentions = (text: string): string => text.replace(/(?<![A-Za-z0-9])@(?=\w)/g, '@\u200b');
+
+const dialects = {
+  plain: (text: string): string => text,
+  // https://docs.slack.dev/messaging/formatting-message-text#escaping. Mattermost also renders Markdown links.
+  slack: (text: string): string =>
+    text
+      .replaceAll('&', '&amp;')
+      .replaceAll('<', '&lt;')
+      .replaceAll('>', '&gt;')
+      .replaceAll('](', ']\u200b('),
+  discord: (text: string): string => text.replace(/[\\*_~`|>#[\]()-]/g, '\\$&'),
+};
+
+/** Text for a chat service that mentions nobody and disguises no link. */
+export const chatText = (text: string, dialect: keyof typeof dialects): string =>
+  dialects[dialect](withoutMentions(text));

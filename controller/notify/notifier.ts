@@ -4,11 +4,9 @@ import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { NotifierPort } from '../ports/notifier.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
-import { MessageSink, type SinkTerms } from './message-sink.ts';
-import { PingSink } from './ping-sink.ts';
 import type { OnRecord, Sink } from './sink.ts';
 import { sinkSecrets } from './sink-secrets.ts';
-import { TableSink } from './table-sink.ts';
+import { sinkFor } from './sinks.ts';
 
 interface Held {
   readonly spec: SinkSpec;
@@ -80,11 +78,6 @@ export class Notifier implements NotifierPort {
       place: `spec.notify[${at}]`,
       namespace: group.metadata.namespace,
     });
-    return { spec, made, sink: sinkFor({ name, spec, secrets, clock: this.#clock }) };
+    return { spec, made, sink: sinkFor(spec, { name, secrets, clock: this.#clock }) };
   }
-}
-
-function sinkFor(terms: SinkTerms): Sink {
-  if (terms.spec.ping !== undefined) return new PingSink(terms);
-  return terms.spec.postgres === undefined ? new MessageSink(terms) : new TableSink(terms);
 }

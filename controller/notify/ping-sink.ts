@@ -5,15 +5,9 @@ import { Reason } from '../../reconcilers/reasons.ts';
 import { Attempts } from './attempts.ts';
 import { attempted, type Delivery, failed } from './delivery.ts';
 import { send } from './http-request.ts';
-import type { SinkTerms } from './message-sink.ts';
-import type { OnRecord, Sink } from './sink.ts';
-import type { SinkSecrets } from './sink-secrets.ts';
+import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
-/** Calls the URL once. Never rejects. */
-export const ping = ({ urlFrom }: NonNullable<SinkSpec['ping']>, secrets: SinkSecrets): Promise<Delivery> =>
-  attempted('called', async () =>
-    counted(await send({ method: 'GET', url: await secrets.url(urlFrom, 'urlFrom') })),
-  );
+type Settings = NonNullable<SinkSpec['ping']>;
 
 /** Healthchecks.io also answers 200 to a ping that it ignores. */
 const ignoredPings: Readonly<Record<string, string>> = {
@@ -41,24 +35,31 @@ function isProtected({ conditions = [] }: Status): boolean {
  * behind the URL raises the alarm.
  */
 export class PingSink implements Sink {
-  readonly #terms: SinkTerms;
+  readonly #settings: Settings;
+  readonly #context: SinkContext;
   readonly #attempts: Attempts;
   #calledAt = Number.NEGATIVE_INFINITY;
 
-  constructor(terms: SinkTerms) {
-    this.#terms = terms;
-    this.#attempts = new Attempts(terms.clock);
+  constructor(settings: Settings, context: SinkContext) {
+    this.#settings = settings;
+    this.#context = context;
+    this.#attempts = new Attempts(context.clock);
   }
 
   offer({ status }: OnRecord): void {
-    const { spec, secrets, clock } = this.#terms;
-    const { ping: target } = spec;
-    if (target === undefined) return;
-    const { everySeconds, onlyWhenReady } = target;
+    const { clock } = this.#context;
+    const { everySeconds, onlyWhenReady } = this.#settings;
     const isDue = clock.now() - this.#calledAt >= everySeconds * 1000;
     if (!isDue || (onlyWhenReady && !isProtected(status))) return;
     this.#calledAt = clock.now();
-    void this.#attempts.make(() => ping(target, secrets));
+    void this.#attempts.make(() => this.test());
+  }
+
+  test(): Promise<Delivery> {
+    return attempted('called', async () => {
+      const url = await this.#context.secrets.url(this.#settings.urlFrom, 'urlFrom');
+      return counted(await send({ method: 'GET', url }));
+    });
   }
 
   get report(): SinkReport | undefined {

@@ -1,13 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from 'pg';
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
+import { namesIn, replaceNames } from '../../crd/spec/notify-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { ProgramRole } from '../../reconcilers/notices/program-roles.ts';
 import { connectPostgres } from '../heartbeats/postgres/connect.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { type Delivery, failed } from './delivery.ts';
-import { numbered } from './named-parameters.ts';
-import { whyNoAnswer } from './why-no-answer.ts';
+import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
 
 const limitMs = 10_000;
 /**
@@ -37,7 +36,7 @@ function runsOf({ statement, group, epoch, roles }: TableContent): readonly Valu
     epoch,
     group,
   }));
-  if (numbered(statement).names.includes('node')) return each;
+  if (namesIn(statement).includes('node')) return each;
   // PRIMARY comes last, so that it stays.
   return [...new Map(each.map((values) => [values.unit, values])).values()];
 }
@@ -74,7 +73,9 @@ async function transact(
   content: TableContent,
   { isTrial, deadline }: { readonly isTrial: boolean; readonly deadline: number },
 ): Promise<Delivery> {
-  const { text, names } = numbered(content.statement);
+  // `$role` becomes `$1`: the server gets the values apart from the text, so none can change it.
+  const names = [...new Set(namesIn(content.statement))];
+  const text = replaceNames(content.statement, (name) => `$${names.indexOf(name) + 1}`);
   await client.query('BEGIN');
   // Otherwise the server goes on with a slow statement after this side has left.
   await client.query(

@@ -2,7 +2,7 @@ import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
 import { skipsVerification } from '../heartbeats/postgres/connect.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { plainLoginWarning, smtpUrl } from './smtp-url.ts';
+import { plainLoginWarning, smtpUrl } from './email.ts';
 
 export interface SecretProblem {
   readonly kind: 'unreadable' | 'mailWithoutTls' | 'postgresUnverified';

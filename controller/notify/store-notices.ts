@@ -1,10 +1,11 @@
 import type { SecretSource } from '../../crd/failover-group.ts';
 import type { Notice } from '../../crd/notice-status.ts';
+import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import { isoTime } from '../../reconcilers/facts/iso-time.ts';
 import type { Recipient } from '../../reconcilers/notices/recipients.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
-import { MessageSink, type SinkTerms } from './message-sink.ts';
-import type { OnRecord } from './sink.ts';
+import type { OnRecord, Sink, SinkContext } from './sink.ts';
+import { sinkFor } from './sinks.ts';
 
 export interface Outage {
   readonly since: number;
@@ -19,16 +20,16 @@ const maxQueued = 10;
 /** One sink's notifications about an unreachable store. They are queued in memory, since the outbox is in that store. */
 export class StoreNotices {
   readonly #recipient: Recipient;
-  readonly #terms: SinkTerms;
-  readonly #sink: MessageSink;
+  readonly #clock: SinkContext['clock'];
+  readonly #sink: Sink;
   #outbox: Notice[] = [];
   #firing: Notice | undefined;
   #lastId = firstId;
 
-  constructor(recipient: Recipient, terms: SinkTerms) {
+  constructor(recipient: Recipient, { spec, ...context }: SinkContext & { readonly spec: SinkSpec }) {
     this.#recipient = recipient;
-    this.#terms = terms;
-    this.#sink = new MessageSink(terms);
+    this.#clock = context.clock;
+    this.#sink = sinkFor(spec, context);
   }
 
   /** Nothing is firing or waiting for delivery. */
@@ -38,7 +39,7 @@ export class StoreNotices {
 
   update(stored: OnRecord, outage: Outage | undefined): void {
     const { name, afterMs } = this.#recipient;
-    if (outage !== undefined && this.#terms.clock.now() - outage.since >= afterMs)
+    if (outage !== undefined && this.#clock.now() - outage.since >= afterMs)
       this.#firing ??= this.#queue(
         'firing',
         'No failover is possible: status cannot be saved',
@@ -50,13 +51,13 @@ export class StoreNotices {
     }
     const delivered = this.#sink.report?.delivered ?? [];
     this.#outbox = this.#outbox.filter(({ id }) => !delivered.includes(id)).slice(-maxQueued);
-    const troubles = [this.#firing ?? []].flat().map(({ kind, severity, title, text, time }) => ({
+    const troubles = [this.#firing ?? []].flat().map(({ kind, severity, title, text, time, alert }) => ({
       subject,
       reason: Reason.StoreUnavailable,
       since: time,
       reasonSince: time,
       told: [name],
-      as: { kind, severity, title, text },
+      as: { kind, severity, title, text, alert },
     }));
     this.#sink.offer({
       ...stored,
@@ -69,7 +70,7 @@ export class StoreNotices {
     const kind = (['ProtectionLost', 'ActionNeeded'] as const).find((one) => kinds.includes(one));
     if (kind === undefined) return undefined;
     this.#lastId += 1;
-    const time = isoTime(this.#terms.clock.now());
+    const time = isoTime(this.#clock.now());
     const notice: Notice = {
       id: this.#lastId,
       kind,
@@ -79,6 +80,7 @@ export class StoreNotices {
       title,
       text,
       time,
+      alert: this.#firing?.alert ?? { time, revision: 0 },
       to: [name],
     };
     this.#outbox.push(notice);
@@ -87,7 +89,7 @@ export class StoreNotices {
 }
 
 /** The secret sources in a sink's settings: the fields whose names end in From. */
-export function sourcesOf(spec: SinkTerms['spec']): SecretSource[] {
+export function sourcesOf(spec: SinkSpec): SecretSource[] {
   const fields = Object.values(spec).flatMap((service) => Object.entries(service ?? {}));
   return fields.flatMap(([name, source]) => (name.endsWith('From') ? [source as SecretSource] : []));
 }

@@ -3,59 +3,62 @@ import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import { programRoles } from '../../reconcilers/notices/program-roles.ts';
 import { Attempts } from './attempts.ts';
 import { attempted, type Delivery } from './delivery.ts';
-import type { SinkTerms } from './message-sink.ts';
 import { type TableContent, writeTable } from './program-table.ts';
-import type { OnRecord, Sink } from './sink.ts';
-import type { SinkSecrets } from './sink-secrets.ts';
+import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
-/** What the table of a postgres sink is to show now; undefined while something moves. */
-export function contentFor({ key, group, status }: OnRecord, statement: string): TableContent | undefined {
-  const roles = programRoles(group.spec, status);
-  return roles === undefined ? undefined : { statement, group: key, epoch: status.epoch ?? 0, roles };
-}
+type Settings = NonNullable<SinkSpec['postgres']>;
 
-/** Writes the content of a table once. Never rejects. */
-export const fillTable = (
-  { connectionFrom }: NonNullable<SinkSpec['postgres']>,
-  content: TableContent,
-  { secrets, isTrial = false }: { readonly secrets: SinkSecrets; readonly isTrial?: boolean },
-): Promise<Delivery> =>
-  attempted('written', async () =>
-    writeTable(await secrets.text(connectionFrom, 'connectionFrom'), content, isTrial),
-  );
-
-/**
- * A table that shows where the programs run. It is written whenever that has changed, and once by each new process: whatever
- * became of the table meanwhile, it is right then.
- */
+/** A table that shows where the programs run. It is written on every change, and once by each new controller process. */
 export class TableSink implements Sink {
-  readonly #terms: SinkTerms;
+  readonly #settings: Settings;
+  readonly #context: SinkContext;
   readonly #attempts: Attempts;
-  /** What it shows, as far as this process has written it. */
+  /** The content that this process wrote last. */
   #shown: string | undefined;
   #isWriting = false;
 
-  constructor(terms: SinkTerms) {
-    this.#terms = terms;
-    this.#attempts = new Attempts(terms.clock);
+  constructor(settings: Settings, context: SinkContext) {
+    this.#settings = settings;
+    this.#context = context;
+    this.#attempts = new Attempts(context.clock);
   }
 
-  offer(stored: OnRecord): void {
-    const { spec } = this.#terms;
-    if (spec.postgres === undefined || this.#isWriting || !this.#attempts.isDue) return;
-    const content = contentFor(stored, spec.postgres.statement);
-    if (content === undefined) return;
-    if (JSON.stringify(content) !== this.#shown) void this.#write(spec.postgres, content);
+  offer({ key, group, status }: OnRecord): void {
+    if (this.#isWriting || !this.#attempts.isDue) return;
+    const roles = programRoles(group.spec, status);
+    if (roles === undefined) return;
+    const content = { statement: this.#settings.statement, group: key, epoch: status.epoch ?? 0, roles };
+    if (JSON.stringify(content) !== this.#shown) void this.#update(content);
+  }
+
+  async test({ key, group: { spec }, status }: OnRecord): Promise<Delivery> {
+    // Before the first record, or during a move, any content will do: it is rolled back.
+    const roles =
+      programRoles(spec, status) ??
+      spec.units.flatMap(({ name: unit }) =>
+        spec.nodes.map(({ name: node }) => ({ unit, node, role: 'STANDBY' as const })),
+      );
+    const content = { statement: this.#settings.statement, group: key, epoch: status.epoch ?? 0, roles };
+    const delivery = await this.#write(content, true);
+    if (delivery.kind === 'failed') return delivery;
+    return { ...delivery, detail: `the statement changes ${delivery.detail}; it was taken back` };
   }
 
   get report(): SinkReport | undefined {
     return this.#attempts.report;
   }
 
-  async #write(spec: NonNullable<SinkSpec['postgres']>, content: TableContent): Promise<void> {
+  async #update(content: TableContent): Promise<void> {
     this.#isWriting = true;
-    const delivery = await this.#attempts.make(() => fillTable(spec, content, this.#terms));
+    const delivery = await this.#attempts.make(() => this.#write(content, false));
     if (delivery.kind === 'delivered') this.#shown = JSON.stringify(content);
     this.#isWriting = false;
+  }
+
+  #write(content: TableContent, isTrial: boolean): Promise<Delivery> {
+    return attempted('written', async () => {
+      const connection = await this.#context.secrets.text(this.#settings.connectionFrom, 'connectionFrom');
+      return writeTable(connection, content, isTrial);
+    });
   }
 }

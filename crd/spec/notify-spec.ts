@@ -39,7 +39,7 @@ const webhooks = {
     .describe('A channel in Discord.'),
   telegram: z
     .strictObject({
-      tokenFrom: secretSource.describe('Source of the bot token.'),
+      tokenFrom: secretSource.describe('Source of the bot token, from @BotFather.'),
       chatId: z
         .string()
         .max(64)
@@ -47,7 +47,7 @@ const webhooks = {
           /^(-?[0-9]+|@[A-Za-z0-9_]+)$/,
           'must be a number in quotes, such as "-1001234567890", or @channel',
         )
-        .describe('The chat that the bot writes to.')
+        .describe('The chat that the bot writes to, in quotes.')
         .meta({ example: '-1001234567890' }),
       server: service('https://api.telegram.org').describe('The Bot API server.'),
     })
@@ -63,14 +63,20 @@ const webhooks = {
   pagerduty: z
     .strictObject({
       routingKeyFrom: secretSource.describe('Source of the integration key (Events API v2).'),
-      server: service('https://events.pagerduty.com').describe('The Events API server of your region.'),
+      server: service('https://events.pagerduty.com').describe(
+        'The Events API server. In the EU: https://events.eu.pagerduty.com',
+      ),
     })
     .optional()
-    .describe('A service in PagerDuty. An alert is resolved there when its cause is gone.'),
+    .describe(
+      'A service in PagerDuty. Alerts resolve automatically. A one-time event, such as a change of primary, is a change event and pages nobody.',
+    ),
   alertmanager: z
     .strictObject({ urlFrom: urlFrom('an Alertmanager, such as http://10.92.3.2:9093.') })
     .optional()
-    .describe('An Alertmanager. An alert is repeated every minute until its cause is gone.'),
+    .describe(
+      'An Alertmanager. A problem is repeated every minute until it is resolved, and a one-time event expires after 15 minutes.',
+    ),
 };
 
 /** The names that a statement may use; what each stands for is in docs/monitoring.md. */
@@ -112,7 +118,7 @@ const others = {
   email: z
     .strictObject({
       smtpFrom: secretSource.describe(
-        'Source of the SMTP URL, such as smtps://user:password@mail.example.org.',
+        'Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: and add ?requireTLS=true.',
       ),
       to: z
         .array(
@@ -168,7 +174,7 @@ const presets = { ...webhooks, ...others };
 export type SinkKind = keyof typeof presets;
 export const sinkKinds = Object.keys(presets) as readonly SinkKind[];
 /** These get no messages, so nothing can be chosen for them. */
-const wordless: readonly SinkKind[] = ['postgres', 'ping'];
+export const wordless: readonly SinkKind[] = ['postgres', 'ping'];
 
 const kinds = z.array(z.enum(noticeKinds)).min(1).max(noticeKinds.length).optional();
 
@@ -184,7 +190,7 @@ const fields = z.strictObject({
     .meta({ example: ['PrimaryChanged'] }),
   afterSeconds: wholeSeconds
     .optional()
-    .describe('How long a failover must have been impossible before ProtectionLost is sent. Default: 60.'),
+    .describe('How long a warning must last before it is sent. Default: 60.'),
   ...presets,
 });
 

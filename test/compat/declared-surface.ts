@@ -88,12 +88,10 @@ function metricEntries({ name, type, labelNames, buckets = [] }: Metric): string
 }
 
 async function webhookEntries(root: string): Promise<string[]> {
-  const path = 'controller/notify/services/webhook.ts';
-  if (!existsSync(join(root, path))) return [];
-  const { toWebhook } = await importFrom<typeof import('../../controller/notify/services/webhook.ts')>(
-    root,
-    path,
-  );
+  const paths = ['controller/notify/sinks.ts', 'controller/notify/services/webhook.ts'];
+  const path = paths.find((one) => existsSync(join(root, one)));
+  if (path === undefined) return [];
+  const { toWebhook } = await importFrom<typeof import('../../controller/notify/sinks.ts')>(root, path);
   const { noticeKinds } = await importFrom<typeof import('../../crd/spec/notify-spec.ts')>(
     root,
     'crd/spec/notify-spec.ts',

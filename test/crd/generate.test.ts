@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { crdFile, crdYaml } from '../../crd/generate.ts';
+import { serviceSchemas } from '../controller/notify/service-schemas.ts';
 
 type Node = Record<string, unknown>;
 const text = readFileSync(crdFile, 'utf8');
@@ -128,8 +129,11 @@ test('defaults stand where the API server fills them in, sections included', () 
     '.spec.drill.timeZone': 'UTC',
     '.spec.drill.kind': 'switchover',
     '.spec.drill.maxSeconds': 120,
-    '.spec.notify[].telegram.server': 'https://api.telegram.org',
-    '.spec.notify[].pagerduty.server': 'https://events.pagerduty.com',
+    ...Object.fromEntries(
+      Object.entries(serviceSchemas).flatMap(([name, { defaults: own = {} }]) =>
+        Object.entries(own).map(([field, value]) => [`.spec.notify[].${name}.${field}`, value]),
+      ),
+    ),
     '.spec.notify[].ping.everySeconds': 60,
     '.spec.notify[].ping.onlyWhenReady': false,
     '.spec.paused': false,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../crd/parse.ts';
-import { noticeKinds, sinkKinds } from '../../crd/spec/notify-spec.ts';
+import { noticeKinds } from '../../crd/spec/notify-spec.ts';
 import { serviceSchemas } from '../controller/notify/service-schemas.ts';
 import { codeBlocks } from './code-blocks.ts';
 
@@ -31,12 +31,12 @@ test('every notify block of docs/monitoring.md is a valid part of a group', () =
   }
 });
 
-test('its tables have every sink and every kind of message, and no other', () => {
+test('its table has every kind of message, and no other', () => {
   const heading = 'on';
   const rows = [...page.matchAll(/^\| `(\w+)` \|/gm)]
     .map(([, name]) => name)
     .filter((name) => name !== heading);
-  assert.deepEqual([...rows].sort(), [...sinkKinds, ...noticeKinds].sort());
+  assert.deepEqual([...rows].sort(), [...noticeKinds].sort());
 });
 
 test('its example of a message is one', () => {

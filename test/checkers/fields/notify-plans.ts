@@ -1,4 +1,5 @@
 import type { SinkKind } from '../../../crd/spec/notify-spec.ts';
+import { serviceNames, serviceSchemas, settingsOf } from '../../controller/notify/service-schemas.ts';
 import { put } from './document-edit.ts';
 import type { FieldPlan } from './field-plan.ts';
 import { secretPlans } from './secret-plans.ts';
@@ -8,18 +9,12 @@ const elsewhere = { test: 'test/controller/notify/services.test.ts', shows: 'wha
 
 const from = { env: 'URL' };
 /** One valid sink of each kind. */
-const whole = {
-  webhook: { urlFrom: from },
-  slack: { urlFrom: from },
-  discord: { urlFrom: from },
-  telegram: { tokenFrom: from, chatId: '-1' },
-  ntfy: { urlFrom: from },
-  pagerduty: { routingKeyFrom: from },
-  alertmanager: { urlFrom: from },
+const whole: Readonly<Record<string, object>> = {
+  ...Object.fromEntries(serviceNames.map((name) => [name, settingsOf(name)])),
   email: { smtpFrom: from, to: ['ops@example.org'] },
   postgres: { connectionFrom: from, statement: 'UPDATE t SET s = $role WHERE u = $unit' },
   ping: { urlFrom: from },
-} satisfies Record<SinkKind, object>;
+};
 
 const secret = (kind: SinkKind, field: string): FieldPlan[] =>
   secretPlans(`notify[0].${kind}.${field}`, elsewhere, put('notify', [{ [kind]: whole[kind] }])).map(
@@ -59,22 +54,15 @@ export const notifyPlans: readonly FieldPlan[] = [
   plain(['slack', 'on'], kinds, ['PrimaryChanged', /must be a list/], 'beside'),
   plain(['slack', 'true'], kinds, ['PrimaryChanged', /must be a list/], 'beside'),
   plain(['slack', 'afterSeconds'], [0, 600], [-1, /at least 0/], 'beside'),
-  ...secret('webhook', 'urlFrom'),
-  ...secret('webhook', 'secretFrom'),
-  ...secret('slack', 'urlFrom'),
-  ...secret('discord', 'urlFrom'),
-  ...secret('telegram', 'tokenFrom'),
-  plain(['telegram', 'chatId'], ['-1001', '@ops'], ['the chat', /must be a number in quotes/]),
-  plain(
-    ['telegram', 'server'],
-    ['http://127.0.0.1:8081', 'https://bots.example.org'],
-    ['bots', /must be a URL/],
-  ),
-  ...secret('ntfy', 'urlFrom'),
-  ...secret('ntfy', 'tokenFrom'),
-  ...secret('pagerduty', 'routingKeyFrom'),
-  plain(['pagerduty', 'server'], ['https://events.eu.pagerduty.com', 'http://a'], ['eu', /must be a URL/]),
-  ...secret('alertmanager', 'urlFrom'),
+  ...serviceNames.flatMap((name) => {
+    const { secrets, fields = {} } = serviceSchemas[name];
+    return [
+      ...Object.keys(secrets).flatMap((field) => secret(name, field)),
+      ...Object.entries(fields).map(([field, [one, other, wrong]]) =>
+        plain([name, field], [one, other], wrong),
+      ),
+    ];
+  }),
   ...secret('email', 'smtpFrom'),
   plain(['email', 'to'], [['a@example.org'], ['a@example.org', 'b@example.org']], ['a@b', /must be a list/]),
   plain(['email', 'from'], ['a@example.org', 'b@example.org'], ['me', /must be an e-mail address/]),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { SinkKind } from '../../../crd/spec/notify-spec.ts';
 
 /** A service as its public documentation has it: where it is called, what it takes, and what it answers. */
 export interface ServiceSchema {
@@ -6,6 +7,11 @@ export interface ServiceSchema {
   readonly contentType: string;
   readonly body: z.ZodType;
   readonly answer: { readonly status: number; readonly text: string };
+  /** Its secrets, by field. One that begins with a slash is a path on the mock. */
+  readonly secrets: Readonly<Record<string, string>>;
+  /** Its other fields: two valid values and an invalid one. The mock gets the first, or its own address as `server`. */
+  readonly fields?: Readonly<Record<string, readonly [unknown, unknown, [unknown, RegExp]]>>;
+  readonly defaults?: Readonly<Record<string, unknown>>;
 }
 
 const text = (most: number) => z.string().min(1).max(most);
@@ -113,35 +119,82 @@ const alertmanager = z
 
 const ok = { status: 200, text: 'ok' };
 
-export const serviceSchemas = {
-  webhook: { path: /^\/hook$/, contentType: 'application/cloudevents+json', body: cloudEvent, answer: ok },
-  slack: { path: /^\/services\/T\/B\/X$/, contentType: json, body: slack, answer: ok },
+const server: [string, string, [string, RegExp]] = [
+  'http://127.0.0.1:8081',
+  'https://eu.example.org',
+  ['eu', /must be a URL/],
+];
+
+/** The sinks with tests of their own are left out. */
+export type ServiceName = Exclude<SinkKind, 'email' | 'postgres' | 'ping'>;
+
+/** All that the tests know about a service: its mock, its spec and the plans of its fields are built from this. */
+export const serviceSchemas: Readonly<Record<ServiceName, ServiceSchema>> = {
+  webhook: {
+    path: /^\/hook$/,
+    contentType: 'application/cloudevents+json',
+    body: cloudEvent,
+    answer: ok,
+    secrets: {
+      urlFrom: '/hook',
+      secretFrom: `whsec_${Buffer.from('a key of some bytes').toString('base64')}`,
+    },
+  },
+  slack: {
+    path: /^\/services\/T\/B\/X$/,
+    contentType: json,
+    body: slack,
+    answer: ok,
+    secrets: { urlFrom: '/services/T/B/X' },
+  },
   discord: {
     path: /^\/api\/webhooks\/1\/token$/,
     contentType: json,
     body: discord,
     answer: { status: 204, text: '' },
+    secrets: { urlFrom: '/api/webhooks/1/token' },
   },
   telegram: {
     path: /^\/bot123:ABC-def\/sendMessage$/,
     contentType: json,
     body: telegram,
     answer: { status: 200, text: '{"ok":true,"result":{"message_id":1}}' },
+    secrets: { tokenFrom: '123:ABC-def' },
+    fields: { chatId: ['-1001', '@ops', ['the chat', /must be a number in quotes/]], server },
+    defaults: { server: 'https://api.telegram.org' },
   },
-  ntfy: { path: /^\/$/, contentType: json, body: ntfy, answer: { status: 200, text: '{"event":"message"}' } },
+  ntfy: {
+    path: /^\/$/,
+    contentType: json,
+    body: ntfy,
+    answer: { status: 200, text: '{"event":"message"}' },
+    secrets: { urlFrom: '/quantshift-alerts', tokenFrom: 'tk_token' },
+  },
   pagerduty: {
     path: /^\/v2\/(change\/)?enqueue$/,
     contentType: json,
     body: pagerduty,
     answer: { status: 202, text: '{"status":"success","message":"Event processed"}' },
+    secrets: { routingKeyFrom: '0123456789abcdef0123456789abcdef' },
+    fields: { server },
+    defaults: { server: 'https://events.pagerduty.com' },
   },
   alertmanager: {
     path: /^\/api\/v2\/alerts$/,
     contentType: json,
     body: alertmanager,
     answer: { status: 200, text: '' },
+    secrets: { urlFrom: '/' },
   },
-} satisfies Record<string, ServiceSchema>;
+};
 
-export type ServiceName = keyof typeof serviceSchemas;
 export const serviceNames = Object.keys(serviceSchemas) as readonly ServiceName[];
+
+/** Valid settings, with each secret in the environment variable NAME_FIELD. */
+export function settingsOf(name: ServiceName): Record<string, unknown> {
+  const { secrets, fields = {} } = serviceSchemas[name];
+  return Object.fromEntries([
+    ...Object.keys(secrets).map((field) => [field, { env: `${name}_${field}` }]),
+    ...Object.entries(fields).map(([field, [value]]) => [field, value]),
+  ]);
+}

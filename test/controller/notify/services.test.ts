@@ -12,10 +12,10 @@ import { Mailer } from '../../../controller/notify/email.ts';
 import { send } from '../../../controller/notify/http-request.ts';
 import { lookUpBy } from '../../../controller/notify/look-up.ts';
 import type { Message } from '../../../controller/notify/message.ts';
-import { senderFor } from '../../../controller/notify/send-message.ts';
+import { MessageSink } from '../../../controller/notify/message-sink.ts';
 import { sinkSecrets } from '../../../controller/notify/sink-secrets.ts';
+import { sinkFor as startSink } from '../../../controller/notify/sinks.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
-import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import { PlayedService } from './played-service.ts';
 import { type ServiceName, serviceNames } from './service-schemas.ts';
 import { secretsOf, sinkFor } from './sinks.ts';
@@ -45,19 +45,15 @@ const states: readonly Message[] = [
   { ...message, state: 'news', kind: 'PrimaryChanged', severity: 'info' },
 ];
 
-async function played(
-  t: TestContext,
-  name: ServiceName,
-): Promise<{
-  service: PlayedService;
-  send: (one: Message, more?: Partial<SinkSpec>) => ReturnType<ReturnType<typeof senderFor>>;
-}> {
+async function played(t: TestContext, name: ServiceName) {
   const service = await PlayedService.start(name);
   t.after(() => service.stop());
   const values = secretsOf(service);
   const read = async ({ env = '' }: { env?: string }) => ({ current: new Secret(values[env] ?? '') });
   const secrets = sinkSecrets({ read }, { place: 'spec.notify[0]', namespace: undefined });
-  return { service, send: (one, more = {}) => senderFor({ ...sinkFor(service), ...more }, secrets)(one) };
+  const sink = startSink(sinkFor(service), { name, secrets, clock: { now: Date.now } });
+  assert.ok(sink instanceof MessageSink);
+  return { service, send: (one: Message) => sink.send(one) };
 }
 
 for (const name of serviceNames)
@@ -169,9 +165,7 @@ test('a password with special characters in the URL of a mail server is told, no
 test('a webhook is signed as Standard Webhooks has it', async (t) => {
   const { service, send } = await played(t, 'webhook');
   const key = Buffer.from('a key of some bytes');
-  const { webhook } = sinkFor(service);
-  assert.ok(webhook);
-  await send(message, { webhook: { ...webhook, secretFrom: { env: 'SIGNING_KEY' } } });
+  await send(message);
   const [taken] = service.taken;
   const { 'webhook-id': id, 'webhook-timestamp': at, 'webhook-signature': signature } = taken?.headers ?? {};
   const expected = createHmac('sha256', key).update(`${id}.${at}.${taken?.raw}`).digest('base64');
@@ -190,4 +184,31 @@ test('PagerDuty and Alertmanager can tell that it is the same alert that is over
   );
   assert.deepEqual(first?.labels, last?.labels);
   assert.ok(Date.parse(last?.endsAt ?? '') <= Date.now() && Date.parse(first?.endsAt ?? '') > Date.now());
+});
+
+test('PagerDuty gets a new cause as a new alert, before the old one is closed', async (t) => {
+  const { service, send } = await played(t, 'pagerduty');
+  const first = { ...message, alert: { time: message.time, revision: 0 } };
+  const second = { ...message, alert: { time: message.time, revision: 1 } };
+  for (const one of [first, { ...second, replaces: first }, { ...second, state: 'resolved' as const }])
+    await send(one);
+  const events = service.taken.map(({ body }) => body as { event_action: string; dedup_key: string });
+  const key = 'understudy/quantshift/protection';
+  assert.deepEqual(
+    events.map(({ event_action, dedup_key }) => `${event_action} ${dedup_key}`),
+    [`trigger ${key}`, `trigger ${key}/1`, `resolve ${key}`, `resolve ${key}/1`],
+  );
+});
+
+test('chat text mentions nobody and hides no link, and unit names stay as they are', async (t) => {
+  const text = 'bot@live.service logged: @channel _@all_ <!everyone> [click](http://example.org)';
+  const sent = async (name: ServiceName): Promise<string> => {
+    const { service, send } = await played(t, name);
+    await send({ ...message, title: '@here', text });
+    return JSON.parse(service.taken[0]?.raw ?? '').text;
+  };
+  const [slack, telegram] = [await sent('slack'), await sent('telegram')];
+  assert.doesNotMatch(slack, /@(here|channel|all)|<!|\]\(/);
+  assert.doesNotMatch(telegram, /@(here|channel|all)/);
+  assert.match(slack, /bot@live\.service/);
 });

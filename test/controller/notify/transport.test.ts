@@ -4,13 +4,10 @@ import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { S3Store } from '../../../controller/backup/s3-store.ts';
-import { Mailer } from '../../../controller/notify/email.ts';
+import { Mailer, plainLoginWarning, smtpUrl } from '../../../controller/notify/email.ts';
 import { send } from '../../../controller/notify/http-request.ts';
 import type { Message } from '../../../controller/notify/message.ts';
-import { ping } from '../../../controller/notify/ping-sink.ts';
-import { toSlack } from '../../../controller/notify/services/slack.ts';
-import { toTelegram } from '../../../controller/notify/services/telegram.ts';
-import { plainLoginWarning, smtpUrl } from '../../../controller/notify/smtp-url.ts';
+import { PingSink } from '../../../controller/notify/ping-sink.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 
 const message: Message = {
@@ -20,8 +17,8 @@ const message: Message = {
   state: 'news',
   subject: 'test',
   severity: 'info',
-  title: '@here',
-  text: 'bot@live.service logged: @channel _@all_ <!everyone> [click](http://example.org)',
+  title: 'A test',
+  text: 'Its text.',
   time: '2026-12-23T03:11:07.250Z',
 };
 
@@ -71,8 +68,9 @@ test('a ping that the service ignores has failed, despite status 200', async (t)
     'OK (rate limited)': 'failed',
   })) {
     const secrets = { text: async () => '', url: async () => new URL(`http://${address}/${body}`) };
+    const context = { name: 'ping', secrets, clock: { now: Date.now } };
     assert.equal(
-      (await ping({ urlFrom: {}, everySeconds: 60, onlyWhenReady: true }, secrets)).kind,
+      (await new PingSink({ urlFrom: {}, everySeconds: 60, onlyWhenReady: true }, context).test()).kind,
       kind,
       body,
     );
@@ -98,15 +96,4 @@ test('with requireTLS a server without STARTTLS gets no password, and without it
     urls.filter((one) => plainLoginWarning(smtpUrl(one)) !== undefined),
     [url],
   );
-});
-
-test('chat text mentions nobody and hides no link, and unit names stay as they are', () => {
-  const server = 'http://localhost';
-  const [slack, telegram] = [
-    toSlack(message, new URL(server)),
-    toTelegram(message, { server, token: 't', chatId: '1' }),
-  ].map(({ body = '' }) => JSON.parse(body).text);
-  assert.doesNotMatch(slack, /@(here|channel|all)|<!|\]\(/);
-  assert.doesNotMatch(telegram, /@(here|channel|all)/);
-  assert.match(slack, /bot@live\.service/);
 });
