@@ -1035,7 +1035,7 @@ spec:
                         minItems: 1
                         maxItems: 4
                       afterSeconds:
-                        description: "How long a failover must have been impossible before ProtectionLost is sent. Default: 60."
+                        description: "How long a warning must last before it is sent. Default: 60."
                         type: integer
                         format: int32
                         minimum: 0
@@ -1202,7 +1202,7 @@ spec:
                           - chatId
                         properties:
                           tokenFrom:
-                            description: Source of the bot token.
+                            description: Source of the bot token, from @BotFather.
                             type: object
                             properties:
                               secret:
@@ -1236,7 +1236,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           chatId:
-                            description: The chat that the bot writes to.
+                            description: The chat that the bot writes to, in quotes.
                             type: string
                             maxLength: 64
                             pattern: ^(-?[0-9]+|@[A-Za-z0-9_]+)$
@@ -1321,7 +1321,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                       pagerduty:
-                        description: A service in PagerDuty. An alert is resolved there when its cause is gone.
+                        description: A service in PagerDuty. Alerts resolve automatically. A one-time event, such as a change of primary, is a change event and pages nobody.
                         type: object
                         required:
                           - routingKeyFrom
@@ -1361,13 +1361,13 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           server:
-                            description: The Events API server of your region.
+                            description: "The Events API server. In the EU: https://events.eu.pagerduty.com"
                             type: string
                             default: https://events.pagerduty.com
                             maxLength: 512
                             pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?$
                       alertmanager:
-                        description: An Alertmanager. An alert is repeated every minute until its cause is gone.
+                        description: An Alertmanager. A problem is repeated every minute until it is resolved, and a one-time event expires after 15 minutes.
                         type: object
                         required:
                           - urlFrom
@@ -1414,7 +1414,7 @@ spec:
                           - to
                         properties:
                           smtpFrom:
-                            description: Source of the SMTP URL, such as smtps://user:password@mail.example.org.
+                            description: "Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: and add ?requireTLS=true."
                             type: object
                             properties:
                               secret:
@@ -3119,6 +3119,58 @@ spec:
                           text:
                             description: What that means, and what to do
                             type: string
+                          alert:
+                            description: Identifies the firing notification at sinks that keep alerts open
+                            type: object
+                            required:
+                              - time
+                              - revision
+                            properties:
+                              time:
+                                description: Timestamp (RFC 3339, UTC)
+                                type: string
+                              revision:
+                                description: How often the problem was notified before
+                                type: integer
+                                format: int64
+                                minimum: 0
+                          replaces:
+                            description: The notification that it updates
+                            type: object
+                            required:
+                              - kind
+                              - severity
+                            properties:
+                              kind:
+                                description: Kind of notification
+                                type: string
+                                enum:
+                                  - PrimaryChanged
+                                  - ProtectionLost
+                                  - ProgramTrouble
+                                  - ActionNeeded
+                              severity:
+                                description: Severity of the notification
+                                type: string
+                                enum:
+                                  - info
+                                  - warning
+                                  - critical
+                              alert:
+                                description: Identifies the firing notification at sinks that keep alerts open
+                                type: object
+                                required:
+                                  - time
+                                  - revision
+                                properties:
+                                  time:
+                                    description: Timestamp (RFC 3339, UTC)
+                                    type: string
+                                  revision:
+                                    description: How often the problem was notified before
+                                    type: integer
+                                    format: int64
+                                    minimum: 0
                           time:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
@@ -3144,7 +3196,7 @@ spec:
                             description: Identifies the problem
                             type: string
                           reason:
-                            description: Reason of the condition that reports it
+                            description: Reason of the finding that is its cause. Empty once that is gone
                             type: string
                           since:
                             description: Timestamp (RFC 3339, UTC)
@@ -3156,7 +3208,7 @@ spec:
                             description: When it was resolved. If it recurs soon, the durations add up
                             type: string
                           toldReason:
-                            description: Reason given in the last notification
+                            description: The findings in the last notification, the cause first
                             type: string
                           told:
                             description: Sinks that were notified
@@ -3194,6 +3246,21 @@ spec:
                               text:
                                 description: What that means, and what to do
                                 type: string
+                              alert:
+                                description: Identifies the firing notification at sinks that keep alerts open
+                                type: object
+                                required:
+                                  - time
+                                  - revision
+                                properties:
+                                  time:
+                                    description: Timestamp (RFC 3339, UTC)
+                                    type: string
+                                  revision:
+                                    description: How often the problem was notified before
+                                    type: integer
+                                    format: int64
+                                    minimum: 0
                     failing:
                       description: Sinks whose deliveries fail
                       type: array
