@@ -1361,7 +1361,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           server:
-                            description: "The Events API server. In the EU: https://events.eu.pagerduty.com"
+                            description: The Events API server. In the EU, use https://events.eu.pagerduty.com instead.
                             type: string
                             default: https://events.pagerduty.com
                             maxLength: 512

@@ -95,7 +95,10 @@ const types: Readonly<Record<Message['kind'], string>> = {
   ActionNeeded: 'dev.understudy.action.needed',
 };
 
-/** A CloudEvent (cloudevents.io, 1.0, structured mode), signed as Standard Webhooks has it (standardwebhooks.com). */
+/**
+ * A CloudEvent (cloudevents.io, 1.0, structured mode), signed as Standard Webhooks has it (standardwebhooks.com).
+ * @public test/compat loads it by name.
+ */
 export function toWebhook(message: Message, url: URL, secret?: string): HttpRequest {
   const { id, group, kind, state, subject, severity, title, text, time } = message;
   const request = posting(

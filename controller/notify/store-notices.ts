@@ -1,6 +1,5 @@
-import type { SecretSource } from '../../crd/failover-group.ts';
+import type { SecretSource, SinkSpec } from '../../crd/failover-group.ts';
 import type { Notice } from '../../crd/notice-status.ts';
-import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import { isoTime } from '../../reconcilers/facts/iso-time.ts';
 import type { Recipient } from '../../reconcilers/notices/recipients.ts';
 import { Reason } from '../../reconcilers/reasons.ts';

@@ -64,7 +64,7 @@ const webhooks = {
     .strictObject({
       routingKeyFrom: secretSource.describe('Source of the integration key (Events API v2).'),
       server: service('https://events.pagerduty.com').describe(
-        'The Events API server. In the EU: https://events.eu.pagerduty.com',
+        'The Events API server. In the EU, use https://events.eu.pagerduty.com instead.',
       ),
     })
     .optional()
