@@ -24,10 +24,7 @@ export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, de
     return outcome.kind === 'done' && action.opens === true
       ? takeUp(memory, action.status.transition, endedAt)
       : memory;
-  const judged =
-    outcome.kind === 'done'
-      ? noteDone(memory, action, outcome, endedAt)
-      : noteFailed(noteNewerEpoch(memory, action, outcome), action, outcome, endedAt);
+  const judged = noteEffect(noteNewerEpoch(memory, action, outcome), action, outcome, endedAt);
   const noted = noteRepetition(noteWrite(judged, action, outcome, endedAt), action, outcome, deed);
   return noteProgress(opensToWrites(action) ? maybeOpened(noted, action.node) : noted, action, outcome, deed);
 }
@@ -39,86 +36,117 @@ function maybeOpened(memory: Memory, node: string): Memory {
   return withNodeMemory(memory, node, { lastSeen: { ...lastSeen, refusesAlone: false } });
 }
 
-function noteDone(
-  memory: Memory,
-  action: Effect,
-  outcome: Extract<Outcome, { kind: 'done' }>,
-  now: number,
-): Memory {
+/** A start or a setting that is refused is tried again with backoff, and its reason is reported. */
+function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: number): Memory {
+  const isDone = outcome.kind === 'done';
+  if (action.kind === 'handOver')
+    return isDone ? noteRole(noteRole(memory, action.to), action.from, action.to) : memory;
+  const { node } = action;
+  const known = nodeMemory(memory, node);
+  const note = (change: Parameters<typeof withNodeMemory>[2]): Memory => withNodeMemory(memory, node, change);
+  const refused = outcome.kind === 'refused' ? outcome : undefined;
+  const lasting = refused !== undefined && isLasting(refused.reason) ? refused.message : undefined;
   switch (action.kind) {
-    case 'applyConfig':
-      return withNodeMemory(
-        acceptConfig(memory, action.node, action.settings),
-        action.node,
-        action.mayPass === true ? { passingSetAt: now } : {},
-      );
-    case 'startUnits':
-      return withNodeMemory(memory, action.node, {
-        unitStarts: nextStart(memory, action.node, now),
-        unitRuns: runsBegun(memory, action, now),
-        warmUps: undefined,
-      });
-    case 'startRedis':
-      return withNodeMemory(memory, action.node, { redisStarts: nextRedisStart(memory, action.node, now) });
+    case 'applyConfig': {
+      const { settings, mayPass } = action;
+      if (refused?.reason === invalidSetting)
+        return refuseConfig(memory, node, { settings, message: refused.message }, now);
+      const passing = mayPass === true ? { passingSetAt: now } : {};
+      return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, passing) : memory;
+    }
+    case 'startUnits': {
+      const unitStarts = nextStart(memory, node, now);
+      if (isDone) return note({ unitStarts, unitRuns: runsBegun(memory, action, now), warmUps: undefined });
+      return refused === undefined
+        ? memory
+        : note({ unitStarts: { ...unitStarts, refusal: refused.message } });
+    }
     case 'beginStop':
-    case 'stopUnits': {
-      // Earlier starts do not count towards the next one.
-      const { unitStarts: _old, unitRuns = {}, ...rest } = nodeMemory(memory, action.node);
-      const asked = Object.fromEntries(action.units.map((unit) => [unit, runAsked(unitRuns[unit], now)]));
-      const node = { ...rest, unitRuns: { ...unitRuns, ...asked } };
-      return { ...memory, nodes: { ...memory.nodes, [action.node]: node } };
-    }
+    case 'stopUnits':
+      return isDone ? noteStop(memory, action, now) : memory;
     case 'preserve':
-      return notePreserved(memory, action, outcome, now);
-    case 'setPasswordHash':
-      return withNodeMemory(memory, action.node, { newPassword: action });
-    case 'disconnectClients':
-      return withNodeMemory(memory, action.node, { disconnectedFor: action.rotation });
-    case 'warmUp':
-      return noteWarmUp(memory, action.node, now);
-    case 'rehearse':
-      return withNodeMemory(memory, action.node, { rehearsedAt: now });
-    case 'handOver':
-      return noteRole(noteRole(memory, action.to), action.from, action.to);
+      return notePreserve(memory, action, outcome, now);
     case 'promote':
-      return noteRole(notHeld(memory, action.node), action.node);
-    case 'repoint': {
-      const moved = noteRole(notHeld(memory, action.node), action.node, action.to);
-      return action.wasPrimary ? withNodeMemory(moved, action.node, { demotedFor: action.to }) : moved;
-    }
-    case 'askWhetherOff':
-      return withNodeMemory(memory, action.node, { askedIfOffAt: now, isFoundOff: true });
-    case 'switchOn':
-      return withNodeMemory(memory, action.node, { switchedOnAt: now });
+    case 'repoint':
+      if (isDone) return noteNewRole(memory, action);
+      return lasting === undefined ? memory : note({ roleRefusal: lasting });
     case 'fence':
-      return action.method === 'outOfBand'
-        ? { ...memory, poweredOff: [...new Set([...memory.poweredOff, action.node])] }
+      if (isAliveThere(outcome)) return note({ aliveThereAt: now });
+      return isDone && action.method === 'outOfBand'
+        ? { ...memory, poweredOff: [...new Set([...memory.poweredOff, node])] }
         : memory;
-    default:
+    case 'setPasswordHash':
+      if (isDone) return note({ newPassword: action });
+      return lasting === undefined ? memory : note({ newPassword: { ...action, refusal: lasting } });
+    case 'disconnectClients':
+      return isDone || lasting !== undefined ? note({ disconnectedFor: action.rotation }) : memory;
+    case 'endScript':
+      // Whatever the reason was, trying the same again would only make the outage longer.
+      return isDone ? memory : note({ scriptStays: true });
+    // These are repeated after a while, whatever their outcome.
+    case 'startRedis':
+      return note({ redisStarts: next(known.redisStarts, now) });
+    case 'warmUp':
+      return note({ warmUps: next(known.warmUps, now) });
+    case 'rehearse':
+      return note({ rehearsedAt: now });
+    case 'switchOn':
+      return note({ switchedOnAt: now });
+    case 'askWhetherOff':
+      return note({ askedIfOffAt: now, ...(isDone ? { isFoundOff: true } : {}) });
+    // The next probe shows what became of these.
+    case 'admitReplicas':
+    case 'allowStop':
+    case 'cutPower':
+    case 'expectAddress':
+    case 'kill':
+    case 'loadBackup':
+    case 'moveAddress':
+    case 'persistRole':
+    case 'promoteRestored':
+    case 'reconnectReplica':
+    case 'resumeWrites':
+    case 'rotatePassword':
+    case 'saveSnapshot':
+    case 'setGuard':
+    case 'shutOut':
       return memory;
   }
+}
+
+/** Earlier starts do not count towards the next one. */
+function noteStop(memory: Memory, { node, units }: EffectOf<'beginStop' | 'stopUnits'>, now: number): Memory {
+  const { unitStarts: _old, unitRuns = {}, ...rest } = nodeMemory(memory, node);
+  const asked = Object.fromEntries(units.map((unit) => [unit, runAsked(unitRuns[unit], now)]));
+  return { ...memory, nodes: { ...memory.nodes, [node]: { ...rest, unitRuns: { ...unitRuns, ...asked } } } };
 }
 
 const noteRole = (memory: Memory, node: string, follows?: string): Memory =>
   withNodeMemory(memory, node, withRole(nodeMemory(memory, node), roleName(follows)));
 
 /** The node changed its role: its writes are no longer paused, and an earlier refusal no longer counts. */
-function notHeld(memory: Memory, node: string): Memory {
+function noteNewRole(memory: Memory, action: EffectOf<'promote' | 'repoint'>): Memory {
+  const { node } = action;
   const { preserving: _over, roleRefusal: _past, ...rest } = nodeMemory(memory, node);
-  return { ...memory, nodes: { ...memory.nodes, [node]: rest } };
+  const released = { ...memory, nodes: { ...memory.nodes, [node]: rest } };
+  if (action.kind === 'promote') return noteRole(released, node);
+  const moved = noteRole(released, node, action.to);
+  return action.wasPrimary ? withNodeMemory(moved, node, { demotedFor: action.to }) : moved;
 }
 
 type Preserve = EffectOf<'preserve'>;
 
 const stepUnderWay = { hold: 'held', save: 'saving', copy: 'copying', pull: 'copying' } as const;
 
-function notePreserved(
-  memory: Memory,
-  action: Preserve,
-  { detail = {} }: Extract<Outcome, { kind: 'done' }>,
-  now: number,
-): Memory {
+function notePreserve(memory: Memory, action: Preserve, outcome: Outcome, now: number): Memory {
   const before = preservingOf(memory, action, now);
+  if (outcome.kind === 'unknown') return memory;
+  if (outcome.kind === 'refused') {
+    // Another save began after ours. The file is complete again when that one has ended too.
+    if (action.step === 'copy' && outcome.reason === saveBusy) return memory;
+    return withNodeMemory(memory, action.node, { preserving: failed(before, outcome.message, now) });
+  }
+  const { detail = {} } = outcome;
   const { replicationId } = action.data;
   const heldUntil = now + holdMs;
   if (action.step === 'hold' && before.offset === action.data.offset)
@@ -167,12 +195,6 @@ function nextStart(memory: Memory, node: string, now: number): { count: number; 
   return { count: before === undefined || now - before.at > 120_000 ? 1 : before.count + 1, at: now };
 }
 
-const nextRedisStart = (memory: Memory, node: string, now: number): Starts =>
-  next(nodeMemory(memory, node).redisStarts, now);
-
-const noteWarmUp = (memory: Memory, node: string, now: number): Memory =>
-  withNodeMemory(memory, node, { warmUps: next(nodeMemory(memory, node).warmUps, now) });
-
 interface Starts {
   readonly count: number;
   readonly at: number;
@@ -187,46 +209,8 @@ const next = (before: Starts | undefined, now: number): Starts => ({
  * Notes a newer epoch that another controller has claimed at the node, even if that controller is gone. Without hosts nothing
  * else shows it.
  */
-function noteNewerEpoch(memory: Memory, action: Effect, outcome: Exclude<Outcome, { kind: 'done' }>): Memory {
+function noteNewerEpoch(memory: Memory, action: Effect, outcome: Outcome): Memory {
   if (outcome.kind !== 'refused' || outcome.newerEpoch === undefined) return memory;
   const node = action.kind === 'handOver' ? action.from : action.node;
   return withNodeMemory(memory, node, { newerEpoch: outcome.newerEpoch });
-}
-
-/** A start, or a setting, that is refused is tried again, less and less often, and its reason is reported. */
-function noteFailed(
-  memory: Memory,
-  action: Effect,
-  outcome: Exclude<Outcome, { kind: 'done' }>,
-  now: number,
-): Memory {
-  if (action.kind === 'fence' && isAliveThere(outcome))
-    return withNodeMemory(memory, action.node, { aliveThereAt: now });
-  // Whatever the reason was, trying the same again would only make the outage longer.
-  if (action.kind === 'endScript') return withNodeMemory(memory, action.node, { scriptStays: true });
-  if (action.kind === 'startRedis')
-    return withNodeMemory(memory, action.node, { redisStarts: nextRedisStart(memory, action.node, now) });
-  // Tried again after a while: nothing waits for it.
-  if (action.kind === 'rehearse') return withNodeMemory(memory, action.node, { rehearsedAt: now });
-  if (action.kind === 'warmUp') return noteWarmUp(memory, action.node, now);
-  if (action.kind === 'askWhetherOff') return withNodeMemory(memory, action.node, { askedIfOffAt: now });
-  if (action.kind === 'switchOn') return withNodeMemory(memory, action.node, { switchedOnAt: now });
-  if (outcome.kind !== 'refused') return memory;
-  if (action.kind === 'disconnectClients' && isLasting(outcome.reason))
-    return withNodeMemory(memory, action.node, { disconnectedFor: action.rotation });
-  if (action.kind === 'setPasswordHash' && isLasting(outcome.reason))
-    return withNodeMemory(memory, action.node, { newPassword: { ...action, refusal: outcome.message } });
-  if (action.kind === 'applyConfig' && outcome.reason === invalidSetting)
-    return refuseConfig(memory, action.node, { settings: action.settings, message: outcome.message }, now);
-  if ((action.kind === 'promote' || action.kind === 'repoint') && isLasting(outcome.reason))
-    return withNodeMemory(memory, action.node, { roleRefusal: outcome.message });
-  // Another save began after ours. The file is complete again when that one has ended too.
-  if (action.kind === 'preserve' && action.step === 'copy' && outcome.reason === saveBusy) return memory;
-  if (action.kind === 'preserve') {
-    const preserving = failed(preservingOf(memory, action, now), outcome.message, now);
-    return withNodeMemory(memory, action.node, { preserving });
-  }
-  if (action.kind !== 'startUnits') return memory;
-  const unitStarts = { ...nextStart(memory, action.node, now), refusal: outcome.message };
-  return withNodeMemory(memory, action.node, { unitStarts });
 }

@@ -92,8 +92,9 @@ export async function executeAction(
       return saveSnapshot(node, epoch);
     case 'endScript':
       return node.redis.endScript();
-    default:
-      // Named after an order to the host.
+    case 'startRedis':
+    case 'allowStop':
+    case 'expectAddress':
       return orderHost(node, action.kind, epoch);
   }
 }

@@ -1,43 +1,114 @@
 import type { Action } from '../action.ts';
 
-/** If one of these fails, nothing after it in the plan is done. */
-const blocksAllLater: readonly Action['kind'][] = ['record', 'fence', 'askWhetherOff', 'handOver', 'promote'];
+type Kind = Action['kind'];
 
 /**
- * Whether `later` must not be done because `failed`, before it in the same plan, was not done. Upkeep of one node
- * or of the units goes on when another one's fails: a program that cannot start must not keep a replica from joining.
+ * - barrier: if it is not done, nothing after it in the plan is.
+ * - urgent: it can stop a second copy of a program, a second primary or a harmful resync, so its backoff does not grow.
+ * - disruptive: it stops a program or the primary, so `setup` does not resume a group whose plan has it.
+ * - setsConfig: it sets something in Redis and then has the config file written. A controller may die between the two.
  */
-function restsOn(later: Action, failed: Action): boolean {
-  if (blocksAllLater.includes(failed.kind)) return true;
-  switch (failed.kind) {
-    case 'stopUnits':
-      // Units must have stopped before they start elsewhere, and before writes move to the new primary.
-      // safeguard: stop-before-start
-      return later.kind === 'startUnits' || later.kind === 'handOver';
-    case 'admitReplicas':
-      // A node passes the primary's data on as soon as it has its new role.
-      return later.kind === 'promote' || later.kind === 'repoint'
-        ? later.node === failed.node
-        : later.kind === 'setGuard' || later.kind === 'handOver';
-    case 'setGuard':
-      // Without its guard, a demoted node would copy an unchecked primary.
-      return later.kind === 'repoint' && later.node === failed.node && later.whileDown === true;
-    case 'preserve':
-    case 'repoint':
-      return 'node' in later && later.node === failed.node && later.kind !== 'stopUnits';
-    default:
-      return false;
-  }
+type Trait = 'barrier' | 'urgent' | 'disruptive' | 'setsConfig';
+
+interface Rule {
+  /** It is skipped if one of these, earlier in the plan and on the same node, was not done. */
+  readonly onNode: readonly Kind[];
+  /** The same on any node. */
+  readonly anywhere?: readonly Kind[];
+  readonly is: readonly Trait[];
+}
+
+/** The node's data is preserved, and it has its role. Otherwise a config rewrite, for example, would record the wrong one. */
+const role: readonly Kind[] = ['preserve', 'repoint'];
+
+/** A drill injects its fault only into a group that is as it should be. */
+const intact: readonly Kind[] = [...role, 'admitReplicas', 'setGuard', 'applyConfig'];
+
+/**
+ * What each kind of action depends on, apart from the barriers. Upkeep of one node or of the units goes on when another
+ * one's fails: a program that cannot start must not keep a replica from joining.
+ */
+const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K }>) => Rule) } = {
+  record: { onNode: [], is: ['barrier'] },
+  fence: { onNode: [], is: ['barrier', 'urgent', 'disruptive'] },
+  askWhetherOff: { onNode: [], is: ['barrier'] },
+  // Units must have stopped before writes move to the new primary, and before they start elsewhere.
+  handOver: {
+    onNode: [],
+    anywhere: ['stopUnits' /* safeguard: stop-before-hand-over */, 'admitReplicas'],
+    is: ['barrier', 'disruptive'],
+  },
+  // applyConfig comes first only after a restore, where it opens the primary to the programs' writes.
+  startUnits: {
+    onNode: [...role, 'applyConfig'],
+    anywhere: ['stopUnits' /* safeguard: stop-before-start */],
+    is: [],
+  },
+  // A node passes the primary's data on as soon as it has its new role, so its admissions must be right by then.
+  promote: { onNode: [...role, 'admitReplicas'], is: ['barrier'] },
+  // Without its guard, a node that is demoted while the primary is down would copy an unchecked primary.
+  repoint: ({ whileDown }) => ({
+    onNode: [...role, 'admitReplicas', ...(whileDown === true ? (['setGuard'] as const) : [])],
+    is: ['urgent'],
+  }),
+  setGuard: { onNode: role, anywhere: ['admitReplicas'], is: ['setsConfig'] },
+  admitReplicas: { onNode: role, is: ['urgent'] },
+  applyConfig: { onNode: role, is: ['urgent', 'setsConfig'] },
+  persistRole: { onNode: role, is: [] },
+  preserve: { onNode: role, is: [] },
+  reconnectReplica: { onNode: role, is: [] },
+  resumeWrites: { onNode: role, is: [] },
+  saveSnapshot: { onNode: role, is: [] },
+  expectAddress: { onNode: role, is: [] },
+  moveAddress: { onNode: role, is: [] },
+  warmUp: { onNode: role, is: [] },
+  rehearse: { onNode: role, is: [] },
+  // A program that must not run is stopped whatever the state of its Redis.
+  stopUnits: { onNode: [], is: ['urgent', 'disruptive'] },
+  shutOut: { onNode: [], is: ['urgent', 'disruptive'] },
+  beginStop: { onNode: [], is: ['disruptive'] },
+  // These bring a node back, or let it go.
+  startRedis: { onNode: [], is: [] },
+  endScript: { onNode: [], is: [] },
+  switchOn: { onNode: [], is: [] },
+  allowStop: { onNode: [], is: [] },
+  kill: { onNode: [], anywhere: intact, is: ['disruptive'] },
+  cutPower: { onNode: [], anywhere: intact, is: ['disruptive'] },
+  // The node must be closed to writes before its data is replaced.
+  loadBackup: { onNode: ['applyConfig'], is: [] },
+  promoteRestored: { onNode: [], is: [] },
+  setPasswordHash: { onNode: role, is: ['setsConfig'] },
+  // A waiting program that was not restarted would keep a password that no longer works.
+  rotatePassword: ({ stage }) => ({
+    onNode: role,
+    anywhere: stage === 'retire' ? ['beginStop'] : [],
+    is: ['setsConfig'],
+  }),
+  disconnectClients: { onNode: role, is: [] },
+};
+
+function ruleOf(action: Action): Rule {
+  const rule = rules[action.kind] as Rule | ((action: Action) => Rule);
+  return typeof rule === 'function' ? rule(action) : rule;
+}
+
+export const hasTrait = (action: Action, trait: Trait): boolean => ruleOf(action).is.includes(trait);
+
+/** Whether `later` must not be done because `failed`, before it in the same plan, was not done. */
+function dependsOn(later: Action, failed: Action): boolean {
+  const { onNode, anywhere = [] } = ruleOf(later);
+  if (hasTrait(failed, 'barrier') || anywhere.includes(failed.kind)) return true;
+  return onNode.includes(failed.kind) && 'node' in later && 'node' in failed && later.node === failed.node;
 }
 
 /** The rest of a plan after these actions of it failed. */
-export function withoutDependents<Kind extends Action>(
-  rest: readonly Kind[],
+export function withoutDependents<One extends Action>(
+  rest: readonly One[],
   failed: readonly Action[],
-): Kind[] {
+): One[] {
   const dropped = [...failed];
   return rest.filter((action) => {
-    const broken = dropped.some((earlier) => restsOn(action, earlier));
+    const broken = dropped.some((earlier) => dependsOn(action, earlier));
     // A skipped action counts as failed too.
     if (broken) dropped.push(action);
     return !broken;

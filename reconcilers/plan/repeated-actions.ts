@@ -6,7 +6,7 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory, Repetition } from '../facts/memory.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { withoutDependents } from './action-order.ts';
+import { hasTrait, withoutDependents } from './action-order.ts';
 import type { Plan } from './plan.ts';
 
 /** An action that succeeds this often in a row, and is still needed, has no effect. */
@@ -15,16 +15,6 @@ const mostRepetitions = 10;
 const lastingMs = 5_000;
 const firstBackoffMs = 1_000;
 const longestBackoffMs = 30_000;
-
-/** These can stop a second copy of a program, a second primary or a harmful resync, so their backoff does not grow. */
-const urgent: readonly Effect['kind'][] = [
-  'stopUnits',
-  'shutOut',
-  'fence',
-  'repoint',
-  'applyConfig',
-  'admitReplicas',
-];
 
 /** Offsets and replication IDs may move while the action stays the same. */
 const moving: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
@@ -97,21 +87,29 @@ const isStillSaving = ({ node, step }: Repetition, { notFollowing }: Plan): bool
 const ineffective = ({ repetitions = [] }: Memory): Repetition[] =>
   repetitions.filter(({ count }) => count >= mostRepetitions);
 
-function retryAt({ kind, count, doneAt }: Repetition): number {
-  const longestMs = urgent.some((one) => one === kind) ? firstBackoffMs : longestBackoffMs;
+function retryAt({ count, doneAt }: Repetition, action: Effect): number {
+  const longestMs = hasTrait(action, 'urgent') ? firstBackoffMs : longestBackoffMs;
   return doneAt + backoffMs(count - mostRepetitions + 1, firstBackoffMs, longestMs);
 }
 
 /** The plan without the actions that are in backoff. What depends on them waits too, as if they had failed. */
 export function withoutBackedOff({ memory, now }: GroupFacts, plan: Plan): Plan {
-  const waiting = ineffective(memory).filter((one) => retryAt(one) > now);
-  if (waiting.length === 0) return plan;
-  const isWaiting = (action: Effect): boolean => waiting.some(({ id }) => id === identityOf(action));
+  const repeated = ineffective(memory);
+  if (repeated.length === 0) return plan;
   const actions: Effect[] = [];
-  for (let [next, ...rest] = plan.actions; next !== undefined; [next, ...rest] = rest)
-    if (isWaiting(next)) rest = withoutDependents(rest, [next]);
-    else actions.push(next);
-  const retryInMs = Math.min(plan.retryInMs ?? longestBackoffMs, ...waiting.map((one) => retryAt(one) - now));
+  const waits: number[] = [];
+  for (let [next, ...rest] = plan.actions; next !== undefined; [next, ...rest] = rest) {
+    const id = identityOf(next);
+    const repetition = repeated.find((one) => one.id === id);
+    const waitMs = repetition === undefined ? 0 : retryAt(repetition, next) - now;
+    if (waitMs <= 0) actions.push(next);
+    else {
+      waits.push(waitMs);
+      rest = withoutDependents(rest, [next]);
+    }
+  }
+  if (waits.length === 0) return plan;
+  const retryInMs = Math.min(plan.retryInMs ?? longestBackoffMs, ...waits);
   return { ...plan, actions, retryInMs };
 }
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../../crd/status.ts';
-import type { Action } from '../../../reconcilers/action.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { hasTrait } from '../../../reconcilers/plan/action-order.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { lookBeforeChange } from '../../operations/look.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
@@ -18,7 +18,6 @@ import type { Session } from './admin-logins.ts';
 const startSeconds = 60;
 const probeAttempts = 5;
 const readySeconds = 90;
-const disruptive: readonly Action['kind'][] = ['stopUnits', 'beginStop', 'shutOut', 'fence', 'handOver'];
 
 export async function awaitController(access: GroupAccess): Promise<void> {
   const deadline = performance.now() + startSeconds * 1_000;
@@ -61,7 +60,7 @@ export async function resumeAfterPlan(
   const unreachable = unreachableIn(look);
   if (unreachable.length > 0)
     return stayPaused(`the plan is incomplete: Redis or SSH is unreachable on ${unreachable.join(', ')}`);
-  if (look.decision.actions.some(({ kind }) => disruptive.includes(kind)))
+  if (look.decision.actions.some((action) => hasTrait(action, 'disruptive')))
     return stayPaused('this plan stops a program or moves the primary');
   if (flags.yes !== true && !(await confirmed(terminal, 'The controller will carry out this plan.')))
     return stayPaused('the plan was not confirmed');

@@ -6,13 +6,11 @@ import type { Memory, NodeMemory } from '../../facts/memory.ts';
 import { nodeMemory } from '../../facts/memory.ts';
 import type { Finding } from '../../reasons.ts';
 import { type Advice, Reason } from '../../reasons.ts';
+import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
 const sets = (action: Action) =>
-  action.kind === 'applyConfig' ||
-  action.kind === 'rotatePassword' ||
-  action.kind === 'setPasswordHash' ||
-  action.kind === 'setGuard' ||
+  hasTrait(action, 'setsConfig') ||
   // For a former primary, the record shows the demotion as unfinished until its file is written.
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 

@@ -47,3 +47,65 @@ test('a node whose admissions could not be revoked keeps its role, and the failo
   assert.deepEqual(withoutDependents([other, promote, start], [revoke]), [promote, start]);
   assert.deepEqual(withoutDependents([promote, start], [{ ...revoke, node: 'b' }]), []);
 });
+
+const node = 'a';
+const units = ['bot.service'];
+const config: Action = { kind: 'applyConfig', node, settings: {}, replicationLogin: false };
+const restart: Action = { kind: 'beginStop', node: 'b', units };
+
+const cases: readonly (readonly [sentence: string, failed: Action, later: Action, isDone: boolean])[] = [
+  [
+    'a program that has passed its gate is stopped though its node keeps its role',
+    repoint,
+    { kind: 'shutOut', node, units },
+    true,
+  ],
+  [
+    'a held program is stopped though its data could not be preserved',
+    preserve,
+    { kind: 'beginStop', node, units },
+    true,
+  ],
+  [
+    'no backup is loaded into a node that could not be closed to writes',
+    config,
+    { kind: 'loadBackup', node, source: { host: 'c', port: 1 } },
+    false,
+  ],
+  [
+    'no program starts beside a primary that could not be opened to writes',
+    config,
+    { ...start, node },
+    false,
+  ],
+  ["programs start though another node's settings failed", config, start, true],
+  [
+    'the previous password stays while a waiting program could not be restarted',
+    restart,
+    { kind: 'rotatePassword', node, stage: 'retire' },
+    false,
+  ],
+  [
+    'the new password is accepted all the same',
+    restart,
+    { kind: 'rotatePassword', node, stage: 'accept' },
+    true,
+  ],
+  [
+    'a drill kills nothing while a replica could not be repointed',
+    other,
+    { kind: 'kill', node, units },
+    false,
+  ],
+  ['a drill cuts no power then either', other, { kind: 'cutPower', node }, false],
+  [
+    'a node is not demoted without its guard while the primary is down',
+    { kind: 'setGuard', node, on: true },
+    { ...repoint, whileDown: true },
+    false,
+  ],
+  ['it is while the primary is up', { kind: 'setGuard', node, on: true }, repoint, true],
+];
+
+for (const [sentence, failed, later, isDone] of cases)
+  test(sentence, () => assert.deepEqual(withoutDependents([later], [failed]), isDone ? [later] : []));

@@ -106,7 +106,7 @@ export const mutants: readonly Mutant[] = [
     name: 'opens a gate before the old program is proved stopped',
     breaks: 'S1',
     world: after(2, ['unit 0 on a does not stop', 'request b'], { warm: true }),
-    mutation: { 'stop-before-start': 'false', 'failed-stop': remove },
+    mutation: { 'stop-before-start': remove, 'stop-before-hand-over': remove, 'failed-stop': remove },
   },
   {
     name: 'takes a gate that was left open for a shut one',
@@ -127,7 +127,7 @@ export const mutants: readonly Mutant[] = [
     name: 'starts units before the stop is proved',
     breaks: 'S1',
     world: after(2, ['crash a', 'unit'], { writes: 1 }),
-    mutation: { 'stop-before-start': "$kind === 'startUnits' -> false", 'failed-stop': remove },
+    mutation: { 'stop-before-start': remove, 'failed-stop': remove },
   },
   {
     name: 'takes a silent host for one that is off',
