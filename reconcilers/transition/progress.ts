@@ -78,7 +78,32 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
       return action.wasPrimary
         ? { ...progress, handedOver: true, persisted: [...progress.persisted, action.node] }
         : progress;
-    default:
+    // No step of a change of primary.
+    case 'admitReplicas':
+    case 'allowStop':
+    case 'applyConfig':
+    case 'askWhetherOff':
+    case 'beginStop':
+    case 'cutPower':
+    case 'disconnectClients':
+    case 'endScript':
+    case 'expectAddress':
+    case 'kill':
+    case 'loadBackup':
+    case 'moveAddress':
+    case 'preserve':
+    case 'promoteRestored':
+    case 'reconnectReplica':
+    case 'rehearse':
+    case 'resumeWrites':
+    case 'rotatePassword':
+    case 'saveSnapshot':
+    case 'setGuard':
+    case 'setPasswordHash':
+    case 'shutOut':
+    case 'startRedis':
+    case 'switchOn':
+    case 'warmUp':
       return progress;
   }
 }
