@@ -78,6 +78,7 @@ export const backupsStatus = z
   .strictObject({
     schedule: z.string().optional().describe('The schedule that is in force'),
     since: time.optional().describe('When this schedule took effect'),
+    open: z.strictObject({ startTime: time }).optional().describe('The backup that is running'),
     last: z
       .strictObject({
         time,

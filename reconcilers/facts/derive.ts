@@ -52,6 +52,7 @@ export function derive(situation: Situation): GroupFacts {
     restoreJob: observation.restoreJob,
     snapshotReports: observation.snapshotReports,
     backupDue: observation.backupDue,
+    backupSince: observation.backupSince,
     backup: observation.backup,
     problem: situation.problem,
     contributed: observation.findings,

@@ -98,6 +98,7 @@ export interface GroupFacts {
   readonly restoreJob: Observation['restoreJob'];
   readonly snapshotReports: Observation['snapshotReports'];
   readonly backupDue: Observation['backupDue'];
+  readonly backupSince: Observation['backupSince'];
   readonly backup: Observation['backup'];
   /** What the sources of the programs' heartbeats said last. */
   readonly heartbeats: readonly HeartbeatView[];

@@ -390,6 +390,8 @@ export interface Observation {
   readonly drillProbe?: DrillProbe;
   readonly restoreJob?: RestoreJob;
   readonly backupDue?: LastDue;
+  /** When the running backup of the schedule began. */
+  readonly backupSince?: string;
   /** The last backup of the schedule that this process made. */
   readonly backup?: BackupReport;
 }

@@ -7,14 +7,17 @@ import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
 
-/** The status with the backup that the controller made last. */
-export function withBackup({ spec, status, backup: last, now }: GroupFacts): Status {
+/** The status with the running backup of the schedule, and the one that the controller made last. */
+export function withBackup({ spec, status, backup: last, backupSince, now }: GroupFacts): Status {
   const known = scheduleInForce(spec.backup, status.backups, now);
   const isNew = last !== undefined && last.time !== known?.last?.time;
   const backups = isNew
     ? { ...known, last, ...(last.problem === undefined ? { lastGoodTime: last.time } : {}) }
     : known;
-  return withOutcome(status, 'backups', backups);
+  if (backupSince === backups?.open?.startTime) return withOutcome(status, 'backups', backups);
+  const { open: _ended, ...others } = backups ?? {};
+  const open = backupSince === undefined ? {} : { open: { startTime: backupSince } };
+  return withOutcome(status, 'backups', { ...others, ...open });
 }
 
 /** Why there is no good backup of late. */

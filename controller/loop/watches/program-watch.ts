@@ -18,6 +18,7 @@ export type ProgramLook = Pick<
   | 'drillProbe'
   | 'restoreJob'
   | 'backupDue'
+  | 'backupSince'
   | 'backup'
 >;
 
