@@ -127,6 +127,8 @@ export const catalogue = {
   DrillInProgress: {"severity":"info"},
   Rollout: {},
   RolloutInProgress: {"severity":"info"},
+  PasswordChangeInProgress: {"severity":"info"},
+  TaskInProgress: {"severity":"info"},
   SwitchoverStarted: {},
   SwitchoverInProgress: {"severity":"info"},
   SwitchoverCompleted: {},

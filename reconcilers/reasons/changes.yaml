@@ -23,7 +23,7 @@ reasons:
     repaired: notAFault
   RestoreInProgress:
     severity: info
-    meaning: A full restore keeps the programs stopped and Redis closed to writes.
+    meaning: A full restore keeps the programs stopped and Redis closed to writes. Other requests wait or are refused.
     remedy: Wait until it ends. `status.restores.open` shows the step.
     repaired: notAFault
   Drill:
@@ -31,7 +31,7 @@ reasons:
     repaired: notAFault
   DrillInProgress:
     severity: info
-    meaning: A drill or rollout was refused because a drill is running.
+    meaning: A request was refused because a drill is running.
     remedy: Wait until it ends.
     repaired: notAFault
   Rollout:
@@ -39,8 +39,18 @@ reasons:
     repaired: notAFault
   RolloutInProgress:
     severity: info
-    meaning: A rollout is running. It has moved the primary, or another rollout or a drill was refused.
+    meaning: A rollout is running. It has moved the primary, or another request was refused.
     remedy: Wait until it ends. `status.rollouts.open` shows the step.
+    repaired: notAFault
+  PasswordChangeInProgress:
+    severity: info
+    meaning: A request was refused because the Redis password is being changed.
+    remedy: Wait until it ends. `understudy rotate-password --show` shows the state.
+    repaired: notAFault
+  TaskInProgress:
+    severity: info
+    meaning: A request was refused because a backup or `dismiss` is running.
+    remedy: Wait until it ends. `status.tasks` and `status.backups.open` show what is running.
     repaired: notAFault
   SwitchoverStarted:
     meaning: A planned change of primary began.
