@@ -7,6 +7,7 @@ import { parseHolds } from './requests/holds.ts';
 import { parsePasswordRequest } from './requests/password-request.ts';
 import { parseRestoreRequest } from './requests/restore-request.ts';
 import { parseRolloutRequest } from './requests/rollout-request.ts';
+import { requestTime } from './requests/timed-request.ts';
 
 /** `"<epoch>"`: move the primary back to the node in spec.primary. Has no effect under another epoch. */
 export const failbackAnnotation = 'understudy.dev/failback';
@@ -32,28 +33,6 @@ export const endFormerAnnotation = 'understudy.dev/end-former-password';
 export const servicesAnnotation = 'understudy.dev/services';
 
 const prefix = 'understudy.dev/';
-const nodeAtEpochAnnotations: readonly string[] = [confirmFencedAnnotation, acceptDataOfAnnotation];
-const knownAnnotations: readonly string[] = [
-  failbackAnnotation,
-  ...nodeAtEpochAnnotations,
-  holdAnnotation,
-  drainAnnotation,
-  drillAnnotation,
-  rolloutAnnotation,
-  restoreAnnotation,
-  newPasswordAnnotation,
-  endFormerAnnotation,
-  servicesAnnotation,
-];
-
-const requestParsers: Readonly<Record<string, (value: string) => Parsed<unknown>>> = {
-  [drillAnnotation]: parseDrillRequest,
-  [rolloutAnnotation]: parseRolloutRequest,
-  [restoreAnnotation]: parseRestoreRequest,
-  [newPasswordAnnotation]: parsePasswordRequest,
-};
-
-const utcSecond = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
 
 export interface NodeAtEpoch {
   readonly node: string;
@@ -87,52 +66,58 @@ export function formatNodeAtEpoch({ node, epoch }: NodeAtEpoch): string {
   return `${node}@${epoch}`;
 }
 
-function drainFault(value: string, nodes: readonly string[]): Fault | undefined {
-  const { names, problems } = parseDrains(value);
-  const stranger = names.find((one) => !nodes.includes(one.name));
-  const unknown =
-    stranger === undefined
-      ? undefined
-      : `names "${stranger.name}", which is none of the nodes: ${nodes.join(', ')}`;
-  const message = problems[0] ?? unknown;
-  return message === undefined ? undefined : { path: [drainAnnotation], message };
-}
+/** What is wrong with the value of an annotation. */
+type Check = (value: string, nodes: readonly string[]) => string | undefined;
+
+const problemOf = (parsed: Parsed<unknown>): string | undefined => (parsed.ok ? undefined : parsed.problem);
+
+/** An empty value is a request that was withdrawn. */
+const request =
+  (parse: (value: string) => Parsed<unknown>): Check =>
+  (value) =>
+    value === '' ? undefined : problemOf(parse(value));
+
+const noSuchNode = (name: string, nodes: readonly string[]): string =>
+  `names "${name}", which is none of the nodes: ${nodes.join(', ')}`;
+
+const nodeAtEpoch: Check = (value, nodes) => {
+  const parsed = parseNodeAtEpoch(value);
+  if (!parsed.ok || nodes.includes(parsed.value.node)) return problemOf(parsed);
+  // No similar name is suggested: a wrong one would confirm that a running node is off.
+  return `${noSuchNode(parsed.value.node, nodes)}. Remove the annotation`;
+};
+
+const checks: Readonly<Record<string, Check>> = {
+  [failbackAnnotation]: (value) => problemOf(parseFailbackEpoch(value)),
+  [confirmFencedAnnotation]: nodeAtEpoch,
+  [acceptDataOfAnnotation]: nodeAtEpoch,
+  [holdAnnotation]: (value) => parseHolds(value).problems[0],
+  [drainAnnotation]: (value, nodes) => {
+    const { names, problems } = parseDrains(value);
+    const stranger = names.find(({ name }) => !nodes.includes(name));
+    return problems[0] ?? (stranger && noSuchNode(stranger.name, nodes));
+  },
+  [drillAnnotation]: request(parseDrillRequest),
+  [rolloutAnnotation]: request(parseRolloutRequest),
+  [restoreAnnotation]: request(parseRestoreRequest),
+  [newPasswordAnnotation]: request(parsePasswordRequest),
+  [endFormerAnnotation]: (value) =>
+    value !== '' && Number.isNaN(requestTime(value))
+      ? `must be when the change began, such as "2026-12-24T18:00:00Z", but is "${value}". To end it, run: understudy rotate-password --finish`
+      : undefined,
+  [servicesAnnotation]: (value) =>
+    value === 'off' || value === 'on' ? undefined : `must be "off" or "on", but is "${value}"`,
+};
 
 function faultOf(name: string, value: string, nodes: readonly string[]): Fault | undefined {
-  if (!knownAnnotations.includes(name)) {
-    const suggestion = nearest(name, knownAnnotations);
-    const message = `is not known; known are ${knownAnnotations.join(', ')}`;
+  const known = Object.keys(checks);
+  if (!known.includes(name)) {
+    const suggestion = nearest(name, known);
+    const message = `is not known; known are ${known.join(', ')}`;
     return { path: [name], message, ...(suggestion === undefined ? {} : { suggestion }) };
   }
-  if (name === servicesAnnotation) {
-    if (value === 'off' || value === 'on') return undefined;
-    return { path: [name], message: `must be "off" or "on", but is "${value}"` };
-  }
-  if (name === holdAnnotation) {
-    const [message] = parseHolds(value).problems;
-    return message === undefined ? undefined : { path: [name], message };
-  }
-  if (name === drainAnnotation) return drainFault(value, nodes);
-  const parseRequest = requestParsers[name];
-  if (parseRequest !== undefined) {
-    const parsed = parseRequest(value);
-    return parsed.ok || value === '' ? undefined : { path: [name], message: parsed.problem };
-  }
-  if (name === endFormerAnnotation) {
-    if (value === '' || utcSecond.test(value)) return undefined;
-    const message = `must be when the change began, such as "2026-12-24T18:00:00Z", but is "${value}". To end it, run: understudy rotate-password --finish`;
-    return { path: [name], message };
-  }
-  if (!nodeAtEpochAnnotations.includes(name)) {
-    const parsed = parseFailbackEpoch(value);
-    return parsed.ok ? undefined : { path: [name], message: parsed.problem };
-  }
-  const parsed = parseNodeAtEpoch(value);
-  if (!parsed.ok) return { path: [name], message: parsed.problem };
-  if (nodes.includes(parsed.value.node)) return undefined;
-  // No similar name is suggested: a wrong one would confirm that a running node is off.
-  const message = `names "${parsed.value.node}", which is none of the nodes: ${nodes.join(', ')}. Remove the annotation`;
-  return { path: [name], message };
+  const message = checks[name]?.(value, nodes);
+  return message === undefined ? undefined : { path: [name], message };
 }
 
 /**

@@ -24,6 +24,7 @@ import { isMomentary } from './report/momentary.ts';
 import { nextLook } from './report/next-look.ts';
 import { nodeStatuses } from './report/node-status.ts';
 import { reportStatus } from './report/status-report.ts';
+import { withRequestedRestore } from './restore/open-restore.ts';
 import { restorePlan } from './restore/restore-plan.ts';
 import { withRestore } from './restore/restore-progress.ts';
 import { restoreVerdict } from './restore/restore-verdict.ts';
@@ -48,18 +49,23 @@ export interface Decision {
   readonly lookAgainInMs?: number;
 }
 
-/** Each step advances one kind of recorded work, and sees the status that the step before it left. */
+/**
+ * Each step advances one kind of recorded work, and sees the status that the step before it left. So of two requests that
+ * exclude each other and arrive in the same pass, the earlier one here begins. A backup has begun already, beside the loop.
+ */
 const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
-  withNewPassword,
   withBackup,
+  withRestore,
+  withRequestedRestore,
+  withNewPassword,
   withDrill,
   withRollout,
 ];
 
 /** One pass. Pure. */
 export function reconcile(situation: Situation): Decision {
-  const facts = withRestore(advanceRecordedWork(gatherFacts(situation)));
+  const facts = advanceRecordedWork(gatherFacts(situation));
   const restore = activeRestore(facts.status);
   const verdict = restore === undefined ? decidePrimary(facts) : restoreVerdict(facts, restore);
   const group = recordVerdict(facts, verdict, nodeStatuses(facts, verdict.current));

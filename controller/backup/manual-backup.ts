@@ -1,5 +1,4 @@
 import type { TaskContext } from '../ports/task.ts';
-import { UnderstudyError } from '../ports/understudy-error.ts';
 import { inStore } from './in-store.ts';
 import type { Backup } from './manifest.ts';
 import { takeBackup } from './take-backup.ts';
@@ -19,13 +18,10 @@ export interface BackupResult {
 
 /** The work of `understudy backup`. Throws UnderstudyError. */
 export async function manualBackup(
-  context: Pick<TaskContext, 'group' | 'status' | 'secrets' | 'connect' | 'say' | 'signal'>,
+  context: Pick<TaskContext, 'group' | 'secrets' | 'connect' | 'say' | 'signal'>,
   { from, to }: BackupChoice,
 ): Promise<BackupResult> {
   const { group, secrets, signal } = context;
-  // The standby may hold either data set, and retention could delete the backup that is being restored.
-  if (context.status.restores?.open !== undefined)
-    throw new UnderstudyError('BackupFailed', 'A restore is in progress. Try again when it has finished.');
   const warnings: string[] = [];
   return inStore({ group, secrets, to }, async (store) => {
     const backup = await takeBackup({

@@ -4,6 +4,7 @@ import { type LocalOptions, performTask, type TaskResults } from '../operations/
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { TaskContext } from '../ports/task.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { refusalOf } from '../tasks/task-runner.ts';
 import { LiveProgress } from './live-progress.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -36,6 +37,8 @@ export async function runTask<Kind extends Task['kind']>(
     if (task.kind !== 'backup') release();
     const { group, secrets, commandOptions, controllerAdvice, hasPeers, stateDir } = access;
     const { status } = await access.record();
+    const refusal = refusalOf(task, { status, commandOptions, now: Date.now() });
+    if (refusal !== undefined) throw refusal;
     const context = { group, secrets, commandOptions, status, runBy: 'command', ...control } as const;
     const result = await performTask(task, context, {
       to,

@@ -2,6 +2,7 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import type { Observation } from '../../reconcilers/facts/observation.ts';
+import { isIdle } from '../../reconcilers/requests/exclusions.ts';
 import type { ElectionTimes } from './election.ts';
 
 /**
@@ -81,12 +82,6 @@ function onlyPeerReachesPrimary(standing: Standing, { reach }: Peer): boolean {
   );
 }
 
-/** Drills, restores and their like have a record under `open` while they run. */
-const isAtRest = ({ status }: Standing): boolean =>
-  (status.tasks ?? []).every(({ endTime }) => endTime !== undefined) &&
-  (status.transition ?? status.passwordRotation) === undefined &&
-  Object.values(status).every((part) => (part as { open?: unknown } | undefined)?.open === undefined);
-
 /** No rule undoes another: each hands over only to a peer that reaches the primary at least as well. */
 const rules: readonly Rule[] = [
   {
@@ -116,7 +111,7 @@ const rules: readonly Rule[] = [
       node !== standing.own.node &&
       covers(reach, standing.own.reach) &&
       isTrue(standing.status, 'ReplicaInSync') &&
-      isAtRest(standing),
+      isIdle(standing),
   },
 ];
 

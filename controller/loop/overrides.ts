@@ -12,6 +12,7 @@ import {
   restoreAnnotation,
   rolloutAnnotation,
 } from '../../crd/annotations.ts';
+import type { Parsed } from '../../crd/parsed.ts';
 import { parseDrains } from '../../crd/requests/drains.ts';
 import { parseDrillRequest } from '../../crd/requests/drill-request.ts';
 import { parseHolds } from '../../crd/requests/holds.ts';
@@ -22,40 +23,28 @@ import type { Overrides } from '../../reconcilers/facts/situation.ts';
 
 /** The operator's annotations, parsed. An invalid one has no effect. */
 export function overridesOf(annotations: Readonly<Record<string, string>>): Overrides {
-  const failback = read(annotations[failbackAnnotation], parseFailbackEpoch);
-  const fenced = read(annotations[confirmFencedAnnotation], parseNodeAtEpoch);
+  const read = <T>(name: string, parse: (text: string) => Parsed<T>): T | undefined => {
+    const text = annotations[name];
+    const parsed = text === undefined ? undefined : parse(text);
+    return parsed?.ok === true ? parsed.value : undefined;
+  };
   const { holds } = parseHolds(annotations[holdAnnotation] ?? '');
   const { names: drains } = parseDrains(annotations[drainAnnotation] ?? '');
-  const request = annotations[drillAnnotation];
-  const drill = read(request, parseDrillRequest);
-  const accepted = read(annotations[acceptDataOfAnnotation], parseNodeAtEpoch);
-  const ended = annotations[endFormerAnnotation];
-  const restore = read(annotations[restoreAnnotation], parseRestoreRequest);
-  const newPassword = read(annotations[newPasswordAnnotation], parsePasswordRequest);
-  const rollout = read(annotations[rolloutAnnotation], parseRolloutRequest);
-  return {
-    ...(rollout === undefined ? {} : { rollout }),
-    ...(restore === undefined ? {} : { restore }),
-    ...(newPassword === undefined ? {} : { newPassword }),
-    ...(ended === undefined || ended === '' ? {} : { endFormerOf: ended }),
-    ...(failback === undefined ? {} : { failbackEpoch: failback }),
-    ...(fenced === undefined ? {} : { confirmedFenced: fenced }),
-    ...(accepted === undefined ? {} : { acceptDataOf: accepted }),
-    ...(holds.length === 0 ? {} : { holds: holds.map(({ unit, until }) => ({ unit, ...endOf(until) })) }),
-    ...(drill === undefined || request === undefined ? {} : { drill: { ...drill, request } }),
-    ...(drains.length === 0
-      ? {}
-      : { drains: drains.map(({ name: node, until }) => ({ node, ...endOf(until) })) }),
+  // Every key is required here, so a request that nobody reads fails to compile.
+  const all: { [Name in keyof Required<Overrides>]: Overrides[Name] | undefined } = {
+    failbackEpoch: read(failbackAnnotation, parseFailbackEpoch),
+    confirmedFenced: read(confirmFencedAnnotation, parseNodeAtEpoch),
+    acceptDataOf: read(acceptDataOfAnnotation, parseNodeAtEpoch),
+    drill: read(drillAnnotation, parseDrillRequest),
+    rollout: read(rolloutAnnotation, parseRolloutRequest),
+    restore: read(restoreAnnotation, parseRestoreRequest),
+    newPassword: read(newPasswordAnnotation, parsePasswordRequest),
+    endFormerOf: annotations[endFormerAnnotation] || undefined,
+    holds: holds.length === 0 ? undefined : holds.map(({ unit, until }) => ({ unit, ...endOf(until) })),
+    drains:
+      drains.length === 0 ? undefined : drains.map(({ name, until }) => ({ node: name, ...endOf(until) })),
   };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
 }
 
 const endOf = (until: string | undefined) => (until === undefined ? {} : { until: Date.parse(until) });
-
-function read<T>(
-  text: string | undefined,
-  parse: (text: string) => { ok: true; value: T } | { ok: false },
-): T | undefined {
-  if (text === undefined) return undefined;
-  const parsed = parse(text);
-  return parsed.ok ? parsed.value : undefined;
-}

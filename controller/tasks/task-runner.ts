@@ -8,6 +8,7 @@ import {
   taskRequestsIn,
 } from '../../crd/requests/task-request.ts';
 import { isoTime } from '../../reconcilers/facts/iso-time.ts';
+import { blocker, type Recorded } from '../../reconcilers/requests/exclusions.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import type { TaskContext } from '../ports/task.ts';
@@ -22,6 +23,12 @@ const checkMs = 120_000;
 const backupMs = 21_600_000;
 
 export const timeLimitMs = ({ kind }: Task): number => (kind === 'backup' ? backupMs : checkMs);
+
+/** Backups that have to wait take turns in the controller's backup watch. */
+export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
+  const running = blocker(group, kind, 'refused');
+  return running && new UnderstudyError(kind === 'backup' ? 'BackupFailed' : 'TaskFailed', running.message);
+}
 
 interface RunnerOptions {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
@@ -66,6 +73,7 @@ export class TaskRunner {
     if (runs.size === 0) this.#runs.delete(key);
     else this.#runs.set(key, runs);
     if (stored === undefined) return;
+    for (const run of runs.values()) if (!run.isStarted) this.#refuseIfExcluded(run, stored);
     const tasks = [...runs.values()].map(({ entry }) => entry);
     if (!isDeepStrictEqual(tasks, stored.status.tasks ?? [])) {
       const { tasks: _before, ...rest } = stored.status;
@@ -115,6 +123,14 @@ export class TaskRunner {
     if (run.isStarted && run.entry.endTime === undefined)
       this.#end(run, failure('The controller restarted before it reported a result. Run the command again.'));
     return run;
+  }
+
+  /** Before the task is recorded, so that a refused one never counts as running. */
+  #refuseIfExcluded(run: Run, stored: StoredGroup): void {
+    const refusal = refusalOf(run.request, { ...stored, now: this.#options.clock.now() });
+    if (refusal === undefined) return;
+    run.isStarted = true;
+    this.#end(run, { code: refusal.code, message: refusal.message });
   }
 
   async #start(run: Run, stored: StoredGroup): Promise<void> {

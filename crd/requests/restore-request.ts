@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { utcTime } from '../field-formats.ts';
 import type { Parsed } from '../parsed.ts';
+import { refusalStatus } from './timed-request.ts';
 
 const failureSchema = z
   .strictObject({
@@ -102,7 +103,12 @@ const undoSchema = z
   .describe('What undoes the last successful restore');
 
 export const restoresStatus = z
-  .strictObject({ open: openSchema.optional(), last: lastSchema.optional(), undo: undoSchema.optional() })
+  .strictObject({
+    open: openSchema.optional(),
+    last: lastSchema.optional(),
+    refused: refusalStatus.optional().describe('A request that arrived during another restore'),
+    undo: undoSchema.optional(),
+  })
   .describe('Full restores');
 
 export type Restore = z.infer<typeof openSchema>;

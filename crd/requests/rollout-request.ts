@@ -1,17 +1,11 @@
 import { z } from 'zod';
 import { utcTime as time } from '../field-formats.ts';
 import type { Parsed } from '../parsed.ts';
-
-export interface RolloutRequest {
-  /** The annotation's value, which identifies the request in status. */
-  readonly request: string;
-  /** When it was made, in ms. */
-  readonly at: number;
-}
+import { refusalStatus, requestTime, type TimedRequest } from './timed-request.ts';
 
 /** Reads the value of `understudy.dev/rollout`: `2026-12-24T18:00:00Z`. */
-export function parseRolloutRequest(request: string): Parsed<RolloutRequest> {
-  const at = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/.test(request) ? Date.parse(request) : Number.NaN;
+export function parseRolloutRequest(request: string): Parsed<TimedRequest> {
+  const at = requestTime(request);
   if (!Number.isNaN(at)) return { ok: true, value: { request, at } };
   const problem = `must be the time of the request, such as "2026-12-24T18:00:00Z", but is "${request}". To request a rollout, run: understudy rollout`;
   return { ok: false, problem };
@@ -67,14 +61,7 @@ export const rolloutsStatus = z
       })
       .optional()
       .describe('The last rollout, and the step at which it ended'),
-    refused: z
-      .strictObject({
-        request,
-        reason: z.string().describe('Why it was refused, in one word'),
-        message: z.string().describe('Why it was refused, and what to do'),
-      })
-      .optional()
-      .describe('The latest request, if it was refused'),
+    refused: refusalStatus.optional(),
   })
   .describe('Rollouts: restarts of warm programs on one node after the other');
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { utcTime as time, wholeSeconds } from '../field-formats.ts';
+import { refusalStatus } from '../requests/timed-request.ts';
 import { scheduleFields } from './schedule-spec.ts';
 
 export const drillKinds = ['switchover', 'kill-redis', 'kill-programs', 'power-off'] as const;
@@ -73,6 +74,7 @@ export const drillsStatus = z
       })
       .optional()
       .describe('The last drill'),
+    refused: refusalStatus.optional(),
     lastPassTime: time.optional().describe('When a drill last passed'),
   })
   .describe('Drills: deliberate failures and switchovers');

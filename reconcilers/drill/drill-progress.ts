@@ -6,22 +6,23 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
+import { isPrimaryRequested } from '../primary/request.ts';
 import type { ConditionType } from '../reasons.ts';
 import { stepsOf } from './drill.ts';
-import { dueDrill } from './due-drill.ts';
+import { withDueDrill } from './due-drill.ts';
 
 /** How long (ms) the drill's own client writes before anything happens. */
 const watchMs = 1_000;
 /** Programs that were killed may not have been missed yet when the next look comes (ms). */
 const missedMs = 3_000;
 
-/** The record with the drill that begins now, or with the progress of the one under way. */
+/** The status with the progress of the open drill, and with one that is due. */
 export function withDrill(group: GroupFacts): Status {
   const { status } = group;
   const known = withProbe(group, scheduleInForce(group.spec.drill, status.drills, group.now));
   const open = known?.open;
-  const drills = open === undefined ? begun(group, known) : advanced(group, { ...known, open });
-  return withOutcome(status, 'drills', drills);
+  const drills = open === undefined ? known : advanced(group, { ...known, open });
+  return withOutcome(status, 'drills', withDueDrill(group, drills));
 }
 
 /** What the drill's own client saw is known a moment after its end. */
@@ -31,11 +32,6 @@ function withProbe({ drillProbe: probe }: GroupFacts, drills: Drills | undefined
   if (last.writes !== undefined || last.clientProblem !== undefined) return drills;
   const { startTime: _same, ...saw } = probe;
   return { ...drills, last: { ...last, ...saw } };
-}
-
-function begun(group: GroupFacts, drills: Drills | undefined): Drills | undefined {
-  const open = dueDrill(group);
-  return open === undefined ? drills : { ...drills, open };
 }
 
 function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }): Drills {
@@ -50,7 +46,7 @@ function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }):
       'Failed',
       `The switchover to ${attempt.to} was rolled back: ${attempt.message}`,
     );
-  if (spec.paused || spec.primary !== status.lastRequestedPrimary)
+  if (spec.paused || isPrimaryRequested(group))
     return ended(group, drills, 'Stopped', 'Somebody asked for something else meanwhile.');
   const drained = group.drained.find(({ name }) => name === open.from || name === open.to);
   if (drained !== undefined) return ended(group, drills, 'Stopped', `${drained.name} was drained meanwhile.`);

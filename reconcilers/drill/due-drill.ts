@@ -1,31 +1,43 @@
-import type { Drill, DrillKind } from '../../crd/spec/drill-spec.ts';
+import type { Drill, DrillKind, Drills } from '../../crd/spec/drill-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
-import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
+import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { cooldownEnd } from '../primary/policy/cooldown.ts';
+import { isPrimaryRequested } from '../primary/request.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
+import { everyObstacle } from '../report/failover-readiness.ts';
+import { withAnswer } from '../requests/accept.ts';
+import { blocker, mayStart, type Recorded } from '../requests/exclusions.ts';
 import { stepsOf } from './drill.ts';
 
-/** A request is carried out within this time (ms), or not at all: it may stay in the file for years. */
-const requestMs = 60_000;
 /** How late (ms) a drill of the schedule may begin. After that it waits for the next time: nobody expects it at noon. */
 const lateMs = 600_000;
 
-interface Wanted {
-  readonly kind: DrillKind;
-  readonly maxSeconds: number;
-  readonly request?: string;
+type Wanted = Pick<Drill, 'kind' | 'maxSeconds' | 'request'>;
+
+/** The records with the answer to a request, or with the drill of the schedule that begins now. */
+export function withDueDrill(group: GroupFacts, known: Drills | undefined): Drills | undefined {
+  const { drill: asked } = group.overrides;
+  const maxSeconds = group.spec.drill?.maxSeconds ?? 120;
+  const begin = (request: string) => asked && opened(group, { kind: asked.kind, request, maxSeconds });
+  const answered = withAnswer(group, { kind: 'drill', asked, known, begin });
+  const due = answered === known ? scheduled(group) : undefined;
+  const open = due && opened(group, due);
+  return open === undefined ? answered : { ...known, open };
 }
 
-/** The drill that begins now, if one is due and nothing speaks against it. */
-export function dueDrill(group: GroupFacts): Drill | undefined {
-  const wanted = asked(group) ?? scheduled(group);
+/** undefined: the group is not fit for it yet, so it waits. */
+function opened(group: GroupFacts, wanted: Wanted): Drill | undefined {
   const from = group.status.currentPrimary;
-  if (wanted === undefined || from === undefined || whyNoDrill(group, wanted.kind) !== undefined)
-    return undefined;
+  if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined) return undefined;
+  if (isPrimaryRequested(group)) return undefined;
+  // The condition names only the first obstacle, and a tolerated one may hide others.
+  const obstacles = isTrue(group.status, 'FailoverReady') ? [] : everyObstacle(group, nodeOf(group, from));
+  if (!obstacles.every(({ reason }) => isTolerated(group.spec, reason))) return undefined;
   const to = othersThan(group.nodes, { name: from }).find(({ inSyncWith }) => inSyncWith === from);
   const [step] = stepsOf[wanted.kind];
   if (to === undefined || step === undefined) return undefined;
@@ -33,51 +45,38 @@ export function dueDrill(group: GroupFacts): Drill | undefined {
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
 }
 
-function asked({ overrides: { drill }, status: { drills }, spec, now }: GroupFacts): Wanted | undefined {
-  if (drill === undefined || Math.abs(now - drill.at) > requestMs || drill.request === drills?.last?.request)
-    return undefined;
-  const { kind, request } = drill;
-  return { kind, request, maxSeconds: spec.drill?.maxSeconds ?? 120 };
-}
-
 /** One that failed has to be understood first: the schedule goes on when a drill that somebody asks for has passed. */
-function scheduled({
-  spec,
-  status: { drills, findings },
-  drillDue: due,
-  now,
-}: GroupFacts): Wanted | undefined {
-  const { since, last } = drills ?? {};
+function scheduled(group: GroupFacts): Wanted | undefined {
+  const { spec, status, drillDue: due, now } = group;
+  const { since, last } = status.drills ?? {};
   if (spec.drill === undefined || due === undefined || since === undefined) return undefined;
   const isNew = due.at > Math.max(Date.parse(since), Date.parse(last?.startTime ?? since));
   if (!isNew || now - due.at > lateMs || last?.outcome === 'Failed') return undefined;
-  if (findings?.some(({ reason }) => reason === Reason.CoolingDown)) return undefined;
+  if (cooldownEnd(group) !== undefined || !mayStart(group, 'scheduledDrill')) return undefined;
   return { kind: spec.drill.kind, maxSeconds: spec.drill.maxSeconds };
 }
 
-/** Why no drill may begin now. */
-export function whyNoDrill(
-  {
-    spec,
-    status,
-  }: {
-    readonly spec: Pick<GroupFacts['spec'], 'primary' | 'nodes' | 'units'>;
-    readonly status: Status;
-  },
-  kind: DrillKind,
-): Finding | undefined {
-  for (const type of ['Ready', 'FailoverReady'] as const)
-    if (!isTrue(status, type)) {
-      const { reason = Reason.NoPrimaryKnown, message = 'The controller has not looked at the group yet.' } =
-        conditionOf(status, type) ?? {};
+/**
+ * A group without programs, or with BestEffort fencing, may do without a remedy for a lost machine. Its drills need none:
+ * power-off has its own fence.
+ */
+const isTolerated = ({ units, failover }: GroupFacts['spec'], reason: string): boolean =>
+  (units.length === 0 || failover.fencing === 'BestEffort') &&
+  (reason === Reason.FencingMissing || reason === Reason.ControllerBesidePrimary);
+
+/** Why no drill may begin now, as far as status shows. */
+export function whyNoDrill(group: Recorded & Pick<GroupFacts, 'spec'>, kind: DrillKind): Finding | undefined {
+  const { spec, status } = group;
+  const running = blocker(group, 'drill');
+  if (running !== undefined) return running;
+  for (const type of ['Ready', 'FailoverReady'] as const) {
+    const { reason = Reason.NoPrimaryKnown, message = 'The controller has not observed the group yet.' } =
+      conditionOf(status, type) ?? {};
+    if (!isTrue(status, type) && (type === 'Ready' || !isTolerated(spec, reason)))
       return { reason: reason as Reason, message };
-    }
-  if (status.transition !== undefined || spec.primary !== (status.lastRequestedPrimary ?? spec.primary))
-    return { reason: Reason.SwitchoverInProgress, message: 'A change of primary is under way.' };
-  if (status.drills?.open !== undefined)
-    return { reason: Reason.DrillInProgress, message: 'Another drill is under way.' };
-  if (status.rollouts?.open !== undefined)
-    return { reason: Reason.RolloutInProgress, message: 'A rollout is in progress.' };
+  }
+  if (spec.primary !== (status.lastRequestedPrimary ?? spec.primary))
+    return { reason: Reason.SwitchoverInProgress, message: `${spec.primary} was requested as the primary.` };
   if (kind === 'kill-programs' && spec.units.length === 0)
     return { reason: Reason.NoUnits, message: 'The group has no programs (spec.units).' };
   if (kind === 'kill-programs' && spec.units.every(({ name }) => isTimer(name)))

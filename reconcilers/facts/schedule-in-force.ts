@@ -20,7 +20,7 @@ export function scheduleInForce<T extends Recorded>(
 }
 
 /** The status with what became of a schedule or request; undefined: nothing is on record. */
-export function withOutcome<K extends 'drills' | 'backups' | 'rollouts'>(
+export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'restores'>(
   status: Status,
   name: K,
   outcome: Status[K],

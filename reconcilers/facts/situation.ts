@@ -1,8 +1,8 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import type { DrillRequest } from '../../crd/requests/drill-request.ts';
 import type { PasswordRequest } from '../../crd/requests/password-request.ts';
 import type { RestoreRequest } from '../../crd/requests/restore-request.ts';
-import type { RolloutRequest } from '../../crd/requests/rollout-request.ts';
-import type { DrillKind } from '../../crd/spec/drill-spec.ts';
+import type { TimedRequest } from '../../crd/requests/timed-request.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Finding } from '../reasons.ts';
 import type { Memory } from './memory.ts';
@@ -21,13 +21,12 @@ export interface Overrides {
   readonly acceptDataOf?: Override;
   /** Units that an operator keeps stopped, and until when (ms); absent: until they are released. */
   readonly holds?: readonly { readonly unit: string; readonly until?: number }[];
-  /** A drill that an operator asks for, and when that was (ms). `request` is the whole text. */
-  readonly drill?: { readonly kind: DrillKind; readonly at: number; readonly request: string };
+  readonly drill?: DrillRequest;
   /** When a change of the password began whose former one an operator no longer wants accepted. */
   readonly endFormerOf?: string;
   readonly newPassword?: PasswordRequest;
   readonly restore?: RestoreRequest;
-  readonly rollout?: RolloutRequest;
+  readonly rollout?: TimedRequest;
   /** Nodes that an operator wants to switch off, and until when (ms). */
   readonly drains?: readonly { readonly node: string; readonly until?: number }[];
 }

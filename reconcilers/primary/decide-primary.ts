@@ -10,6 +10,7 @@ import { redisCommand } from '../facts/redis-command.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
 import type { Finding } from '../reasons.ts';
 import { type Advice, Reason } from '../reasons.ts';
+import { blocker } from '../requests/exclusions.ts';
 import type { Change } from '../transition/change.ts';
 import { isPlanned } from '../transition/change.ts';
 import type { Analysis } from './analysis.ts';
@@ -161,7 +162,10 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
     asked;
   if (request === undefined) return {};
   const { kind, to, cause } = request;
-  const finding = whyNotSwitchOver({ group, from: current, to: nodeOf(group, to) });
+  const isByOperator = cause === Reason.Requested || cause === Reason.FailbackRequested;
+  const running =
+    isByOperator && group.status.transition === undefined ? blocker(group, 'switchover') : undefined;
+  const finding = running ?? whyNotSwitchOver({ group, from: current, to: nodeOf(group, to) });
   if (finding !== undefined) return blocking(finding);
   return { change: { kind, from: current.name, to, cause, how: 'handOver' } };
 }

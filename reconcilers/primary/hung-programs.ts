@@ -12,6 +12,7 @@ import { isRepairOn } from '../facts/repairs.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { proofsElsewhere } from '../fencing/proofs.ts';
 import { Reason } from '../reasons.ts';
+import { mayStart } from '../requests/exclusions.ts';
 import { programCauses } from '../transition/change.ts';
 import { whyNotSwitchOver } from './guards.ts';
 import type { Request } from './request.ts';
@@ -150,8 +151,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
 
 /** Only at a probe that finds the program failing, since its latest start may work. A rollout may be bringing the fix. */
 function isMoveDue(group: GroupFacts, from: NodeFacts): boolean {
-  const { transition, rollouts, drills } = group.status;
-  if ((transition ?? rollouts?.open ?? drills?.open) !== undefined) return false;
+  if (!mayStart(group, 'moveForProgram')) return false;
   return failedPrograms(group, from).some(({ next, at }) => next === 'move' && at === group.now);
 }
 

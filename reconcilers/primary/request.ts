@@ -3,6 +3,7 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
+import { mayStart } from '../requests/exclusions.ts';
 import { wasMovedForProgram } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { failbackWait } from './policy/failback-wait.ts';
@@ -38,7 +39,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
   if (wasMovedForProgram(status) || isLeftForRefusing(status)) return undefined;
   // A rollout moves the primary itself, and only to programs that have loaded.
-  if (status.rollouts?.open !== undefined || isLeftByRollout(status, to)) return undefined;
+  if (!mayStart(group, 'automaticFailback') || isLeftByRollout(status, to)) return undefined;
   if (isDrained(group, { name: to })) return undefined;
   const since = memory.nodes[to]?.inSyncSince;
   const stable = since !== undefined && now - since >= spec.failback.stableSeconds * 1000;
@@ -58,4 +59,11 @@ export function askedInstead(
 ): string | undefined {
   const isAsked = spec.primary !== status.lastRequestedPrimary || overrides.failbackEpoch === epochOf(status);
   return spec.primary !== current && isAsked ? spec.primary : undefined;
+}
+
+/** Whether an operator's choice of primary is yet to be carried out. */
+export function isPrimaryRequested(group: GroupFacts): boolean {
+  const { spec, status } = group;
+  const isEdited = spec.primary !== (status.lastRequestedPrimary ?? spec.primary);
+  return isEdited || askedInstead(group, status.currentPrimary ?? spec.primary) !== undefined;
 }

@@ -3,10 +3,11 @@ import type { NodeObservation } from '../facts/observation.ts';
 import { isInSync } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
 import type { Decision } from '../reconcile.ts';
+import { isIdle } from '../requests/exclusions.ts';
 
 /** Whether a full pass found the group healthy and converged, with no request, no recorded work and nothing to wait for. */
 export function isAtRest(situation: Situation, decision: Decision): boolean {
-  const { spec, overrides, problem } = situation;
+  const { spec, overrides, problem, now } = situation;
   const { verdict, actions, status, lookAgainInMs } = decision;
   return (
     actions.length === 0 &&
@@ -17,7 +18,9 @@ export function isAtRest(situation: Situation, decision: Decision): boolean {
     // The age of a heartbeat is an input that grows by itself.
     spec.units.every(({ heartbeat }) => heartbeat === undefined) &&
     isHealthy(status) &&
-    !hasOpenWork(status) &&
+    isIdle({ status, now }) &&
+    status.failedAttempt === undefined &&
+    (status.notices?.outbox ?? []).length === 0 &&
     hasMargins(situation)
   );
 }
@@ -25,12 +28,6 @@ export function isAtRest(situation: Situation, decision: Decision): boolean {
 const isHealthy = ({ conditions = [] }: Status): boolean =>
   conditions.length > 0 &&
   conditions.every(({ type, status }) => status === (type === 'Paused' ? 'False' : 'True'));
-
-function hasOpenWork(status: Status): boolean {
-  const { transition, failedAttempt, passwordRotation, drills, rollouts, restores, notices } = status;
-  const open = [transition, failedAttempt, passwordRotation, drills?.open, rollouts?.open, restores?.open];
-  return open.some((work) => work !== undefined) || (notices?.outbox ?? []).length > 0;
-}
 
 /** Whether every value that may differ between two probes at rest is on the healthy side of its limit. */
 export function hasMargins({ spec, status, observation: { nodes } }: Situation): boolean {

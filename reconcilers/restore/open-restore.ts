@@ -4,12 +4,12 @@ import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { withOutcome } from '../facts/schedule-in-force.ts';
 import { epochOf } from '../facts/situation.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
+import { hasExpired, isAnswered, withAnswer } from '../requests/accept.ts';
+import { blocker } from '../requests/exclusions.ts';
 import { hasRecentTimeout, holderAt } from './holders.ts';
-
-/** A request expires after this long, in ms: its annotation may stay for years. */
-const requestMs = 60_000;
 
 type Placement = Pick<Restore, 'original' | 'to' | 'members' | 'bytes' | 'fromEpoch'>;
 
@@ -24,10 +24,9 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
     return { kind: 'Unsupported', message };
   }
   if (spec.paused) return refused('The group is paused.');
-  if (status.transition !== undefined || status.drills?.open !== undefined)
-    return refused('A change of primary or a drill is running. Try again when it has finished.');
-  if (status.rollouts?.open !== undefined)
-    return refused('A rollout is running. Try again when it has finished.');
+  // The check is repeated after Prepare, when this restore is on record.
+  const running = blocker({ ...group, status: { ...status, restores: undefined } }, 'restore');
+  if (running !== undefined) return refused(running.message);
   if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
   const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
   const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);
@@ -58,16 +57,24 @@ export function withRequestedRestore(group: GroupFacts): Status {
   if (overrides.restore === undefined) return status;
   const { time: request, backup, node, directory, supplier } = overrides.restore;
   const at = Date.parse(request);
-  const last = status.restores?.last;
-  if (Math.abs(now - at) > requestMs || (last !== undefined && at <= Date.parse(last.request))) return status;
+  const known = status.restores;
+  // `last` belongs to the running restore, whose command waits for it.
+  if (known?.open !== undefined) {
+    const restores = withAnswer(group, {
+      kind: 'restore',
+      asked: { request, at },
+      known,
+      begin: () => undefined,
+    });
+    return withOutcome(status, 'restores', restores);
+  }
+  const isOlder = known?.last !== undefined && at <= Date.parse(known.last.request);
+  if (hasExpired(at, now) || isOlder || isAnswered(known, request)) return status;
   const placed = placement(group, node);
   if ('kind' in placed && hasRecentTimeout(group)) return status;
   const time = isoTime(now);
   if ('kind' in placed)
-    return {
-      ...status,
-      restores: { ...status.restores, last: { request, completionTime: time, failure: placed } },
-    };
+    return { ...status, restores: { ...known, last: { request, completionTime: time, failure: placed } } };
   const open: Restore = {
     request,
     ...(backup === undefined ? {} : { backup }),
@@ -78,5 +85,5 @@ export function withRequestedRestore(group: GroupFacts): Status {
     step: 'Prepare',
     stepTime: time,
   };
-  return { ...status, restores: { ...status.restores, open } };
+  return { ...status, restores: { ...known, open } };
 }

@@ -29,7 +29,8 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
       return [...members.flatMap(close), ...load(group, restore), ...starts];
     case 'Replicate':
       return [...replicate(group, restore), ...starts];
-    default:
+    case 'Prepare':
+    case 'SaveCurrent':
       return [];
   }
 }

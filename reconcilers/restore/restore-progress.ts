@@ -1,13 +1,15 @@
 import type { Restore, RestoreFailure } from '../../crd/requests/restore-request.ts';
+import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
-import { nodeOf, withStatus } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { highestEpoch, othersThan } from '../facts/group-facts.ts';
+import { nodeOf } from '../facts/derive.ts';
+import { type GroupFacts, highestEpoch, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { epochOf } from '../facts/situation.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
-import { closeRestore } from './close-restore.ts';
+import { Reason } from '../reasons.ts';
+import { withRecord } from '../transition/history.ts';
 import { hasRecentTimeout, holderAt, holderOf, isLongGone, jobOf, membersOf } from './holders.ts';
-import { mayRunPrograms, placement, withRequestedRestore } from './open-restore.ts';
+import { mayRunPrograms, placement } from './open-restore.ts';
 
 const prepareSeconds = 3_600;
 const stepSeconds = 120;
@@ -21,16 +23,16 @@ type Move = { readonly next: Restore } | { readonly end: Restore } | undefined;
 type Step = (group: GroupFacts, restore: Restore) => Move;
 
 /** Advances the restore by at most one step. See docs/design/restore.md. */
-export function withRestore(group: GroupFacts): GroupFacts {
+export function withRestore(group: GroupFacts): Status {
   const { status, now } = group;
   const restore = status.restores?.open;
-  if (restore === undefined) return withStatus(group, withRequestedRestore(group));
+  if (restore === undefined) return status;
   const move = steps[restore.step](group, restore);
-  if (move === undefined) return group;
+  if (move === undefined) return status;
   if ('end' in move) return closeRestore(group, move.end);
   const restores = { ...status.restores, open: { ...move.next, stepTime: isoTime(now) } };
   // Each step has its own epoch, so that the nodes refuse a late command of an earlier step.
-  return withStatus(group, { ...status, restores, epoch: highestEpoch(group) + 1 });
+  return { ...status, restores, epoch: highestEpoch(group) + 1 };
 }
 
 const failed = (message: string): RestoreFailure => ({ kind: 'Failed', message });
@@ -166,3 +168,46 @@ const steps: Readonly<Record<Restore['step'], Step>> = {
   Load: load,
   Replicate: replicate,
 };
+
+/** Records the result. The ordinary plan then opens the primary to writes and starts the programs. */
+function closeRestore(group: GroupFacts, restore: Restore): Status {
+  const { request, backup, before, failure, loaded, original, directory } = restore;
+  const last = {
+    request,
+    completionTime: isoTime(group.now),
+    primary: (loaded ?? original).node,
+    ...(backup === undefined ? {} : { backup }),
+    ...(before === undefined ? {} : { before }),
+    ...(failure === undefined ? {} : { failure }),
+  };
+  const { open: _ended, ...known } = group.status.restores ?? {};
+  const undo =
+    failure === undefined && before !== undefined
+      ? { undo: { backup: before, ...(directory === undefined ? {} : { directory }) } }
+      : {};
+  const isMoved = restore.step === 'Replicate' && loaded !== undefined;
+  const moved = isMoved ? newPrimary(group, restore, loaded.node) : {};
+  return { ...group.status, restores: { ...known, last, ...undo }, ...moved };
+}
+
+function newPrimary(group: GroupFacts, { original, startTime }: Restore, to: string): Status {
+  const { status, now } = group;
+  const { lastSeen } = nodeOf(group, to).memory;
+  const from = original.node;
+  const record: TransitionRecord = {
+    kind: 'Adoption',
+    ...(from === to ? {} : { from }),
+    to,
+    epoch: epochOf(status),
+    cause: Reason.Restored,
+    startTime,
+    completionTime: isoTime(now),
+  };
+  return {
+    currentPrimary: to,
+    primaryReplicationId: lastSeen?.replicationId,
+    primaryLastSeen: lastSeen,
+    demoting: [...new Set([...(status.demoting ?? []), from])],
+    ...withRecord(status, record),
+  };
+}

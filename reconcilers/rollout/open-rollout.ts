@@ -8,7 +8,7 @@ import { othersThan } from '../facts/group-facts.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
 import { whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
-import { askedInstead } from '../primary/request.ts';
+import { isPrimaryRequested } from '../primary/request.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNoGate } from '../report/warm-findings.ts';
 
@@ -54,13 +54,10 @@ const programsAreWarm: Check<GroupFacts> = ({ spec }) => {
 const nothingIsHeld: Check<GroupFacts> = (group) =>
   operatorRequests(group).find(({ reason }) => reason === Reason.UnitHeld);
 
-const noOtherRequest: Check<GroupFacts> = (group) => {
-  const { spec, status } = group;
-  const isEdited = spec.primary !== (status.lastRequestedPrimary ?? spec.primary);
-  return isEdited || askedInstead(group, status.currentPrimary ?? spec.primary) !== undefined
-    ? { reason: Reason.SwitchoverInProgress, message: `${spec.primary} was requested as the primary.` }
+const noOtherRequest: Check<GroupFacts> = (group) =>
+  isPrimaryRequested(group)
+    ? { reason: Reason.SwitchoverInProgress, message: `${group.spec.primary} was requested as the primary.` }
     : undefined;
-};
 
 /** These refuse a rollout, and also stop an open one. */
 export const lastingChecks: readonly Check<GroupFacts>[] = [
@@ -69,17 +66,6 @@ export const lastingChecks: readonly Check<GroupFacts>[] = [
   nothingIsHeld,
   noOtherRequest,
 ];
-
-const nothingElseRuns: Check<GroupFacts> = ({ status }) => {
-  const running = [
-    [status.rollouts?.open, Reason.RolloutInProgress, 'Another rollout'],
-    [status.drills?.open, Reason.DrillInProgress, 'A drill'],
-    [status.restores?.open, Reason.RestoreInProgress, 'A restore'],
-    [status.transition, Reason.SwitchoverInProgress, 'A change of primary'],
-  ] as const;
-  const [, reason, what] = running.find(([open]) => open !== undefined) ?? [];
-  return reason && { reason, message: `${what} is in progress. Try again when it has finished.` };
-};
 
 /** A drained third node may be off, and the new code may be the fix for a program that hangs, crashes or does not start. */
 const tolerated: readonly string[] = [
@@ -117,17 +103,9 @@ const primaryCanRunUnits: Check<GroupFacts> = (group) => whyNotRunUnits(group, p
 const gatesWork: Check<GroupFacts> = (group) =>
   firstAmong([...standbysOf(group), primaryOf(group)], (node) => whyNoGate(group, node));
 
-/** Why no rollout may begin now. */
+/** Why the group is not fit for a rollout now. */
 export const whyNoRollout = (group: GroupFacts): Finding | undefined =>
   firstFinding(
-    [
-      ...lastingChecks,
-      nothingElseRuns,
-      groupIsReady,
-      hasNodes,
-      standbysCanTakeOver,
-      primaryCanRunUnits,
-      gatesWork,
-    ],
+    [...lastingChecks, groupIsReady, hasNodes, standbysCanTakeOver, primaryCanRunUnits, gatesWork],
     group,
   );

@@ -4,12 +4,10 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
 import { formatSeconds } from '../report/quantities.ts';
+import { withAnswer } from '../requests/accept.ts';
 import { type Ending, interruption } from './interruption.ts';
 import { plannedSteps, whyNoRollout } from './open-rollout.ts';
 import { judgeStep } from './rollout-steps.ts';
-
-/** A request expires after this long, in ms: its annotation may stay for years. */
-const requestMs = 60_000;
 
 /**
  * The status with the progress of the open rollout, and the answer to a new request.
@@ -23,21 +21,16 @@ export function withRollout(group: GroupFacts): Status {
   const { status } = group;
   const known = status.rollouts;
   const current = known?.open === undefined ? known : advanced(group, { ...known, open: known.open });
-  return withOutcome(status, 'rollouts', answered(group, current));
+  const asked = group.overrides.rollout;
+  const begin = (request: string) => whyNoRollout(group) ?? opened(group, request);
+  const answered = withAnswer(group, { kind: 'rollout', asked, known: current, begin });
+  return withOutcome(status, 'rollouts', answered);
 }
 
-function answered(group: GroupFacts, rollouts: Rollouts | undefined): Rollouts | undefined {
-  const { overrides, now } = group;
-  if (overrides.rollout === undefined || Math.abs(now - overrides.rollout.at) > requestMs) return rollouts;
-  const { request } = overrides.rollout;
-  const { refused, ...others } = rollouts ?? {};
-  if ([others.open, others.last, refused].some((one) => one?.request === request)) return rollouts;
-  const why = whyNoRollout(group);
-  if (why !== undefined) return { ...others, refused: { request, reason: why.reason, message: why.message } };
+function opened(group: GroupFacts, request: string): Rollout | undefined {
   const [first, ...next] = plannedSteps(group);
-  if (first === undefined) return rollouts;
-  const startTime = isoTime(now);
-  return { ...others, open: { request, startTime, steps: [], ...first, stepTime: startTime, next } };
+  const startTime = isoTime(group.now);
+  return first && { request, startTime, steps: [], ...first, stepTime: startTime, next };
 }
 
 type WithOpen = Rollouts & { readonly open: Rollout };

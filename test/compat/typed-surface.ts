@@ -4,11 +4,12 @@ import { API, type Checker } from 'typescript/unstable/sync';
 import { callsMethod, descendants, JsonShape, propertyOf, stringValues } from './json-shape.ts';
 
 /** A document is listed under the name of its file, without `-command`. These files print for another name. */
-const printsFor: Readonly<Record<string, string>> = {
+const printsFor: Readonly<Record<string, string | readonly string[]>> = {
   program: 'any',
   outcome: 'any',
   'move-primary': 'switchover',
   'whole-restore': 'restore',
+  'submit-request': ['drill', 'rollout'],
   'restore-keys': 'restore',
   'spec-edit': 'cluster-request',
 };
@@ -46,7 +47,7 @@ function documentEntries(file: ast.SourceFile, shape: JsonShape): string[] {
     .flatMap(printedBy)
     .flatMap((document) => shape.of(document))
     .filter((entry) => !entry.includes('.conditions[].type = ')) // Conditions are listed once, by themselves.
-    .map((entry) => `json ${printsFor[name] ?? name} ${entry}`);
+    .flatMap((entry) => [printsFor[name] ?? name].flat().map((command) => `json ${command} ${entry}`));
 }
 
 /** The document of a CommandOutcome, or what `terminal.out` gets from JSON.stringify. */

@@ -3,12 +3,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { analysisRows } from './analysis-rows.ts';
+import { exclusionTable } from './exclusion-table.ts';
 import { blockNames, withGeneratedBlocks } from './generated-blocks.ts';
 import { handOverDiagram } from './hand-over-diagram.ts';
 import { read, root } from './pages.ts';
 
 const writersByPage: Record<string, Record<string, () => string>> = {
   'docs/design/failover.md': { analysis: analysisRows },
+  'docs/maintenance.md': { exclusions: exclusionTable },
   'docs/reference/handover.md': { 'hand-over': handOverDiagram },
 };
 

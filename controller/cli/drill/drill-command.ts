@@ -1,19 +1,15 @@
 import { drillAnnotation } from '../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
-import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../crd/spec/drill-spec.ts';
+import type { Drill, DrillKind, DrillStep } from '../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../crd/status.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
-import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
-import { followStatus, type Unfinished, untilTrue } from '../../operations/follow-status.ts';
-import { whyNotNow } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { confirmed } from '../confirmed.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
-import { LiveProgress } from '../live-progress.ts';
 import type { OutputOptions } from '../outcome.ts';
 import { printOutcome } from '../outcome.ts';
+import { recordedAfterBackup, refused, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 import { reportOf, reportText, writeReport } from './drill-report.ts';
 
@@ -27,72 +23,52 @@ interface DrillOptions extends OutputOptions {
   readonly output?: string | undefined;
 }
 
-/** How long (s) the controller may take to begin, and what its client saw may take after the end. */
-const beginSeconds = 10;
+/** How long (s) to wait after the end for what the drill's client saw. */
 const clientSeconds = 10;
+
+const notConfirmed = { reason: 'NotConfirmed', message: 'It was not confirmed, so nothing was done.' };
 
 /** Tries a failure or a switchover on purpose, puts everything back, and reports what clients saw. */
 export async function drillCommand(
   terminal: Terminal,
   access: GroupAccess,
   options: DrillOptions,
-): Promise<Code> {
+): Promise<ExitCode> {
   const { kind } = options;
-  const status = (await access.record()).status;
-  const nobody = await whyNotNow(access);
-  const why =
-    nobody === undefined ? whyNoDrill({ ...access, spec: access.group.spec, status }, kind) : undefined;
-  if (nobody !== undefined || why !== undefined)
-    return refused(terminal, options, {
-      reason: why?.reason ?? 'NoController',
-      message: why?.message ?? nobody ?? '',
-    });
-  const plan = planText(kind, status);
+  const { group, commandOptions } = access;
+  const obstacle = (status: Status) =>
+    whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now() }, kind);
+  const why = (await whyNobodyActs(access)) ?? obstacle((await recordedAfterBackup(terminal, access)).status);
+  if (why !== undefined) return printOutcome(terminal, options, refused('drill', why));
+  const plan = planText(kind, (await access.record()).status);
   if (options.yes !== true) {
     if (!terminal.isInteractive)
       throw new UnderstudyError('BadUsage', `${plan}\nTo hold it without a question, add --yes.`);
     if (!(await confirmed(terminal, plan)))
-      return refused(terminal, options, { reason: 'NotConfirmed', message: 'nothing was done.' });
+      return printOutcome(terminal, options, refused('drill', notConfirmed));
   }
   const request = formatDrillRequest({ kind, at: Date.now() });
-  await access.request(drillAnnotation, () => request);
-  const isOurs = ({ drills }: Status) =>
-    drills?.open?.request === request || drills?.last?.request === request;
-  if (!(await untilTrue(access, beginSeconds, isOurs))) {
-    await access.request(drillAnnotation, (value) => (value === request ? '' : value));
-    const now = whyNoDrill(
-      { ...access, spec: access.group.spec, status: (await access.record()).status },
-      kind,
-    );
-    const message = now?.message ?? `The controller did not begin it within ${beginSeconds} s. See its log.`;
-    return refused(terminal, options, { reason: now?.reason ?? 'NotBegun', message });
-  }
-  const record = await followed(terminal, access, request);
-  if (typeof record === 'string') {
-    const text = `The drill continues without this command. To watch it, run: ${operatorCommand(access, 'status --watch')}`;
-    return printOutcome(terminal, options, { code: ExitCode.timeout, text, document: { outcome: record } });
-  }
-  const report = reportOf(record, options.targetSeconds);
-  if (options.output !== undefined) await writeReport(options.output, report);
-  const code = report.ok ? ExitCode.done : ExitCode.failed;
-  return printOutcome(terminal, options, {
-    code,
-    text: reportText(report),
-    document: { ...report },
+  let endedAt: number | undefined;
+  let report: ReturnType<typeof reportOf> | undefined;
+  const outcome = await submitAndFollow(terminal, access, {
+    kind: 'drill',
+    annotation: drillAnnotation,
+    request,
+    seconds: Number.POSITIVE_INFINITY,
+    obstacle,
+    follow: ({ drills: { open, last } = {} }, step) => {
+      if (open?.request === request) step(words[open.step](open));
+      if (last?.request !== request) return undefined;
+      endedAt ??= performance.now();
+      const isKnown = last.writes !== undefined || last.clientProblem !== undefined;
+      if (!isKnown && performance.now() - endedAt <= clientSeconds * 1000) return undefined;
+      report = reportOf(last, options.targetSeconds);
+      const code = report.ok ? ExitCode.done : ExitCode.failed;
+      return { code, text: reportText(report), document: { ...report } };
+    },
   });
-}
-
-function refused(
-  terminal: Terminal,
-  options: DrillOptions,
-  { reason, message }: { readonly reason: string; readonly message: string },
-): Code {
-  const document = { outcome: 'refused', reason, message };
-  return printOutcome(terminal, options, {
-    code: ExitCode.refused,
-    text: `No drill now: ${message}`,
-    document,
-  });
+  if (report !== undefined && options.output !== undefined) await writeReport(options.output, report);
+  return printOutcome(terminal, options, outcome);
 }
 
 function planText(kind: DrillKind, { currentPrimary: from = 'the primary', nodes = [] }: Status): string {
@@ -118,21 +94,3 @@ const words: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
   Restore: ({ from }) => `waiting until all is whole again on ${from}`,
   Return: ({ from }) => `moving the primary back to ${from}`,
 };
-
-/** Follows it to its end, and waits a moment for what its client saw. */
-async function followed(
-  terminal: Terminal,
-  access: GroupAccess,
-  request: string,
-): Promise<DrillRecord | Unfinished> {
-  const progress = new LiveProgress(terminal);
-  let endedAt: number | undefined;
-  return followStatus(access, Number.POSITIVE_INFINITY, ({ drills }) => {
-    const { open, last } = drills ?? {};
-    if (open?.request === request) progress.step(words[open.step](open));
-    if (last?.request !== request) return undefined;
-    endedAt ??= performance.now();
-    const isKnown = last.writes !== undefined || last.clientProblem !== undefined;
-    return isKnown || performance.now() - endedAt > clientSeconds * 1000 ? last : undefined;
-  }).finally(() => progress.end());
-}

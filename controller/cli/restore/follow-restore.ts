@@ -6,10 +6,11 @@ import {
 } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import { restoreStepText } from '../../../reconcilers/restore/restore-verdict.ts';
+import { RestoreWatch, storedBackups } from '../../loop/watches/restore-watch.ts';
+import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { supplyBackup } from './supply-backup.ts';
 
 /** Longer than a request stays valid. The command also waits this long for a controller to restart. */
 const patienceSeconds = 65;
@@ -67,7 +68,7 @@ async function resultOf(
   let isOpen = false;
   let shown = 0;
   const isOver = (status: Status): boolean => {
-    const { open, last } = status.restores ?? {};
+    const { open, last, refused } = status.restores ?? {};
     isOpen = open?.request === time;
     if (open !== undefined && isOpen) {
       onOpen(status);
@@ -78,6 +79,12 @@ async function resultOf(
       shown = at;
     }
     if (last?.request === time) result = last;
+    if (refused?.request === time)
+      result = {
+        request: time,
+        completionTime: time,
+        failure: { kind: 'Refused', message: refused.message },
+      };
     return result !== undefined;
   };
   let wasRunning = true;
@@ -93,4 +100,31 @@ async function resultOf(
     wasRunning = isRunning;
   }
   return result;
+}
+
+const heartbeatMs = 5_000;
+
+/**
+ * Reads, writes and serves the backups of a store that only the caller can use, and reports the results in the request.
+ * The controller still makes every change to the nodes.
+ */
+async function supplyBackup(access: GroupAccess, update: (change: Partial<RestoreRequest>) => void) {
+  const nodes = await connectNodes(access);
+  const byName = new Map(nodes.map((node) => [node.name, node]));
+  let latest: Status = {};
+  const take = () => watch.take(access.group, latest, byName).restoreJob;
+  const report = (): void => update({ supplier: { time: new Date().toISOString(), job: take() } });
+  const watch: RestoreWatch = new RestoreWatch(storedBackups(access.secrets), report);
+  const timer = setInterval(report, heartbeatMs);
+  return {
+    follow(status: Status): void {
+      latest = status;
+      take();
+    },
+    close(): void {
+      clearInterval(timer);
+      watch.close();
+      closeNodes(nodes);
+    },
+  };
 }

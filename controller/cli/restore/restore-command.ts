@@ -1,12 +1,27 @@
+import { resolve } from 'node:path';
+import type { RestoreRequest, RestoreResult } from '../../../crd/requests/restore-request.ts';
+import type { Status } from '../../../crd/status.ts';
+import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { blocker } from '../../../reconcilers/requests/exclusions.ts';
+import { withGroup } from '../../access/open-group.ts';
+import { findCopy } from '../../backup/find-copy.ts';
+import { storeCommand } from '../../backup/store-command.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
+import { whyNotNow } from '../../operations/who-acts.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { CopyOptions } from '../backup/beside-copy.ts';
 import { restoreKeysCommand } from '../backup/restore-keys-command.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
+import { confirmed } from '../confirmed.ts';
+import { ExitCode } from '../exit-code.ts';
+import { LiveProgress } from '../live-progress.ts';
+import { type CommandOutcome, printOutcome } from '../outcome.ts';
+import { recordedAfterBackup } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
-import type { RestoreOptions } from './restore-options.ts';
-import { restoreWhole } from './whole-restore.ts';
+import { followRestore } from './follow-restore.ts';
 
 /** Copies single keys back while everything runs, or replaces all data by that of a backup. */
-export async function restoreCommand(terminal: Terminal, options: RestoreOptions): Promise<Code> {
+export async function restoreCommand(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
   const { id: wanted, keys: pattern } = options;
   const mistake = mistakeIn(options);
   if (mistake !== undefined) throw new UnderstudyError('BadUsage', `${mistake} Nothing was changed.`);
@@ -23,3 +38,144 @@ function mistakeIn({ id, keys, undo, replace }: RestoreOptions): string | undefi
     return '--replace is for single keys (--keys). Without it, all data is replaced anyway.';
   return undefined;
 }
+
+interface RestoreOptions extends Omit<CopyOptions, 'id'> {
+  readonly id?: string | undefined;
+  readonly replace?: boolean | undefined;
+  /** The standby that becomes primary with the data; absent: one that is in sync. */
+  readonly node?: string | undefined;
+  readonly undo?: boolean | undefined;
+  readonly yes?: boolean | undefined;
+}
+
+/** How long the command waits for the programs after the restore. */
+const settleSeconds = 120;
+
+/** Asks the controller to replace all data by that of a backup, and waits for the result. */
+function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
+  return withGroup(options, async (access) => {
+    const request = await agreedRequest(terminal, options, access);
+    const progress = new LiveProgress(terminal);
+    let outcome: CommandOutcome;
+    try {
+      const result = await carryOut(access, request, (step) => progress.step(step));
+      outcome = result === undefined ? unattended(access) : await outcomeOf(access, result, progress);
+    } finally {
+      progress.end();
+    }
+    return printOutcome(terminal, options, outcome);
+  });
+}
+
+/** --to is a folder of the caller's. The group's own store is tried with the controller's rights first. */
+async function carryOut(
+  access: GroupAccess,
+  request: RestoreRequest,
+  say: (step: string) => void,
+): Promise<RestoreResult | undefined> {
+  if (request.supplier !== undefined) return followRestore(access, request, say);
+  const result = await followRestore(access, request, say);
+  if (result?.failure?.inStore !== true) return result;
+  const { group, secrets } = access;
+  const { preserved, restores } = (await access.record()).status;
+  const copy = await findCopy({ group, secrets, nodes: [] }, { restores }, request.backup).catch(
+    () => undefined,
+  );
+  if (copy === undefined && preserved === undefined) return result;
+  say('the controller cannot use the backup, so this command supplies it: keep it running');
+  const time = new Date().toISOString();
+  return followRestore(access, { ...request, time, supplier: { time } }, say);
+}
+
+async function agreedRequest(
+  terminal: Terminal,
+  options: RestoreOptions,
+  access: GroupAccess,
+): Promise<RestoreRequest> {
+  const { id, undo, node, to, yes } = options;
+  const { status } = await access.record();
+  const open = status.restores?.open;
+  // A rollback that has lost its supplier may need the backup of today's data.
+  if (open?.supplied === true && open.failure !== undefined && open.directory === (to && resolve(to)))
+    return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
+  const obstacle =
+    (await whyNotNow(access)) ?? blocker(await recordedAfterBackup(terminal, access), 'restore')?.message;
+  if (obstacle !== undefined) throw new UnderstudyError('BadUsage', `No data was restored. ${obstacle}`);
+  if (undo !== true && !id)
+    throw new UnderstudyError(
+      'BadUsage',
+      `Say which backup. To list them, run: ${storeCommand(access, to, 'backups')}`,
+    );
+  const backup = yes === true ? id : await confirmedBackup(terminal, options, { access, status });
+  const time = new Date().toISOString();
+  return {
+    time,
+    ...(backup === undefined ? { undo: true } : { backup }),
+    node,
+    ...(to === undefined ? {} : { directory: resolve(to), supplier: { time } }),
+  };
+}
+
+async function confirmedBackup(
+  terminal: Terminal,
+  { id, to, node }: RestoreOptions,
+  { access, status }: { readonly access: GroupAccess; readonly status: Status },
+): Promise<string | undefined> {
+  const { group, secrets } = access;
+  // The store may be readable only for the controller, which then resolves the name.
+  const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
+  const name =
+    copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
+  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore --undo')}`;
+  if (!terminal.isInteractive)
+    throw new UnderstudyError('BadUsage', `${plan}\nTo do it without a question, add --yes.`);
+  if (!(await confirmed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
+  return copy?.id ?? id;
+}
+
+function unattended({ controllerAdvice: { absent, start } }: GroupAccess): CommandOutcome {
+  const message = `${absent}. The next one finishes the restore or rolls it back; until then the programs may stay stopped. ${start}`;
+  return { code: ExitCode.timeout, text: message, document: { outcome: 'timeout', message } };
+}
+
+/** A node that is down keeps the group from becoming Ready. */
+const isSettled = (status: Status): boolean =>
+  isTrue(status, 'Ready') ||
+  (isTrue(status, 'UnitsPlaced') && (status.nodes ?? []).some(({ reachable }) => !reachable));
+
+async function outcomeOf(
+  access: GroupAccess,
+  result: RestoreResult,
+  progress: LiveProgress,
+): Promise<CommandOutcome> {
+  const { backup: id = '', before = '', failure } = result;
+  if (failure?.kind === 'Refused' || failure?.kind === 'Unsupported')
+    throw new UnderstudyError(failure.kind === 'Refused' ? 'BadUsage' : 'NotSupported', failure.message);
+  if (before !== '') progress.step('starting the programs');
+  const endedAt = performance.now();
+  await untilTrue(
+    access,
+    settleSeconds,
+    (status) =>
+      isTrue(status, 'Paused') || (isSettled(status) && acceptsWrites(status, performance.now() - endedAt)),
+  );
+  if (failure?.kind === 'Cancelled')
+    throw new UnderstudyError('Interrupted', 'You stopped this command. The group is as it was before.');
+  if (failure !== undefined)
+    throw new UnderstudyError('BackupFailed', `The backup was not restored. ${failure.message}`);
+  const { status } = await access.record();
+  const { currentPrimary: primary = '' } = status;
+  if (!isTrue(status, 'PrimaryAvailable')) {
+    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}\nToday's data is in ${before}.`;
+    return { code: ExitCode.failed, text: message, document: { outcome: 'notSettled', id, before, message } };
+  }
+  return {
+    code: ExitCode.done,
+    text: `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${storeCommand(access, status.restores?.undo?.directory, 'restore --undo')}`,
+    document: { outcome: 'done', id, primary, before },
+  };
+}
+
+/** The result is recorded just before the primary is opened. A config file that cannot be written stays listed. */
+const acceptsWrites = ({ configNotSaved = [], currentPrimary = '' }: Status, waitedMs: number): boolean =>
+  !configNotSaved.includes(currentPrimary) || waitedMs > 3_000;

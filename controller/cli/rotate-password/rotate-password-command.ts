@@ -1,20 +1,23 @@
+import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { endFormerAnnotation } from '../../../crd/annotations.ts';
+import { endFormerAnnotation, newPasswordAnnotation } from '../../../crd/annotations.ts';
+import { formatPasswordRequest } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { formatTime } from '../../../reconcilers/report/quantities.ts';
+import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { withNodes } from '../../operations/connect-nodes.ts';
-import { untilTrue } from '../../operations/follow-status.ts';
+import { followStatus, untilTrue } from '../../operations/follow-status.ts';
 import { connectedClients, type RedisClient, refusedClients } from '../../operations/redis-clients.ts';
 import { whyNotNow } from '../../operations/who-acts.ts';
-import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import type { GroupAccess, GroupChoice, WritableSecret } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
+import { type OutputOptions, printOutcome } from '../outcome.ts';
+import { recordedAfterBackup } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
-import { passwordSecret, renewPassword } from './new-password.ts';
 
 interface RotateOptions extends GroupChoice, OutputOptions {
   /** Only say how far a change is. */
@@ -49,7 +52,15 @@ async function rotate(terminal: Terminal, options: RotateOptions, target: GroupA
 const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
   ((await target.record()).status.nodes ?? []).filter(({ reachable }) => !reachable).map(({ name }) => name);
 
+async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
+  const { status } = await target.record();
+  return blocker({ status, commandOptions: target.commandOptions, now: Date.now() }, 'revokePassword')
+    ?.message;
+}
+
 async function begin(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
+  const running = blocker(await recordedAfterBackup(terminal, target), 'password')?.message;
+  if (running !== undefined) throw new UnderstudyError('AlreadyRunning', `Nothing was changed. ${running}`);
   const [silent] = await silentNodes(target);
   if (silent !== undefined)
     throw new UnderstudyError(
@@ -138,6 +149,8 @@ async function finish(
       ].join('\n'),
       document: { outcome: 'refused', reason: 'FormerInUse', former },
     });
+  const running = await whyNotRevoked(target);
+  if (running !== undefined) terminal.err(`${running}\n`);
   const requestedAt = performance.now();
   await target.request(endFormerAnnotation, () => open.startTime);
   if (await untilTrue(target, options.timeout, (status) => status.passwordRotation === undefined)) {
@@ -145,7 +158,9 @@ async function finish(
     return await tellRefused(terminal, options, { target, requestedAt });
   }
   const silent = (await silentNodes(target)).join(', ') || 'a node';
-  const text = `The former password ends as soon as every node answers. Missing: ${silent}.`;
+  const text =
+    (await whyNotRevoked(target)) ??
+    `The former password ends as soon as every node answers. Missing: ${silent}.`;
   return printOutcome(terminal, options, {
     code: ExitCode.timeout,
     text,
@@ -175,4 +190,58 @@ async function tellRefused(
     text: ['The former password is no longer accepted anywhere.', ...who].join('\n'),
     document: { outcome: 'done', former: [], refused },
   });
+}
+
+/** The controller needs less than this to add the password or to give up. */
+const requestSeconds = 65;
+
+async function passwordSecret(access: GroupAccess): Promise<WritableSecret> {
+  const source = access.group.spec.redis.auth?.passwordFrom;
+  if (source !== undefined) return access.writableSecret(source);
+  throw new UnderstudyError('NotSupported', 'Redis has no password in this group (spec.redis.auth).');
+}
+
+/**
+ * The controller adds the new password to every node, and only then does the secret change. The controller cannot write
+ * its secrets, so this command does. Throws UnderstudyError.
+ */
+async function renewPassword(terminal: Terminal, access: GroupAccess, seconds: number): Promise<void> {
+  const secret = await passwordSecret(access);
+  await secret.check?.();
+  const password = randomBytes(32).toString('hex');
+  const hash = createHash('sha256').update(password).digest('hex');
+  const at = Date.now();
+  const submit = (isCancelled: boolean) =>
+    access.request(newPasswordAnnotation, () => formatPasswordRequest({ hash, at, isCancelled }));
+  const withdraw = () =>
+    access.request(newPasswordAnnotation, (value) => (value.includes(hash) ? '' : value));
+  await submit(false);
+  const result = await followStatus(access, requestSeconds, ({ newPassword: known }) =>
+    known?.hash === hash && (known.step === 'Added' || known.step === 'Removed') ? known : undefined,
+  );
+  if (typeof result === 'string') {
+    await submit(true);
+    throw result === 'interrupted'
+      ? new UnderstudyError('Interrupted', 'You stopped this command. The group is as it was before.')
+      : new UnderstudyError('EditFailed', 'The controller did not act on the request. Nothing was changed.');
+  }
+  if (result.step === 'Removed') {
+    await withdraw();
+    throw new UnderstudyError('EditFailed', `Nothing was changed (see docs/redis-acl.md). ${result.message}`);
+  }
+  await secret.write(password).catch(async (error: Error) => {
+    // After any other error the secret may have changed, so the nodes must keep the new password.
+    if (['EACCES', 'EROFS'].includes(codeOf(error.cause) ?? '')) await submit(true);
+    throw error;
+  });
+  terminal.err(`A new password is in ${secret.location}, and every node takes it.\n`);
+  const isInUse = await untilTrue(access, seconds, ({ passwordRotation: open, newPassword }) =>
+    open === undefined ? newPassword?.step === 'InUse' : open.formerUntil !== undefined,
+  );
+  if (!isInUse)
+    throw new UnderstudyError(
+      'EditFailed',
+      `The nodes take both passwords, but not every one logs in to its primary with the new one yet. The controller goes on trying. To see why, run: ${operatorCommand(access, 'status')}`,
+    );
+  await withdraw();
 }

@@ -1,24 +1,23 @@
+import type { Finding } from '../../../reconcilers/reasons.ts';
+import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { withGroup } from '../../access/open-group.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** Undefined while the controller is in the middle of something. */
-export function settledPrimary(choice: GroupChoice): Promise<string | undefined> {
-  return withGroup(choice, async (access) => {
+/** The primary, or the work that the controller is in the middle of. */
+const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
+  withGroup(choice, async (access) => {
     const { status } = await access.record();
-    const isBusy =
-      (status.transition ?? status.drills?.open ?? status.restores?.open ?? status.rollouts?.open) !==
-      undefined;
-    return isBusy ? undefined : (status.currentPrimary ?? access.group.spec.primary);
+    const running = blocker({ commandOptions: access.commandOptions, status, now: Date.now() }, 'setup');
+    return running ?? status.currentPrimary ?? access.group.spec.primary;
   });
-}
+
+export const isStillPrimary = async (choice: GroupChoice, node: string | undefined): Promise<boolean> =>
+  (await primaryOrWork(choice)) === node;
 
 /** The primary. Throws UnderstudyError unless the group is at rest. */
 export async function checkSettled(choice: GroupChoice): Promise<string> {
-  const primary = await settledPrimary(choice);
-  if (primary !== undefined) return primary;
-  throw new UnderstudyError(
-    'EditFailed',
-    'A change of primary, drill, restore or rollout is in progress. Nothing was changed. Check: understudy status',
-  );
+  const found = await primaryOrWork(choice);
+  if (typeof found === 'string') return found;
+  throw new UnderstudyError('EditFailed', `Nothing was changed. ${found.message}`);
 }

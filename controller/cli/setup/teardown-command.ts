@@ -25,7 +25,7 @@ import {
   serviceGroups,
   unfinishedTeardown,
 } from './service-group.ts';
-import { checkSettled, settledPrimary } from './settled.ts';
+import { checkSettled, isStillPrimary } from './settled.ts';
 import type { ChangeFlags } from './setup-options.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
@@ -116,7 +116,7 @@ function release({ file, group, stateDir, record, primary, others }: Removal): C
     await stopService();
     try {
       if (existsSync(file)) {
-        if ((await settledPrimary({ file, stateDir })) !== primary)
+        if (!(await isStillPrimary({ file, stateDir }, primary)))
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
         await writeRecord(group.metadata.name, { ...record, lastPrimary: primary });
         await rename(file, file + removingSuffix);

@@ -1,7 +1,9 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
+import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { BackupReport, Observation } from '../../../reconcilers/facts/observation.ts';
 import { isBackupRetryOpen } from '../../../reconcilers/plan/retries/failed-backups.ts';
+import { mayStart } from '../../../reconcilers/requests/exclusions.ts';
 import { knownBackups } from '../../backup/find-copy.ts';
 import { inStore } from '../../backup/in-store.ts';
 import { type Backup, isGood } from '../../backup/manifest.ts';
@@ -22,12 +24,20 @@ const reportOf = ({ time, id, bytes, keys, problem }: Backup): BackupReport => (
   ...(problem === undefined ? {} : { problem }),
 });
 
+interface Source {
+  readonly group: FailoverGroup;
+  readonly nodes: ReadonlyMap<string, GroupNode>;
+  readonly secrets: Pick<SecretsPort, 'read'>;
+}
+
 /** Makes the backups of the schedule, beside the looks. */
 export class BackupWatch {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
   readonly #calendar: Calendar;
   #last: BackupReport | undefined;
+  /** When the running backup of the schedule began. */
+  #since: string | undefined;
   #pending = 0;
   #queue: Promise<unknown> = Promise.resolve();
   #hasCheckedStore = false;
@@ -42,8 +52,8 @@ export class BackupWatch {
     group: FailoverGroup,
     status: Status,
     nodes: ReadonlyMap<string, GroupNode>,
-  ): Pick<Observation, 'backup' | 'backupDue'> {
-    const { backups, currentPrimary, transition, drills, restores, rollouts } = status;
+  ): Pick<Observation, 'backup' | 'backupDue' | 'backupSince'> {
+    const { backups, currentPrimary } = status;
     const { schedule, timeZone } = group.spec.backup ?? {};
     if (schedule === undefined || timeZone === undefined) return {};
     const due = this.#calendar.lastDue({ schedule, timeZone });
@@ -56,21 +66,23 @@ export class BackupWatch {
     const mayDrill = group.spec.drill !== undefined && this.#clock.now() - (due?.at ?? 0) < drillFirstMs;
     const isCalm =
       currentPrimary !== undefined &&
-      transition === undefined &&
-      drills?.open === undefined &&
-      restores?.open === undefined &&
-      rollouts?.open === undefined &&
-      !mayDrill;
+      !mayDrill &&
+      mayStart({ status, now: this.#clock.now() }, 'scheduledBackup');
     const secrets = this.#secrets;
     if (secrets !== undefined && this.#pending === 0) {
       const failure =
         this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
-      if (isDue && isCalm) void this.#inTurn(() => this.#run(group, nodes, secrets));
-      else if (failure !== undefined) void this.#inTurn(() => this.#findNewer(failure, group, secrets));
+      if (isDue && isCalm) {
+        // Set at once, so that this very pass accepts no request that the backup excludes.
+        const time = isoTime(this.#clock.now());
+        this.#since = time;
+        void this.#inTurn(() => this.#run({ group, nodes, secrets }, time));
+      } else if (failure !== undefined) void this.#inTurn(() => this.#findNewer(failure, { group, secrets }));
       this.#hasCheckedStore = true;
     }
     return {
       ...(due === undefined ? {} : { backupDue: due }),
+      ...(this.#since === undefined ? {} : { backupSince: this.#since }),
       ...(this.#last === undefined ? {} : { backup: this.#last }),
     };
   }
@@ -78,7 +90,7 @@ export class BackupWatch {
   /** Runs a manual backup in turn with the scheduled ones. A good one counts as theirs. */
   manual<T extends { readonly backup: Backup }>(work: () => Promise<T>): Promise<T> {
     return this.#inTurn(async () => {
-      const time = new Date(this.#clock.now()).toISOString();
+      const time = isoTime(this.#clock.now());
       const result = await work();
       if (isGood(result.backup)) this.#last = reportOf({ ...result.backup, time });
       return result;
@@ -97,8 +109,7 @@ export class BackupWatch {
   /** The operator may have answered a failure with a manual backup while no controller ran. */
   async #findNewer(
     failure: { readonly time: string },
-    group: FailoverGroup,
-    secrets: Pick<SecretsPort, 'read'>,
+    { group, secrets }: Omit<Source, 'nodes'>,
   ): Promise<void> {
     const found = await knownBackups({ group, secrets }).catch(() => undefined);
     const newest = found?.backups.find((one) => isGood(one) && one.before === undefined);
@@ -106,12 +117,7 @@ export class BackupWatch {
       this.#last = reportOf(newest);
   }
 
-  async #run(
-    group: FailoverGroup,
-    nodes: ReadonlyMap<string, GroupNode>,
-    secrets: Pick<SecretsPort, 'read'>,
-  ): Promise<void> {
-    const time = new Date(this.#clock.now()).toISOString();
+  async #run({ group, nodes, secrets }: Source, time: string): Promise<void> {
     const terms = { group: group.metadata.name, nodes: nodes.values(), keep: group.spec.backup?.keep };
     let stored: Pick<BackupReport, 'id'> = {};
     const onStored = (id: string): void => {
@@ -123,5 +129,6 @@ export class BackupWatch {
     } catch (cause) {
       this.#last = { time, ...stored, problem: cause instanceof Error ? cause.message : 'It failed.' };
     }
+    this.#since = undefined;
   }
 }

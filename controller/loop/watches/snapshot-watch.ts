@@ -6,6 +6,7 @@ import type { Observation, PrimaryView } from '../../../reconcilers/facts/observ
 import { isSameSnapshot, keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { isFinal } from '../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { SnapshotContent } from '../../../reconcilers/lineage/content.ts';
+import { mayStart } from '../../../reconcilers/requests/exclusions.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { type GroupNode, holderOf } from '../../ports/group-nodes.ts';
 
@@ -68,19 +69,23 @@ export class SnapshotWatch {
     this.#running?.abort.abort();
   }
 
+  #mayCompare({ spec, status }: WatchedGroup): boolean {
+    return !spec.paused && mayStart({ status, now: this.#clock.now() }, 'compareSnapshots');
+  }
+
   /** A probe that the primary has missed does not end a long comparison. */
   #abortIfOutdated(group: WatchedGroup, seen: Observation): void {
     const primary = primaryIn(group.status, seen);
     const isSamePrimary = primary === undefined || basisOf(group.status, primary) === this.#running?.basis;
     const isListed = this.#attempts.some((known) => known === this.#running?.of);
-    if (!isCalm(group) || !isSamePrimary || !isListed) this.close();
+    if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.close();
   }
 
   #startNext(group: WatchedGroup, seen: Observation): void {
     const { status } = group;
     const view = primaryIn(status, seen);
     const compareSnapshot = group.nodes.get(status.currentPrimary ?? '')?.compareSnapshot;
-    if (view === undefined || compareSnapshot === undefined || !isCalm(group)) return;
+    if (view === undefined || compareSnapshot === undefined || !this.#mayCompare(group)) return;
     const basis = basisOf(status, view);
     for (const snapshot of status.preserved ?? []) {
       if (isFinal(snapshot) || snapshot.pruning === true || !isAvailable(snapshot, view, seen)) continue;
@@ -140,9 +145,6 @@ async function remove(
   of.failures = Number.POSITIVE_INFINITY;
   return { id, problem: 'Its node script is too old to delete snapshots.' };
 }
-
-const isCalm = ({ spec, status }: WatchedGroup): boolean =>
-  !spec.paused && status.transition === undefined && status.restores?.open === undefined;
 
 const basisOf = ({ epoch }: Status, { runId, replicationId }: PrimaryView): string =>
   `${epoch} ${runId} ${replicationId}`;

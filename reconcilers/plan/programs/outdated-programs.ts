@@ -10,6 +10,7 @@ import type { LoadedCode } from '../../facts/programs/rehearsal.ts';
 import { isLoaded } from '../../facts/programs/rolling-out.ts';
 import { hasFailedLately } from '../../facts/programs/unit-failures.ts';
 import { isRepairOn, mayRepair, recentRepair } from '../../facts/repairs.ts';
+import { mayStart } from '../../requests/exclusions.ts';
 
 /** After one restart, the next waits until the files have not changed for this long (ms): some change all the time. */
 const settledMs = 60_000;
@@ -55,7 +56,7 @@ function whyKept(
 /** Stops the outdated programs on the standbys. warm-standby.ts then starts them again, like any that is down. */
 export function outdatedRestarts(group: GroupFacts, primary: NodeFacts): Repairing {
   // A switchover on trial may still go back to the waiting programs.
-  const standbys = group.status.transition === undefined ? othersThan(group.nodes, primary) : [];
+  const standbys = mayStart(group, 'restartOutdated') ? othersThan(group.nodes, primary) : [];
   const repairs = standbys
     .filter((node) => !isDrained(group, node) && !node.isLeaving)
     .flatMap((node) =>

@@ -4,9 +4,9 @@ import type { Effect } from '../../action.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { isoTime } from '../../facts/iso-time.ts';
 import { watchedMs } from '../../facts/time/watched-time.ts';
+import { hasExpired } from '../../requests/accept.ts';
+import { blocker, works } from '../../requests/exclusions.ts';
 
-/** A request expires after this long, in ms. */
-const requestMs = 60_000;
 /** Time limit for adding or removing the password, in ms. */
 const stepMs = 20_000;
 
@@ -25,27 +25,30 @@ export function withNewPassword(group: GroupFacts): Status {
   const { status, overrides, now } = group;
   const { newPassword: known, ...rest } = status;
   const request = overrides.newPassword;
-  if (known !== undefined && (isRunning(known) || request?.hash === known.hash)) {
+  const isOwn = ({ hash }: NewPassword): boolean => request?.hash === hash;
+  // The next request must not displace a password that is about to be written to the secret.
+  const isAwaited = ({ step }: NewPassword): boolean =>
+    step === 'Added' && works.password.isRunning(status, now);
+  if (known !== undefined && (isRunning(known) || isOwn(known) || isAwaited(known))) {
     const next = advanced(group, known);
     return next === undefined
       ? status
       : { ...rest, newPassword: { ...known, ...next, stepTime: isoTime(now) } };
   }
-  if (request === undefined || Math.abs(now - request.at) > requestMs)
-    return known === undefined ? status : rest;
+  if (request === undefined || hasExpired(request.at, now)) return known === undefined ? status : rest;
   const message = obstacle(group);
   const first =
     message === undefined ? ({ step: 'Adding' } as const) : ({ step: 'Removed', message } as const);
   return { ...rest, newPassword: { hash: request.hash, stepTime: isoTime(now), ...first } };
 }
 
-function obstacle({ spec, status, nodes }: GroupFacts): string | undefined {
+function obstacle(group: GroupFacts): string | undefined {
+  const { spec, nodes } = group;
   if (spec.redis.auth === undefined) return 'Redis has no password in this group (spec.redis.auth).';
   if (spec.paused) return 'The group is paused.';
-  if (status.passwordRotation !== undefined) return 'Another rotation is running.';
-  if (status.restores?.open !== undefined) return 'A restore is running.';
   const unreachable = nodes.find(({ data }) => data === undefined);
-  return unreachable && `Redis on ${unreachable.name} is unreachable.`;
+  const running = blocker(group, 'password', 'refused');
+  return running?.message ?? (unreachable && `Redis on ${unreachable.name} is unreachable.`);
 }
 
 function advanced(group: GroupFacts, known: NewPassword): Partial<NewPassword> | undefined {

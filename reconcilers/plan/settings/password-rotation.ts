@@ -2,6 +2,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Effect } from '../../action.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { isoTime } from '../../facts/iso-time.ts';
+import { mayStart } from '../../requests/exclusions.ts';
 
 type Nodes = readonly NodeFacts[];
 
@@ -72,7 +73,7 @@ export function rotationActions(group: GroupFacts): Effect[] {
   if (late.length > 0) return late.map(rotate('accept'));
   if (isRetired(nodes)) return disconnects(group);
   if (status.passwordRotation === undefined || !isTakenUp(nodes) || !isFormerDue(group)) return [];
-  return nodes.filter(acceptsOthers).map(rotate('retire'));
+  return mayStart(group, 'revokePassword') ? nodes.filter(acceptsOthers).map(rotate('retire')) : [];
 }
 
 /** Whether replicas may log in with the present password, because their primary accepts it. */

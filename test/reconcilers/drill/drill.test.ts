@@ -4,6 +4,8 @@ import { drillAnnotation } from '../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
 import type { DrillKind } from '../../../crd/spec/drill-spec.ts';
 import { stepsOf } from '../../../reconcilers/drill/drill.ts';
+import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
+import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { startProcess } from '../../support/world/sim-redis.ts';
 import { powerFence } from '../group-of.ts';
@@ -128,4 +130,18 @@ test('a drill whose program does not stay up on the standby has failed, and name
   assert.equal(group.status.drills?.last?.outcome, 'Failed');
   assert.match(group.status.drills.last.message, /bot-a\.service did not stay up on b/);
   assert.equal(group.status.currentPrimary, 'a');
+});
+
+test('a group without programs is drilled though its machines cannot be fenced', async () => {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  const situation = await group.situation();
+  const conditions = (situation.status.conditions ?? []).map((one) =>
+    one.type === 'FailoverReady' ? { ...one, status: 'False' as const, reason: 'FencingMissing' } : one,
+  );
+  const unfenced = { ...situation, status: { ...situation.status, conditions } };
+  assert.equal(whyNoDrill(unfenced, 'switchover')?.reason, 'FencingMissing');
+  const drill = { kind: 'switchover', at: situation.now, request: 'now' } as const;
+  const { status } = reconcile({ ...unfenced, spec: { ...group.spec, units: [] }, overrides: { drill } });
+  assert.equal(status.drills?.open?.request, 'now');
 });

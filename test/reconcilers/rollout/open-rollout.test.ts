@@ -71,7 +71,7 @@ test('an open rollout refuses a drill, a restore and another rollout, and contin
   const { group } = stage;
   stage.request();
   await stage.untilStep('Load', 'b');
-  assert.equal(whyNoDrill(group, 'switchover')?.reason, 'RolloutInProgress');
+  assert.equal(whyNoDrill(await group.situation(), 'switchover')?.reason, 'RolloutInProgress');
   assert.match(JSON.stringify(placement(derive(await group.situation()), undefined)), /A rollout is running/);
   stage.request();
   await stage.until(() => group.status.rollouts?.last !== undefined);

@@ -249,6 +249,10 @@ class SimRedisNode implements RedisNodePort {
     return this.#mutate('password', () => done);
   }
 
+  async setPasswordHash(): Promise<Outcome> {
+    return this.#mutate('password', () => done);
+  }
+
   async retirePassword(): Promise<Outcome> {
     return this.#mutate('password', () => done);
   }

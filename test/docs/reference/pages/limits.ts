@@ -16,9 +16,13 @@ const limits: readonly Limit[] = [
   ['YAML tokens, also with aliases expanded', '#', 'crd/yaml/limits.ts', 'maxTokens'],
   ['Entries in one YAML map or list', '#', 'crd/yaml/limits.ts', 'maxEntries'],
   ['YAML nesting', '# levels', 'crd/yaml/limits.ts', 'maxDepth'],
-  ['Drill request', 'expires after # ms', 'reconcilers/drill/due-drill.ts', 'requestMs'],
+  [
+    'Request for a drill, rollout, restore or password',
+    'expires after # ms',
+    'reconcilers/requests/accept.ts',
+    'requestMs',
+  ],
   ['Scheduled drill', 'skipped if # ms late', 'reconcilers/drill/due-drill.ts', 'lateMs'],
-  ['Rollout request', 'expires after # ms', 'reconcilers/rollout/rollout.ts', 'requestMs'],
   [
     'Rollout step',
     '# ms, plus the startup, catch-up or trial time in the spec',

@@ -1,0 +1,141 @@
+import type { Status } from '../../crd/status.ts';
+import { say } from '../facts/advice.ts';
+import { understudy } from '../facts/operator-command.ts';
+import type { Situation } from '../facts/situation.ts';
+import { type Finding, Reason } from '../reasons.ts';
+
+/** Only the record counts, so the reconciler, the watches and the commands all get the same answer. */
+export type Recorded = Pick<Situation, 'status' | 'now'> & { readonly commandOptions?: string | undefined };
+
+interface Work {
+  readonly name: string;
+  readonly reason: Reason;
+  /** The command that shows it. Default: `status --watch`. */
+  readonly shownBy?: readonly string[];
+  readonly isRunning: (status: Status, now: number) => boolean;
+}
+
+/** A password change that stalls for this long (ms) no longer holds up other work: its command or a node may be gone for good. */
+const stalledMs = 60_000;
+
+function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status, now: number): boolean {
+  if (newPassword?.step === 'Adding' || newPassword?.step === 'Removing') return true;
+  const addedAt = newPassword?.step === 'Added' ? newPassword.stepTime : undefined;
+  const since = addedAt ?? (rotation?.formerUntil === undefined ? rotation?.startTime : undefined);
+  return since !== undefined && Math.abs(now - Date.parse(since)) <= stalledMs;
+}
+
+const hasTask = ({ tasks = [] }: Status, ...kinds: string[]): boolean =>
+  tasks.some(({ kind, endTime }) => kinds.includes(kind) && endTime === undefined);
+
+/** Everything that can be running. A message names the first that applies, so work comes before the change that it causes. */
+export const works = {
+  restore: {
+    name: 'A restore',
+    reason: Reason.RestoreInProgress,
+    isRunning: (status) => status.restores?.open !== undefined,
+  },
+  drill: {
+    name: 'A drill',
+    reason: Reason.DrillInProgress,
+    isRunning: (status) => status.drills?.open !== undefined,
+  },
+  rollout: {
+    name: 'A rollout',
+    reason: Reason.RolloutInProgress,
+    isRunning: (status) => status.rollouts?.open !== undefined,
+  },
+  change: {
+    name: 'A change of primary',
+    reason: Reason.SwitchoverInProgress,
+    isRunning: (status) => status.transition !== undefined,
+  },
+  password: {
+    name: 'A password change',
+    reason: Reason.PasswordChangeInProgress,
+    shownBy: ['rotate-password', '--show'],
+    isRunning: isPasswordChanging,
+  },
+  grace: {
+    name: "The previous password's grace period",
+    reason: Reason.PasswordChangeInProgress,
+    shownBy: ['rotate-password', '--show'],
+    isRunning: (status) => status.passwordRotation !== undefined,
+  },
+  backup: {
+    name: 'A backup',
+    reason: Reason.TaskInProgress,
+    shownBy: ['backups'],
+    isRunning: (status) => status.backups?.open !== undefined || hasTask(status, 'backup'),
+  },
+  dismiss: {
+    name: 'The deletion of a preserved snapshot',
+    reason: Reason.TaskInProgress,
+    shownBy: ['backups'],
+    isRunning: (status) => hasTask(status, 'dismiss'),
+  },
+  check: {
+    name: 'A check',
+    reason: Reason.TaskInProgress,
+    isRunning: (status) => hasTask(status, 'doctor', 'notifyTest'),
+  },
+} satisfies Record<string, Work>;
+
+/** The columns of the table. */
+export const columns = Object.keys(works) as (keyof typeof works)[];
+
+/** `ends`: it starts, and the running work stops when it sees that. */
+export type Cell = 'starts' | 'ends' | 'waits' | 'refused';
+
+type Cells = [Cell, Cell, Cell, Cell, Cell, Cell, Cell, Cell, Cell];
+
+function row(...cells: Cells): Record<keyof typeof works, Cell> {
+  const [restore, drill, rollout, change, password, grace, backup, dismiss, check] = cells;
+  return { restore, drill, rollout, change, password, grace, backup, dismiss, check };
+}
+
+const [go, ends, wait, no] = ['starts', 'ends', 'waits', 'refused'] as const;
+
+/** What happens to each row while a column is running. A failover has no row: nothing may delay it. See docs/design/requests.md. */
+// biome-ignore format: a table
+export const exclusions = {
+  //                      restore drill rollout change password grace backup dismiss check
+  restore:            row(no,     no,   no,     no,    no,      go,   no,    no,     go),
+  drill:              row(no,     no,   no,     no,    no,      go,   no,    go,     go),
+  rollout:            row(no,     no,   no,     no,    no,      go,   no,    go,     go),
+  password:           row(no,     no,   no,     no,    wait,    no,   no,    go,     go),
+  revokePassword:     row(wait,   wait, wait,   go,    go,      go,   go,    go,     go),
+  backup:             row(no,     no,   no,     go,    go,      go,   wait,  go,     go),
+  dismiss:            row(no,     go,   go,     go,    go,      go,   go,    go,     go),
+  doctor:             row(go,     go,   go,     go,    go,      go,   go,    go,     go),
+  notifyTest:         row(go,     go,   go,     go,    go,      go,   go,    go,     go),
+  switchover:         row(wait,   ends, ends,   go,    go,      go,   go,    go,     go),
+  setup:              row(no,     no,   no,     no,    go,      go,   go,    go,     go),
+  scheduledDrill:     row(wait,   wait, wait,   wait,  wait,    go,   wait,  go,     go),
+  scheduledBackup:    row(wait,   wait, wait,   wait,  wait,    go,   wait,  go,     go),
+  automaticFailback:  row(wait,   wait, wait,   go,    go,      go,   wait,  go,     go),
+  moveForProgram:     row(wait,   wait, wait,   wait,  go,      go,   go,    go,     go),
+  restartOutdated:    row(go,     wait, wait,   wait,  go,      go,   go,    go,     go),
+  compareSnapshots:   row(wait,   go,   go,     wait,  go,      go,   go,    go,     go),
+};
+
+export type Wanted = keyof typeof exclusions;
+
+export const isIdle = ({ status, now }: Recorded): boolean =>
+  columns.every((kind) => !works[kind].isRunning(status, now));
+
+/** The running work that refuses this or makes it wait. With `only`, work that makes it wait is ignored. */
+export function blocker(group: Recorded, wanted: Wanted, only?: 'refused'): Finding | undefined {
+  const cells = exclusions[wanted];
+  const kind = columns.find(
+    (one) =>
+      (cells[one] === no || cells[one] === (only ?? wait)) && works[one].isRunning(group.status, group.now),
+  );
+  if (kind === undefined) return undefined;
+  const { name, reason, shownBy = ['status', '--watch'] }: Work = works[kind];
+  const next = cells[kind] === no ? 'Try again when' : 'This has to wait until';
+  const command = understudy(group, ...shownBy);
+  return { reason, ...say`${name} is running. ${next} it has finished. To check, run: ${command}` };
+}
+
+export const mayStart = (group: Recorded, wanted: Wanted): boolean => blocker(group, wanted) === undefined;
