@@ -2614,6 +2614,23 @@ spec:
                         message:
                           description: What was wrong, or how long it took
                           type: string
+                    refused:
+                      description: The latest request, if it was refused
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
+                          type: string
                     lastPassTime:
                       description: When a drill last passed
                       type: string
@@ -2796,6 +2813,15 @@ spec:
                     since:
                       description: When this schedule took effect
                       type: string
+                    open:
+                      description: The backup that is running
+                      type: object
+                      required:
+                        - startTime
+                      properties:
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
                     last:
                       description: The last backup that the controller made
                       type: object
@@ -2988,6 +3014,23 @@ spec:
                           type: string
                         primary:
                           description: The primary at its end
+                          type: string
+                    refused:
+                      description: A request that arrived during another restore
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
                           type: string
                     undo:
                       description: What undoes the last successful restore
