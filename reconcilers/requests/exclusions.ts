@@ -25,8 +25,8 @@ function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status,
   return since !== undefined && Math.abs(now - Date.parse(since)) <= stalledMs;
 }
 
-const hasTask = ({ tasks = [] }: Status, ...kinds: string[]): boolean =>
-  tasks.some(({ kind, endTime }) => kinds.includes(kind) && endTime === undefined);
+const hasTask = ({ tasks = [] }: Status, wanted: string): boolean =>
+  tasks.some(({ kind, endTime }) => kind === wanted && endTime === undefined);
 
 /** Everything that can be running. A message names the first that applies, so work comes before the change that it causes. */
 export const works = {
@@ -75,9 +75,10 @@ export const works = {
     isRunning: (status) => hasTask(status, 'dismiss'),
   },
   check: {
-    name: 'A check',
+    name: 'A task',
     reason: Reason.TaskInProgress,
-    isRunning: (status) => hasTask(status, 'doctor', 'notifyTest'),
+    // Any task, also of a kind that only a later release knows.
+    isRunning: ({ tasks = [] }) => tasks.some(({ endTime }) => endTime === undefined),
   },
 } satisfies Record<string, Work>;
 
