@@ -5,6 +5,7 @@ import { findingsSchema, remediesSchema } from './finding-status.ts';
 import { lastSeenSchema } from './last-seen-status.ts';
 import { lineageSchema } from './lineage-status.ts';
 import { noticesSchema } from './notice-status.ts';
+import { outageSchema } from './outage-status.ts';
 import { newPasswordStatus } from './requests/password-request.ts';
 import { restoresStatus } from './requests/restore-request.ts';
 import { rolloutsStatus } from './requests/rollout-request.ts';
@@ -80,6 +81,7 @@ const transitionRecordSchema = z.strictObject({
       'From the first unit stopped to the last one started. A cold program may still be loading then',
     ),
   writeGapSeconds: seconds.optional().describe('Write downtime'),
+  outage: outageSchema.optional().describe('The whole outage of which this change was a part'),
   lastSeen: lastSeenSchema.optional(),
   unreplicatedSeconds,
   lostBytes: bytes.optional().describe('Bytes of the replication stream that the new primary never had'),
@@ -393,6 +395,7 @@ export const statusSchema = z.strictObject({
     .optional()
     .describe('The state of the group, each part with its reason; Ready sums them up'),
   nodes: z.array(nodeStatusSchema).optional().describe('The nodes as last seen'),
+  outage: outageSchema.optional().describe('The current or last time in which writes or programs were down'),
   lastTransition: transitionRecordSchema.optional().describe('The last change of primary that was completed'),
   history: z
     .array(transitionRecordSchema.describe('A change of primary'))

@@ -1,24 +1,30 @@
 title: Causes and events of a change of primary
 reasons:
   Requested:
+    title: A switchover was requested
     meaning: "Cause: `spec.primary` was changed."
     repaired: notAFault
   FailbackRequested:
+    title: A failback was requested
     meaning: "Cause: an operator requested a failback."
     repaired: notAFault
   FailbackPolicy:
+    title: The failback policy is automatic
     meaning: "Cause: `failback.policy` is `Automatic`, and the preferred node was in sync long enough."
     repaired: notAFault
   PromotedByHand:
+    title: It was promoted by hand or by its config file
     meaning: "Cause: a node was promoted outside Understudy, and the controller adopted it."
     remedy: Set `spec.primary` to that node, or run `understudy failback`.
     repaired: { ground: deliberate }
   PutBack:
+    title: A switchover was rolled back
     meaning: "Cause: the primary returns to its previous node because a switchover failed after the promotion."
     remedy: Read `status.failedAttempt`.
     repaired:
       fully: returns the primary to the node where the programs ran
   Restored:
+    title: A backup was restored
     meaning: "Cause: a full restore loaded a backup into this node."
     repaired: notAFault
   RestoreInProgress:
@@ -27,6 +33,7 @@ reasons:
     remedy: Wait until it ends. `status.restores.open` shows the step.
     repaired: notAFault
   Drill:
+    title: A drill moved the primary
     meaning: "Cause: a drill moved the primary."
     repaired: notAFault
   DrillInProgress:
@@ -35,6 +42,7 @@ reasons:
     remedy: Wait until it ends.
     repaired: notAFault
   Rollout:
+    title: A rollout moved the primary
     meaning: "Cause: a rollout moved the primary."
     repaired: notAFault
   RolloutInProgress:
@@ -131,6 +139,7 @@ reasons:
     remedy: Free disk space there or `understudy dismiss` other snapshots, or the next one deletes more.
     repaired: { ground: over }
   StoppedByWatch:
+    title: A watchdog stopped the programs
     meaning: A node's watchdog stopped its programs after losing contact with the controller and every replica.
     remedy: Check the network and the controller for the time in the message.
     repaired:

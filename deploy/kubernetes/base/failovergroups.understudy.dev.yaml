@@ -3515,6 +3515,40 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                outage:
+                  description: The current or last time in which writes or programs were down
+                  type: object
+                  required:
+                    - cause
+                    - startTime
+                  properties:
+                    cause:
+                      description: The reason with which it began
+                      type: string
+                    startTime:
+                      description: When writes or the first program stopped
+                      type: string
+                    detectionTime:
+                      description: When the controller noticed it
+                      type: string
+                    writesStopTime:
+                      description: When writes stopped, other than for a handover
+                      type: string
+                    writesResumeTime:
+                      description: When a primary accepted writes again
+                      type: string
+                    unitsStartTime:
+                      description: When the last program was started. It may still be loading then
+                      type: string
+                    heartbeatTime:
+                      description: When every affected program with a heartbeat had written one again
+                      type: string
+                    relapsed:
+                      description: A program exited again soon after its start, and is not proven to work
+                      type: boolean
+                    endTime:
+                      description: Absent while the outage lasts
+                      type: string
                 lastTransition:
                   description: The last change of primary that was completed
                   type: object
@@ -3574,6 +3608,40 @@ spec:
                       description: Write downtime
                       type: number
                       minimum: 0
+                    outage:
+                      description: The whole outage of which this change was a part
+                      type: object
+                      required:
+                        - cause
+                        - startTime
+                      properties:
+                        cause:
+                          description: The reason with which it began
+                          type: string
+                        startTime:
+                          description: When writes or the first program stopped
+                          type: string
+                        detectionTime:
+                          description: When the controller noticed it
+                          type: string
+                        writesStopTime:
+                          description: When writes stopped, other than for a handover
+                          type: string
+                        writesResumeTime:
+                          description: When a primary accepted writes again
+                          type: string
+                        unitsStartTime:
+                          description: When the last program was started. It may still be loading then
+                          type: string
+                        heartbeatTime:
+                          description: When every affected program with a heartbeat had written one again
+                          type: string
+                        relapsed:
+                          description: A program exited again soon after its start, and is not proven to work
+                          type: boolean
+                        endTime:
+                          description: Absent while the outage lasts
+                          type: string
                     lastSeen:
                       description: Last observation of the old primary; lost bytes are counted from it
                       type: object
@@ -3752,6 +3820,40 @@ spec:
                         description: Write downtime
                         type: number
                         minimum: 0
+                      outage:
+                        description: The whole outage of which this change was a part
+                        type: object
+                        required:
+                          - cause
+                          - startTime
+                        properties:
+                          cause:
+                            description: The reason with which it began
+                            type: string
+                          startTime:
+                            description: When writes or the first program stopped
+                            type: string
+                          detectionTime:
+                            description: When the controller noticed it
+                            type: string
+                          writesStopTime:
+                            description: When writes stopped, other than for a handover
+                            type: string
+                          writesResumeTime:
+                            description: When a primary accepted writes again
+                            type: string
+                          unitsStartTime:
+                            description: When the last program was started. It may still be loading then
+                            type: string
+                          heartbeatTime:
+                            description: When every affected program with a heartbeat had written one again
+                            type: string
+                          relapsed:
+                            description: A program exited again soon after its start, and is not proven to work
+                            type: boolean
+                          endTime:
+                            description: Absent while the outage lasts
+                            type: string
                       lastSeen:
                         description: Last observation of the old primary; lost bytes are counted from it
                         type: object

@@ -1,0 +1,21 @@
+import { z } from 'zod';
+import { utcTime } from './field-formats.ts';
+
+const time = (meaning: string) => utcTime.optional().describe(meaning);
+
+export const outageSchema = z.strictObject({
+  cause: z.string().describe('The reason with which it began'),
+  startTime: utcTime.describe('When writes or the first program stopped'),
+  detectionTime: time('When the controller noticed it'),
+  writesStopTime: time('When writes stopped, other than for a handover'),
+  writesResumeTime: time('When a primary accepted writes again'),
+  unitsStartTime: time('When the last program was started. It may still be loading then'),
+  heartbeatTime: time('When every affected program with a heartbeat had written one again'),
+  relapsed: z
+    .boolean()
+    .optional()
+    .describe('A program exited again soon after its start, and is not proven to work'),
+  endTime: time('Absent while the outage lasts'),
+});
+
+export type Outage = z.infer<typeof outageSchema>;
