@@ -9,6 +9,8 @@ import { unreadable } from '../../ports/sign-of-life.ts';
 /** How often a source is asked: so many times in the time that a program may be silent, and at least this often (ms). */
 const asksPerSilence = 6;
 const rarestMs = 10_000;
+/** The same while the next heartbeat would end an outage. */
+const awaitedMs = 250;
 const longestProblem = 300;
 
 /** The polling of one source. An edit replaces it, so that a reading of the old source never proves the new one. */
@@ -31,11 +33,14 @@ export class HeartbeatWatch {
   }
 
   /** The last answers. Asks again when it is time. */
-  take(group: FailoverGroup, primary: GroupNode | undefined): readonly HeartbeatView[] {
+  take(group: FailoverGroup, primary: GroupNode | undefined, isAwaited = false): readonly HeartbeatView[] {
     return group.spec.units.flatMap((unit) => {
       const { name, heartbeat } = unit;
       if (heartbeat === undefined) return [];
-      const periodMs = Math.min(rarestMs, (heartbeat.staleAfterSeconds * 1000) / asksPerSilence);
+      const periodMs = Math.min(
+        isAwaited ? awaitedMs : rarestMs,
+        (heartbeat.staleAfterSeconds * 1000) / asksPerSilence,
+      );
       const poll = this.#pollOf(name, sourceOf(heartbeat));
       const isDue = this.#clock.now() - poll.askedAt >= periodMs && !poll.isPending;
       if (isDue && primary !== undefined) void this.#ask(poll, group, unit, primary);

@@ -1,4 +1,5 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { Status } from '../../../crd/status.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -35,9 +36,11 @@ export class ProgramWatch {
   take(
     group: FailoverGroup,
     nodes: ReadonlyMap<string, GroupNode>,
-    primary: string | undefined,
+    { currentPrimary = '', outage }: Status,
   ): ProgramLook {
-    const heartbeats = this.#heartbeats?.take(group, nodes.get(primary ?? '')) ?? [];
+    const isAwaited =
+      outage?.endTime === undefined && (outage?.unitsStartTime ?? outage?.writesResumeTime) !== undefined;
+    const heartbeats = this.#heartbeats?.take(group, nodes.get(currentPrimary), isAwaited) ?? [];
     const rehearsals = this.#rehearsals.take(group.spec, nodes.values());
     return {
       ...(heartbeats.length === 0 ? {} : { heartbeats }),

@@ -56,6 +56,17 @@ export function sourceOf({ postgres, redis, file, http }: HeartbeatSpec): string
 export const sharedSource = (unit: string, { postgres, redis }: HeartbeatSpec): string =>
   postgres === undefined ? (redis === undefined ? unit : 'redis') : JSON.stringify(postgres.connectionFrom);
 
+/** The time (ms) at or after which the last heartbeat was written. `view`: the latest reading. */
+export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefined): number | undefined {
+  const { beatAt, movedAt, writtenAfter } = known;
+  if (beatAt === undefined) return undefined;
+  const isClockWrong = beatAt > movedAt + jitterMs || beatAt < (writtenAfter ?? beatAt) - jitterMs;
+  if (isClockWrong) return writtenAfter;
+  if (view?.beatAt === undefined) return beatAt - jitterMs;
+  const isWholeSeconds = (view.readAt - view.beatAt) % 1000 === 0;
+  return Math.min(view.beatAt, view.readAt) - (view.tookMs ?? 0) - (isWholeSeconds ? jitterMs : 0);
+}
+
 interface Watching {
   readonly spec: HeartbeatSpec;
   /** Where the program should run. */
@@ -96,6 +107,8 @@ export function heartbeatAfter(
   const isProof =
     hasMoved && (before?.wasRead === true || Math.abs(readAt - beatAt) <= spec.staleAfterSeconds * 1000);
   const isElsewhere = isSeen && !isAnew && node !== undefined && node !== primary && nodes.includes(node);
+  // An older one may be a leftover on a new primary.
+  const isNewer = hasMoved && before?.wasRead === true && beatAt > (before.beatAt ?? 0);
   const pauseMs = isSeen && !isAnew ? readAt - before.movedAt : 0;
   return {
     source,
@@ -108,8 +121,7 @@ export function heartbeatAfter(
     tookMs: hasMoved ? tookMs : before?.tookMs,
     movedAt: isAnew || hasMoved ? readAt : before.movedAt,
     beatenAt: isSeen ? readAt : before?.beatenAt,
-    writtenAfter:
-      hasMoved && before?.wasRead === true ? before.goodAt - (before.tookMs ?? 0) : before?.writtenAfter,
+    writtenAfter: isNewer ? before.goodAt - (before.tookMs ?? 0) : before?.writtenAfter,
     // One that hung and came back has not found its pace.
     paceMs: Math.max(before?.paceMs ?? 0, pauseMs < 2_000 * spec.staleAfterSeconds ? pauseMs : 0),
     elsewhere: isElsewhere ? { node, at: readAt } : before?.elsewhere,

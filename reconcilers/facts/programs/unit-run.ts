@@ -34,7 +34,7 @@ export interface UnitFailure {
 /** This many crashes in a row are a crash loop. */
 const loopCount = 3;
 /** A program that has stayed up for less than this (ms) has not recovered from a crash. */
-const recoveryMs = 20_000;
+export const recoveryMs = 20_000;
 /** A crash after a longer run than this (ms) does not count towards a crash loop. */
 const longestLoopMs = 3_600_000;
 /** A trial is extended to this at most, however late the last crash came. */
