@@ -19,6 +19,7 @@ import type { PrimaryVerdict } from './primary/decide-primary.ts';
 import { decidePrimary } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
 import { withBackup } from './report/backup-findings.ts';
+import { withOutage } from './report/downtime/outage.ts';
 import { isWorthWriting } from './report/is-worth-writing.ts';
 import { isMomentary } from './report/momentary.ts';
 import { nextLook } from './report/next-look.ts';
@@ -92,7 +93,8 @@ function withRepetitions(group: GroupFacts, plan: Plan, outcome: Status): GroupF
 
 function report(situation: Situation, { group, verdict, plan, outcome }: Planned): Status {
   const after = withStatus(group, outcome);
-  return withNotices(situation, reportStatus(after, { verdict, plan, asked: situation.overrides }));
+  const status = reportStatus(after, { verdict, plan, asked: situation.overrides });
+  return withNotices(situation, withOutage({ ...after, status, before: situation.status, verdict }));
 }
 
 /** Leaves out the actions in backoff, and adds the status write, if one is due, and the time of the next probe. */

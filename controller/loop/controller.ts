@@ -202,7 +202,7 @@ export class Controller {
       }),
       programs: () => ({
         findings: this.#options.findingSources?.flatMap((source) => source(stored)) ?? [],
-        ...programs.take(group, nodes, stored.status.currentPrimary),
+        ...programs.take(group, nodes, stored.status),
         ...drills.take(group.spec, stored.status, nodes),
         ...backups.take(group, stored.status, nodes),
         ...held.restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
