@@ -8,12 +8,13 @@ import type { Situation } from '../../reconcilers/facts/situation.ts';
 import type { Advice } from '../../reconcilers/reasons.ts';
 import {
   attemptLines,
-  historyLine,
+  describeChange,
+  describeOutage,
   inProgressLine,
-  lastChangeLines,
   passwordLine,
 } from '../../reconcilers/report/change-lines.ts';
 import { formatAge, formatBytes, formatSeconds, formatTime } from '../../reconcilers/report/quantities.ts';
+import { repairText } from '../../reconcilers/report/repairs/repair-text.ts';
 import { isWatchStop, watchStopText } from '../../reconcilers/transition/watch-stops.ts';
 import { rolloutLines } from './rollout-text.ts';
 
@@ -75,13 +76,16 @@ export function comparisonNote(snapshot: PreservedSnapshot): string {
   return isPending(snapshot) ? '. Not yet compared with the primary.' : '';
 }
 
+/** The snapshots apart from the newest of each node, which has a finding. */
 function snapshotLines(
   { preserved = [] }: Status,
   target: Pick<Situation, 'commandOptions'>,
 ): Section['lines'] {
-  const more = preserved.length - shownSnapshots;
+  const newest = (node: string) => preserved.find((one) => one.node === node && !isPending(one));
+  const others = preserved.filter((snapshot) => snapshot !== newest(snapshot.node));
+  const more = others.length - shownSnapshots;
   return [
-    ...preserved
+    ...others
       .slice(0, shownSnapshots)
       .map(
         (snapshot) =>
@@ -91,9 +95,56 @@ function snapshotLines(
   ];
 }
 
-function withoutDeletedSnapshot(record: TransitionRecord, { preserved = [] }: Status): TransitionRecord {
-  const { preserved: place, ...rest } = record;
-  return preserved.some(({ node, path }) => `${node}:${path}` === place) ? record : rest;
+/** The last change in lines, apart from its timeline. Its snapshot has a finding for as long as it exists. */
+export function lastChangeLines(
+  { preserved: _snapshot, ...record }: TransitionRecord,
+  now?: number,
+): string[] {
+  const { summary, downtime, losses } = describeChange(record);
+  const { epoch, completionTime: time } = record;
+  const when = now === undefined ? formatTime(time) : `${formatAge(time, now)} ago (${formatTime(time)})`;
+  return [`${summary}; epoch ${epoch}, ${when}`, ...downtime, ...losses];
+}
+
+function timelineLines(record: TransitionRecord): string[] {
+  const steps = describeChange(record).timeline.map(
+    ({ name, seconds }) => `${name} at ${formatSeconds(seconds)}`,
+  );
+  return steps.length === 0 ? [] : [steps.join(', ')];
+}
+
+function historyLine({ preserved: _snapshot, ...record }: TransitionRecord): string {
+  const { summary, downtime, losses } = describeChange(record);
+  const isOver = record.outage === undefined || record.outage.endTime !== undefined;
+  const costs = [...(isOver ? downtime : []), ...(record.lostBytes ? losses : [])];
+  return [`${formatTime(record.completionTime)}  ${summary}`, ...costs].join('; ');
+}
+
+/** Repairs and outages are shown for this long (ms). */
+const recentMs = 86_400_000;
+
+const repairLines = ({ repairs = [] }: Status, now: number): string[] =>
+  repairs
+    .filter(({ time }) => now - Date.parse(time) < recentMs)
+    .map((repair) => {
+      const attempts = repair.attempts === 1 ? '' : ` (${repair.attempts} attempts)`;
+      return `${formatTime(repair.time)}  ${repairText(repair).title}${attempts}`;
+    });
+
+/** An outage without a change of primary. */
+function outageLines(recorded: Status, now: number): string[] {
+  const { outage, lastTransition: last } = recorded;
+  const ended = last?.outage?.startTime === outage?.startTime ? undefined : describeOutage(recorded);
+  const isRecent = now - Date.parse(outage?.endTime ?? '') < recentMs;
+  return ended !== undefined && isRecent ? [`${ended.title}. ${ended.text}`] : [];
+}
+
+/** A failed backup has a finding. */
+function backupLines({ backups }: Status, now: number): string[] {
+  const { last, lastGoodTime: time } = backups ?? {};
+  if (time === undefined) return [];
+  const size = last?.time === time && last.bytes !== undefined ? `, ${formatBytes(last.bytes)}` : '';
+  return [`${formatAge(time, now)} ago (${formatTime(time)})${size}`];
 }
 
 /** The change of primary in progress, the last ones, and the copies that they left. */
@@ -117,13 +168,16 @@ export function changeSections(
       'Last change',
       lastTransition === undefined
         ? []
-        : lastChangeLines(withoutDeletedSnapshot(lastTransition, recorded), now),
+        : [...lastChangeLines(lastTransition, now), ...timelineLines(lastTransition)],
     ),
+    titled('Last outage', outageLines(recorded, now)),
     titled('Earlier changes', changes.slice(1, 1 + shownHistory).map(historyLine)),
     titled(
       'Programs stopped by the watchdog (lease expired)',
       history.filter(isWatchStop).slice(0, shownHistory).map(watchStopText),
     ),
+    titled('Recent repairs', repairLines(recorded, now)),
+    titled('Last good backup', backupLines(recorded, now)),
     titled('Preserved snapshots', snapshotLines(recorded, situation)),
   ].flat();
 }

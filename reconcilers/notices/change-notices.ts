@@ -13,15 +13,19 @@ import {
 import { shellWord } from '../facts/shell-word.ts';
 import type { Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
-import { lossTexts, prunedSnapshots } from '../report/change-lines.ts';
-import { formatBytes, formatSeconds, formatTime } from '../report/quantities.ts';
+import {
+  describeChange,
+  endedOutage,
+  lossTexts,
+  prunedSnapshots,
+  sentences,
+} from '../report/change-lines.ts';
+import { formatBytes, formatTime } from '../report/quantities.ts';
 import { repairText } from '../report/repairs/repair-text.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
-import { isOwnRestart } from '../transition/restart-loss.ts';
 import { watchStopText } from '../transition/watch-stops.ts';
 import type { Draft } from './draft.ts';
-import { rolloutNotices } from './rollout-notices.ts';
 
 type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 type News = Omit<Draft, 'to' | 'state'>;
@@ -42,7 +46,9 @@ export function changeNotices(before: Status, after: Status, target: Target): re
       .filter((record) => !isOfDrill(after, record) && !isPartOfRollout(after, record))
       .map((record) => changed(withoutPendingSnapshot(record, after), target)),
     ...drilled(before, after, target),
-    ...rolloutNotices(before, after, target),
+    ...recovered(before, after),
+    ...rolledOut(before, after, target),
+    ...failedRestore(before, after),
     ...recounted(before, after),
     ...kept(before, after, target),
     ...pruned(before, after),
@@ -70,71 +76,50 @@ function drilled({ drills: known }: Status, { drills }: Status, target: Target):
 
 const outcomes = { Passed: 'has passed', Failed: 'has failed', Stopped: 'was stopped' } as const;
 
-const sentence = (words: readonly string[]): string =>
-  words
-    .filter((part) => part !== '')
-    .map((part) => `${part[0]?.toUpperCase()}${part.slice(1)}.`)
-    .join(' ');
+/** One notification stands for a rollout and its switchovers. */
+function rolledOut(before: Status, { rollouts }: Status, target: Target): readonly News[] {
+  const last = rollouts?.last;
+  if (last === undefined || last.request === before.rollouts?.last?.request) return [];
+  const { outcome, message, node } = last;
+  const subject = 'rollout';
+  if (outcome === 'Completed')
+    return [
+      { subject, kind: 'PrimaryChanged', severity: 'info', title: 'The rollout is complete', text: message },
+    ];
+  const title = outcome === 'Failed' ? `The rollout failed on ${node}` : 'The rollout was stopped';
+  const text = `${message}\nThe nodes may now have different versions loaded. Once the cause is fixed, run: ${operatorCommand(target, 'rollout')}`;
+  return [{ subject, kind: 'ActionNeeded', severity: 'warning', title, text }];
+}
 
-/** How long clients and programs stood still. */
-function standstill({ writeGapSeconds: writes, unitsSeconds: programs }: TransitionRecord): string {
-  const parts = [
-    ...(writes === undefined ? [] : [`no writes for ${formatSeconds(writes)}`]),
-    // Programs that run can do nothing without Redis, so a shorter time would mislead.
-    ...(programs === undefined || programs < (writes ?? 0)
-      ? []
-      : [`the programs were started after ${formatSeconds(programs)}`]),
+/** The operator who asked for a restore knows that it was refused or cancelled. */
+function failedRestore(before: Status, { restores }: Status): readonly News[] {
+  const last = restores?.last;
+  if (last?.failure?.kind !== 'Failed' || last.request === before.restores?.last?.request) return [];
+  const title = 'The restore failed';
+  return [
+    { subject: 'restore', kind: 'ActionNeeded', severity: 'warning', title, text: last.failure.message },
   ];
-  return parts.join(', ');
+}
+
+/** A drill or rollout reports its own downtime. */
+function recovered(before: Status, after: Status): readonly News[] {
+  const { outage, lastTransition: last, drills, rollouts } = after;
+  const ended = endedOutage(before, after);
+  if (ended === undefined || outage === undefined || (drills?.open ?? rollouts?.open) !== undefined)
+    return [];
+  const isOfPrimary = outage.writesStopTime !== undefined || last?.outage?.startTime === outage.startTime;
+  const kind = isOfPrimary ? 'PrimaryChanged' : 'ProgramTrouble';
+  return [{ kind, subject: `outage-${outage.startTime}`, severity: 'info', ...ended }];
 }
 
 function changed(record: TransitionRecord, target: Target): News {
-  const { kind, from, to, epoch, lostBytes = 0 } = record;
-  const costs = sentence([standstill(record), ...lossTexts(record)]);
-  const common = { kind: 'PrimaryChanged', subject: `epoch-${epoch}` } as const;
-  if (isOwnRestart(record))
-    return { ...common, severity: 'critical', title: `${to} restarted without its newest data`, text: costs };
-  if (record.cause === Reason.Restored)
-    return {
-      ...common,
-      severity: 'info',
-      title: `${to} is primary now, after a restore`,
-      text: 'Its data was loaded from a backup.',
-    };
-  if (kind === 'Adoption')
-    return {
-      ...common,
-      severity: 'warning',
-      title: `${to} is primary now, because it was promoted by hand or by its config file`,
-      text: sentence([
-        standstill(record),
-        ...lossTexts(record),
-        ...(from === undefined ? [] : [`the previous primary was ${from}`]),
-      ]),
-    };
-  if (kind !== 'Failover') {
-    const why = reasons[record.cause]?.(from ?? 'the primary') ?? 'as requested';
-    const severity = lostBytes > 0 ? 'warning' : 'info';
-    return { ...common, severity, title: `${to} is primary now, ${why}`, text: costs };
-  }
-  return {
-    ...common,
-    severity: 'warning',
-    title: `Failover: ${to} is primary now, because ${causeText(record.cause, from ?? 'the primary')}`,
-    text: `${costs} ${afterFailover(from, target)}`,
-  };
+  const { kind, from, epoch } = record;
+  const { title, severity, downtime, losses } = describeChange(record);
+  const previous = kind === 'Adoption' && from !== undefined ? [`the previous primary was ${from}`] : [];
+  const facts = sentences([...downtime, ...losses, ...previous]);
+  const text = kind === 'Failover' ? `${facts} ${afterFailover(from, target)}` : facts || `${title}.`;
+  return { kind: 'PrimaryChanged', subject: `epoch-${epoch}`, severity, title, text };
 }
-
-/** Why the controller switched over by itself. */
-const reasons: Readonly<Record<string, (node: string) => string>> = {
-  [Reason.ProgramHung]: (node) => `because a program hung on ${node}`,
-  [Reason.ProgramFailed]: (node) => `because a program could not run on ${node}`,
-  [Reason.NodeDrained]: (node) => `because ${node} is drained`,
-  [Reason.PrimaryRefusesWrites]: (node) => `because ${node} refused all writes`,
-  [Reason.Drill]: () => 'because of a drill',
-  [Reason.Rollout]: () => 'because of a rollout',
-  [Reason.NodeStopping]: (node) => `because ${node} was shut down, or its Redis was stopped`,
-};
 
 /** What people may do now. The command ends the message. */
 function afterFailover(from: string | undefined, target: Target): string {
@@ -145,24 +130,6 @@ function afterFailover(from: string | undefined, target: Target): string {
     ? `${back} Later it becomes primary again, also by itself.`
     : `${back} To make it primary again after that, run: ${operatorCommand(target, 'failback')}`;
 }
-
-const causes: Readonly<Record<string, (node: string) => string>> = {
-  [Reason.PrimaryProcessDead]: (node) => `Redis on ${node} had died`,
-  [Reason.PrimaryStopped]: (node) => `Redis on ${node} was stopped`,
-  [Reason.PrimaryPortClosed]: (node) => `Redis on ${node} took no connections`,
-  [Reason.PrimaryHung]: (node) => `Redis on ${node} hung`,
-  [Reason.PrimaryHostDown]: (node) => `the machine of ${node} was down`,
-  [Reason.PrimaryNotAnswering]: (node) => `Redis on ${node} did not answer`,
-  [Reason.PrimaryIsolated]: (node) => `${node} was cut off`,
-  [Reason.PrimaryUnreachable]: (node) => `nobody could reach ${node}`,
-  [Reason.PrimaryRestartedStale]: (node) => `${node} had restarted without its newest data`,
-  [Reason.PrimaryDemoted]: (node) => `somebody had made ${node} a replica`,
-  [Reason.PrimaryLoading]: (node) => `${node} was loading its data for too long`,
-  [Reason.PrimaryBlocked]: (node) => `a command blocked Redis on ${node}`,
-};
-
-const causeText = (cause: string, node: string): string =>
-  causes[cause]?.(node) ?? `${node} had failed (${cause})`;
 
 /** The old primary came back, and its data shows what was lost. */
 function recounted(before: Status, after: Status): readonly News[] {
@@ -177,11 +144,11 @@ function recounted(before: Status, after: Status): readonly News[] {
     // Still an estimate. That is only worth a message when there is a copy to look into.
     if (last.preserved === undefined || last.preserved === known.preserved) return [];
     const title = `The data that only ${from} had is kept`;
-    return [{ ...common, severity: 'info', title, text: sentence(texts) }];
+    return [{ ...common, severity: 'info', title, text: sentences(texts) }];
   }
   const isLost = last.lostBytes > 0;
   const title = `The failover to ${last.to} lost ${isLost ? '' : 'no '}writes`;
-  const text = `${from} is back, so they could be counted. ${sentence(texts)}`;
+  const text = `${from} is back, so they could be counted. ${sentences(texts)}`;
   return [{ ...common, severity: isLost ? 'warning' : 'info', title, text }];
 }
 

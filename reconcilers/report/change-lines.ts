@@ -1,15 +1,20 @@
+import type { Severity } from '../../crd/finding-status.ts';
+import type { Outage } from '../../crd/outage-status.ts';
 import type { FailedAttempt, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
 import type { Situation } from '../facts/situation.ts';
-import type { Advice } from '../reasons.ts';
+import { type Advice, Reason, traitsOf } from '../reasons.ts';
+import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
+import { freshChanges } from '../transition/fresh-changes.ts';
+import { isOwnRestart } from '../transition/restart-loss.ts';
 import { formatAge, formatBytes, formatCount, formatSeconds, formatTime } from './quantities.ts';
 
 /** The change of primary in progress, and its age. `now` in ms. */
 export function inProgressLine(open: Transition, now: number): string {
-  return `${open.kind} ${route(open)} (${open.cause}), epoch ${open.epoch}, started ${formatAge(open.startTime, now)} ago`;
+  return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAge(open.startTime, now)} ago`;
 }
 
 export function attemptLines(
@@ -39,37 +44,176 @@ export function passwordLine(
     : say`The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${understudy(target, 'rotate-password', '--finish')}`;
 }
 
-/** A finished change of primary in full: its kind, its cost, its losses. */
-export function lastChangeLines(record: TransitionRecord, now: number): string[] {
-  const head = `${record.kind} ${route(record)} (${record.cause}), epoch ${record.epoch}, ${formatAge(record.completionTime, now)} ago (${formatTime(record.completionTime)})`;
-  return [head, costText(record), ...lossTexts(record)].filter((line) => line !== '');
+type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
+
+/** Causes whose words name the node that was primary. The others have a title in ./reasons. */
+const causes: Readonly<Record<string, (node: string) => string>> = {
+  [Reason.PrimaryProcessDead]: (node) => `Redis on ${node} had died`,
+  [Reason.PrimaryStopped]: (node) => `Redis on ${node} was stopped`,
+  [Reason.PrimaryPortClosed]: (node) => `Redis on ${node} took no connections`,
+  [Reason.PrimaryHung]: (node) => `Redis on ${node} hung`,
+  [Reason.PrimaryHostDown]: (node) => `the machine of ${node} was down`,
+  [Reason.PrimaryNotAnswering]: (node) => `Redis on ${node} did not answer`,
+  [Reason.PrimaryIsolated]: (node) => `${node} was cut off`,
+  [Reason.PrimaryUnreachable]: (node) => `nobody could reach ${node}`,
+  [Reason.PrimaryRestartedStale]: (node) => `${node} had restarted without its newest data`,
+  [Reason.PrimaryDemoted]: (node) => `somebody had made ${node} a replica`,
+  [Reason.PrimaryLoading]: (node) => `${node} was loading its data for too long`,
+  [Reason.PrimaryBlocked]: (node) => `a command blocked Redis on ${node}`,
+  [Reason.PrimaryRefusesWrites]: (node) => `${node} refused all writes`,
+  [Reason.WritesPaused]: (node) => `writes were paused on ${node}`,
+  [Reason.ProgramHung]: (node) => `a program hung on ${node}`,
+  [Reason.ProgramFailed]: (node) => `a program could not run on ${node}`,
+  [Reason.UnitsNotRunning]: (node) => `a program was not running on ${node}`,
+  [Reason.RestoreInProgress]: () => 'a restore was running',
+  [Reason.NodeDrained]: (node) => `${node} is drained`,
+  [Reason.NodeStopping]: (node) => `${node} was shut down, or its Redis was stopped`,
+};
+
+/** A cause as a clause that follows "because". Only a reason from a newer version appears by its name. */
+const causeText = (cause: string, node = 'the primary'): string =>
+  causes[cause]?.(node) ??
+  traitsOf(cause).title?.replace(/^./, (first) => first.toLowerCase()) ??
+  `of ${cause}`;
+
+const why = (cause: string, node: string | undefined): string =>
+  cause === Reason.Requested || cause === Reason.FailbackRequested
+    ? 'as requested'
+    : `because ${causeText(cause, node)}`;
+
+/** What moves where, and why: `Failover a → b, because Redis on a had died`. */
+function changeSummary({ kind, from, to, cause }: Move): string {
+  const route = from === undefined ? `to ${to}` : `${from} → ${to}`;
+  return `${kind} ${route}, ${why(cause, from ?? to)}`;
 }
 
-/** A finished change in one line. */
-export function historyLine(record: TransitionRecord): string {
-  const lost = record.lostBytes === undefined || record.lostBytes === 0 ? '' : `, ${lostText(record)}`;
-  const gap =
-    record.writeGapSeconds === undefined ? '' : `, no writes for ${formatSeconds(record.writeGapSeconds)}`;
-  return `${formatTime(record.completionTime)}  ${record.kind} ${route(record)} (${record.cause})${gap}${lost}`;
+interface ChangeText {
+  /** For lists. */
+  readonly summary: string;
+  /** For a message of its own. */
+  readonly title: string;
+  readonly severity: Severity;
+  /** Clauses, for `sentences`. */
+  readonly downtime: readonly string[];
+  readonly losses: readonly string[];
+  /** Its steps in the order in which they happened, in seconds since the outage began. */
+  readonly timeline: readonly { readonly name: string; readonly seconds: number }[];
 }
 
-function route({ from, to }: { from?: string | undefined; to: string }): string {
-  return from === undefined ? `to ${to}` : `${from} → ${to}`;
+/** A finished change in words, for status, commands, notifications, events and the web UI. */
+export function describeChange(record: TransitionRecord): ChangeText {
+  const title = titleOf(record);
+  return {
+    summary: isOwnRestart(record) ? title : changeSummary(record),
+    title,
+    severity: severityOf(record),
+    downtime: downtimeTexts(record.outage, record),
+    losses: lossTexts(record),
+    timeline: timelineOf(record),
+  };
 }
 
-/** How long each part took. */
-function costText(record: TransitionRecord): string {
-  const parts: readonly (readonly [string, number | undefined])[] = [
-    ['no writes for', record.writeGapSeconds],
-    ['detection', record.detectSeconds],
-    ['fencing', record.fenceSeconds],
-    ['promotion', record.promoteSeconds],
-    ['programs started after', record.unitsSeconds],
+export const sentences = (clauses: readonly string[]): string =>
+  clauses.map((clause) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`).join(' ');
+
+function titleOf(record: TransitionRecord): string {
+  const { kind, from, to, cause } = record;
+  if (isOwnRestart(record)) return `${to} restarted without its newest data`;
+  return `${kind === 'Failover' ? 'Failover: ' : ''}${to} is primary now, ${why(cause, from)}`;
+}
+
+function severityOf(record: TransitionRecord): Severity {
+  const { cause, lostBytes = 0 } = record;
+  if (isOwnRestart(record)) return 'critical';
+  const isIntended = cause === Reason.Restored || (isPlanned(record) && cause !== Reason.PutBack);
+  return isIntended && lostBytes === 0 ? 'info' : 'warning';
+}
+
+const secondsBetween = (from: string, to: string): number =>
+  Math.max(0, Date.parse(to) - Date.parse(from)) / 1000;
+
+const secondsInto = (outage: Outage | undefined, time: string | undefined): number | undefined =>
+  outage === undefined || time === undefined ? undefined : secondsBetween(outage.startTime, time);
+
+/** A shorter outage (s) is reported only as part of a change of primary. */
+const notableSeconds = 5;
+
+interface OutageText {
+  readonly title: string;
+  readonly text: string;
+}
+
+/** The last outage in words; undefined while it lasts, or if it was brief. */
+export function describeOutage({
+  outage,
+  lastTransition: last,
+  currentPrimary,
+}: Status): OutageText | undefined {
+  const seconds = secondsInto(outage, outage?.endTime);
+  const change = last?.outage?.startTime === outage?.startTime ? last : undefined;
+  const downtime = downtimeTexts(outage, change);
+  if (outage === undefined || seconds === undefined || downtime.length === 0) return undefined;
+  if (change === undefined && seconds < notableSeconds) return undefined;
+  const began = `it began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, change === undefined ? currentPrimary : change.from)}`;
+  return {
+    title: `The outage is over after ${formatSeconds(seconds)}`,
+    text: sentences([began, ...downtime]),
+  };
+}
+
+/** The outage that ended between two records of status, unless the message of a change of primary has its length. */
+export function endedOutage(before: Status, after: Status): OutageText | undefined {
+  const isWithChange =
+    after.transition !== undefined || freshChanges(before, after).some(({ outage }) => outage);
+  const hasEnded = before.outage?.endTime !== after.outage?.endTime && after.outage?.relapsed !== true;
+  return hasEnded && !isWithChange ? describeOutage(after) : undefined;
+}
+
+/** How long programs and writes were down. `change` adds the pause of a handover, and the figures of older records. */
+function downtimeTexts(outage: Outage | undefined, change?: TransitionRecord): string[] {
+  const { writesStopTime: stop, writesResumeTime: resume } = outage ?? {};
+  const hasStopped = stop !== undefined && resume !== undefined && resume >= (change?.startTime ?? '');
+  const writes = hasStopped ? secondsBetween(stop, resume) : change?.writeGapSeconds;
+  return [
+    ...programDowntime(outage, writes ?? 0, change?.unitsSeconds),
+    ...(writes === undefined ? [] : [`no writes for ${formatSeconds(writes)}`]),
   ];
-  return parts
-    .filter(([, seconds]) => seconds !== undefined)
-    .map(([name, seconds]) => `${name} ${formatSeconds(seconds ?? 0)}`)
-    .join(', ');
+}
+
+function programDowntime(outage: Outage | undefined, writeSeconds: number, unitsSeconds?: number): string[] {
+  const beat = secondsInto(outage, outage?.heartbeatTime);
+  const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
+  if (beat !== undefined)
+    return [`the programs were down for ${formatSeconds(beat)}, until their first heartbeat`];
+  const isOver = outage === undefined || outage.endTime !== undefined;
+  if (started === undefined) return isOver ? [] : ['the programs are not working yet'];
+  const start = `the programs were started after ${formatSeconds(started)}`;
+  if (!isOver) return [`${start}, but have written no heartbeat yet`];
+  // Programs that run can do nothing without Redis, so a shorter time would mislead.
+  return started < writeSeconds ? [] : [`${start} (unit start, not counting their load time)`];
+}
+
+function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
+  const { kind, outage, startTime, detectSeconds = 0, fenceSeconds, promoteSeconds } = record;
+  const at = (time: string | undefined) => secondsInto(outage, time);
+  const decided = at(startTime) ?? detectSeconds;
+  const detected = kind === 'Failover' ? (at(outage?.detectionTime) ?? decided) : undefined;
+  // A change that was taken over counts its steps from then.
+  const resumed = kind === 'Failover' ? at(outage?.writesResumeTime) : undefined;
+  const base = resumed === undefined || promoteSeconds === undefined ? decided : resumed - promoteSeconds;
+  const steps: readonly (readonly [string, number | undefined])[] = [
+    ['detected', detected],
+    [`${kind.toLowerCase()} started`, decided === (detected ?? 0) ? undefined : decided],
+    ['fenced', fenceSeconds === undefined ? undefined : base + fenceSeconds],
+    ['promoted', promoteSeconds === undefined ? resumed : base + promoteSeconds],
+    ['programs started', at(outage?.unitsStartTime)],
+    ['first heartbeat', at(outage?.heartbeatTime)],
+  ];
+  return steps
+    .flatMap(([name, seconds]) =>
+      seconds === undefined ? [] : { name, seconds: Number(seconds.toFixed(3)) },
+    )
+    .sort((one, other) => one.seconds - other.seconds);
 }
 
 /** What was lost, and where a copy of it is. */

@@ -1,6 +1,6 @@
 import { withFormerNames } from '../../../crd/former-names.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
-import { lastChangeLines } from '../../../reconcilers/report/change-lines.ts';
+import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatTime } from '../../../reconcilers/report/quantities.ts';
 import { followStatus, type Unfinished } from '../../operations/follow-status.ts';
 import { submitMove } from '../../operations/move-request.ts';
@@ -93,7 +93,8 @@ function ended(
 ): CommandOutcome {
   if (verdict.kind === 'done') {
     const { record } = verdict;
-    const details = record === undefined ? [] : lastChangeLines(record, Date.now()).slice(1);
+    const change = record && describeChange(record);
+    const details = change === undefined ? [] : [...change.downtime, ...change.losses];
     const text = [`${to} is primary now (${seconds.toFixed(2)} s).`, ...details].join('\n');
     return {
       code: ExitCode.done,

@@ -1,4 +1,5 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 
 /** How a requested change of primary ended. */
@@ -37,7 +38,7 @@ export function moveVerdict(before: Status, status: Status, to: string): MoveVer
     return {
       kind: 'superseded',
       reason: record.cause,
-      message: `A ${record.kind.toLowerCase()} made ${record.to} the primary in the meantime.`,
+      message: `Another change came first. ${describeChange(record).title}.`,
     };
   return refusalOf(before, status);
 }

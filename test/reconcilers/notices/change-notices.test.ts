@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { changeNotices } from '../../../reconcilers/notices/change-notices.ts';
+import { analysisTable } from '../../../reconcilers/primary/analysis.ts';
+import { ownCauses } from '../../../reconcilers/transition/change.ts';
 import { groupOf } from '../group-of.ts';
 
 const target = { spec: groupOf().spec };
@@ -38,4 +40,50 @@ test('a loss is told for certain only when it was counted', () => {
   assert.deepEqual(titles(before, after({ lostBytes: 0, lostBytesExact: true })), [
     'The failover to ct101 lost no writes',
   ]);
+});
+
+const moved = (kind: TransitionRecord['kind'], cause: string): Status => {
+  const time = '2026-11-22T11:59:00Z';
+  return {
+    lastTransition: {
+      kind,
+      cause,
+      from: 'ct100',
+      to: 'ct101',
+      epoch: 4,
+      startTime: time,
+      completionTime: time,
+    },
+  };
+};
+
+test('only a change that somebody asked for is called requested, and no cause is shown by its name', () => {
+  const failures = analysisTable.filter(({ verdict }) => verdict === 'dead').map(({ reason }) => reason);
+  for (const cause of [
+    ...ownCauses,
+    ...failures,
+    'PutBack',
+    'FailbackPolicy',
+    'Restored',
+    'PromotedByHand',
+  ]) {
+    const [title = ''] = titles({}, moved('Switchover', cause));
+    assert.match(title, /^ct101 is primary now, because /);
+    assert.doesNotMatch(title, new RegExp(`requested|${cause}`));
+  }
+  assert.deepEqual(titles({}, moved('Failback', 'FailbackRequested')), [
+    'ct101 is primary now, as requested',
+  ]);
+});
+
+test('a restore is only a warning when it fails', () => {
+  const severities = (after: Status) => changeNotices({}, after, target).map(({ severity }) => severity);
+  const ended = (kind: 'Failed' | 'Cancelled'): Status => ({
+    restores: {
+      last: { request: 'r', completionTime: '2026-11-22T11:59:00Z', failure: { kind, message: 'No.' } },
+    },
+  });
+  assert.deepEqual(severities(moved('Adoption', 'Restored')), ['info']);
+  assert.deepEqual(severities(ended('Cancelled')), []);
+  assert.deepEqual(severities(ended('Failed')), ['warning']);
 });

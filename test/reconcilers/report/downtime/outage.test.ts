@@ -1,0 +1,200 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Notice } from '../../../../crd/notice-status.ts';
+import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
+import { isolate } from '../../../support/world/events.ts';
+import { SimBots } from '../../../support/world/sim-bots.ts';
+import { SimGroup, units } from '../../../support/world/sim-group.ts';
+import { endProcess, startProcess } from '../../../support/world/sim-redis.ts';
+import { blockWrites } from '../../../support/world/write-faults.ts';
+
+const notify = [{ slack: { urlFrom: { env: 'URL' } } }];
+const [bot = ''] = units;
+
+async function healthy(leaseSeconds = 0): Promise<SimGroup> {
+  const group = new SimGroup(['a', 'b'], leaseSeconds);
+  group.edit({ notify });
+  assert.ok(await group.settle());
+  await run(group, 30);
+  return group;
+}
+
+async function withHeartbeats(): Promise<SimBots> {
+  const bots = new SimBots(['a', 'b'], { postgres: { connectionFrom: { env: 'DB' }, query: 'SELECT 1' } });
+  bots.group.edit({ notify });
+  await bots.minutes(1);
+  return bots;
+}
+
+async function run(group: SimGroup, seconds: number): Promise<void> {
+  for (const end = group.world.now + seconds * 1000; group.world.now < end; )
+    group.world.advance((await group.pass()) === 'acted' ? 1 : 1000);
+}
+
+/** Nobody delivers them, so they stay in the outbox. */
+const news = ({ status }: SimGroup): Notice[] =>
+  (status.notices?.outbox ?? []).filter(({ state }) => state === 'news');
+const told = (group: SimGroup): string =>
+  news(group)
+    .map(({ title, text }) => `${title}: ${text}`)
+    .join('\n');
+
+function assertLasted(group: SimGroup, least: number, most: number): void {
+  const { startTime = '', endTime = '' } = group.status.outage ?? {};
+  const seconds = (Date.parse(endTime) - Date.parse(startTime)) / 1000;
+  assert.ok(least <= seconds && seconds <= most, `${seconds} s: ${JSON.stringify(group.status.outage)}`);
+}
+
+const crash = ({ world }: SimGroup): void => endProcess(world.get('a'), 'crashed', world.now);
+
+test('a failover is announced at once, and its downtime when the first heartbeat has come', async () => {
+  const bots = await withHeartbeats();
+  const { group } = bots;
+  for (const one of Object.values(bots.bots)) one.loadMs = 12_000;
+  crash(group);
+  await bots.minutes(0.1);
+  assert.equal(group.status.transition, undefined);
+  assert.match(told(group), /Failover: b is primary.*no heartbeat yet/);
+  await bots.minutes(1);
+  // The simulated source is read every 10 s.
+  assertLasted(group, 12, 22);
+  assert.match(told(group), /The outage is over after \d\d s.*until their first heartbeat/);
+  const { lastTransition, outage } = group.status;
+  assert.ok(lastTransition);
+  assert.deepEqual(lastTransition.outage, outage);
+  assert.deepEqual(
+    describeChange(lastTransition).timeline.map(({ name }) => name),
+    ['detected', 'promoted', 'programs started', 'first heartbeat'],
+  );
+});
+
+for (const clockMs of [-3_600_000, 3_600_000])
+  test(`a source whose clock is off by ${clockMs} ms ends the outage neither early nor never`, async () => {
+    const bots = await withHeartbeats();
+    bots.clockMs = clockMs;
+    await bots.minutes(1.1);
+    for (const one of Object.values(bots.bots)) one.loadMs = 40_000;
+    crash(bots.group);
+    await bots.minutes(2);
+    assertLasted(bots.group, 30, 55);
+  });
+
+test('a heartbeat that cannot be read is not waited for, and the figure is called the start', async () => {
+  const bots = await withHeartbeats();
+  bots.problem = 'the database is down.';
+  await bots.minutes(1);
+  bots.group.edit({ primary: 'b' });
+  await bots.minutes(1);
+  assertLasted(bots.group, 0, 1);
+  assert.match(told(bots.group), /as requested.*unit start/);
+});
+
+test('a program that hung before the primary moved has been down since its last heartbeat', async () => {
+  const bots = await withHeartbeats();
+  const { group } = bots;
+  Object.assign(bots.bots[bot] ?? {}, { hangs: (_now: number, node: string) => node === 'a' });
+  const since = group.world.now;
+  await bots.minutes(10);
+  const last = group.status.lastTransition;
+  assert.equal(last?.cause, 'ProgramHung');
+  const untilMove = (Date.parse(last.startTime) - since) / 1000;
+  assertLasted(group, untilMove, untilMove + 30);
+  assert.match(told(group), /a program hung on a. The programs were down for \d min/);
+});
+
+test('a failover that waited for a person counts from the failure, across a restart of the controller', async () => {
+  const group = await healthy();
+  group.leaveCrashedRedisDown();
+  group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+  crash(group);
+  await run(group, 213);
+  group.restart();
+  group.edit({ failover: { ...group.spec.failover, mode: 'Automatic' } });
+  await run(group, 30);
+  assertLasted(group, 213, 216);
+  assert.match(told(group), /Failover: b is primary.*No writes for 3 min 3\d s/);
+  assert.doesNotMatch(told(group), /outage is over/);
+});
+
+test('a primary that died while no controller ran has been down since its replica lost it', async () => {
+  const group = await healthy();
+  crash(group);
+  group.restart();
+  group.world.advance(1);
+  group.world.advance(100_000);
+  await run(group, 30);
+  assert.equal(group.status.currentPrimary, 'b');
+  assertLasted(group, 99, 106);
+});
+
+test('programs that waited for a lease to expire are down until they start', async () => {
+  const group = await healthy(15);
+  group.world.power('a', false);
+  await run(group, 90);
+  assertLasted(group, 15, 40);
+  assert.match(told(group), /programs were started after \d\d s/);
+});
+
+test('a rollback is one outage from the switchover on, and is not called requested', async () => {
+  const group = await healthy();
+  Object.assign(group.world.host('b').units.get(bot) ?? {}, { kind: 'crashes' });
+  const since = group.world.now;
+  group.edit({ primary: 'b' });
+  await run(group, 60);
+  const last = group.status.lastTransition;
+  assert.equal(last?.cause, 'PutBack');
+  assert.equal(Date.parse(last.outage?.startTime ?? ''), Math.floor(since));
+  assert.equal(news(group).at(-1)?.title, 'a is primary now, because a switchover was rolled back');
+});
+
+test('an outage that ends without a change of primary is reported', async () => {
+  const group = await healthy();
+  group.edit({ paused: true });
+  endProcess(group.world.get('a'), 'stopped', group.world.now);
+  await run(group, 20);
+  startProcess(group.world.get('a'), group.world.now);
+  await run(group, 10);
+  assertLasted(group, 20, 23);
+  assert.match(told(group), /outage is over after 2\d s.*was stopped.*No writes for 2\d s/);
+});
+
+test('a pause of writes that the controller ends is reported with its length', async () => {
+  const group = await healthy();
+  blockWrites(group.world.get('a'), 'forgetPause', group.world.now);
+  await run(group, 60);
+  assertLasted(group, 15, 18);
+  assert.match(told(group), /outage is over.*writes were paused.*No writes for 1\d s/);
+});
+
+test('a controller that was cut off from every node reports no outage', async () => {
+  const group = await healthy(15);
+  for (const isCut of [true, false]) {
+    for (const node of ['a', 'b']) isolate(group.world, node, isCut);
+    group.world.cut('a', 'b', false);
+    await run(group, 60);
+  }
+  assert.doesNotMatch(told(group), /outage/);
+});
+
+test('a program that is held and released has had no outage', async () => {
+  const group = await healthy();
+  const before = group.status.outage;
+  for (const hold of [true, false]) {
+    group.edit({ units: group.spec.units.map((unit) => ({ ...unit, hold })) });
+    await run(group, 30);
+  }
+  assert.deepEqual(group.status.outage, before);
+});
+
+test('a program that keeps exiting has one outage, which is reported only once it stays up', async () => {
+  const group = await healthy();
+  group.edit({ repair: { failedPrograms: false } });
+  const unit = group.world.host('a').units.get(bot) ?? {};
+  Object.assign(unit, { kind: 'crashes', state: 'failed' });
+  await run(group, 120);
+  assert.doesNotMatch(told(group), /outage is over/);
+  Object.assign(unit, { kind: 'ready' });
+  await run(group, 90);
+  assertLasted(group, 110, 135);
+  assert.equal(told(group).match(/outage is over/g)?.length, 1);
+});
