@@ -151,6 +151,7 @@ const faultView = (group: string, fault: Fault, known?: PageView): PageView => (
   at: Date.now(),
   isPaused: false,
   nodes: [],
+  events: [],
   sections: [],
   others: [],
   ...known,

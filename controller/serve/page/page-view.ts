@@ -1,15 +1,17 @@
+import type { RecordedEvent } from '../../../crd/event-status.ts';
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { isBehindGate } from '../../../reconcilers/facts/programs/gate.ts';
+import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
-import { lossTexts } from '../../../reconcilers/report/change-lines.ts';
+import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import { findingsOf } from '../../render/conditions.ts';
 import { type Headline, headlinesOf } from '../../render/headline.ts';
 import type { Look } from '../../render/look.ts';
 import { type Cell, cellNames, nodeCells } from '../../render/node-cells.ts';
-import { changeSections, programSections, type Section } from '../../render/sections.ts';
+import { changeSections, lastChangeLines, programSections, type Section } from '../../render/sections.ts';
 import { partsOf, type TextPart } from '../../render/wrap.ts';
 import type { LagHistory, LagPoint } from './lag-history.ts';
 
@@ -21,7 +23,13 @@ interface NodeCard {
   /** Of a standby: how far it is behind, or why it does not replicate. */
   readonly link?: { readonly text: string; readonly isUp: boolean };
   readonly facts: readonly (Cell & { readonly name: string })[];
-  readonly programs: readonly { readonly name: string; readonly state: string; readonly isRight: boolean }[];
+  readonly programs: readonly {
+    readonly name: string;
+    readonly state: string;
+    readonly isRight: boolean;
+    /** The age of its heartbeat, on the primary. */
+    readonly heartbeat?: string | undefined;
+  }[];
   readonly lag: readonly LagPoint[];
 }
 
@@ -35,11 +43,9 @@ export interface PageView {
   readonly headlines: readonly (Pick<Headline, 'level'> & { readonly words: Words })[];
   readonly nodes: readonly NodeCard[];
   readonly problems: readonly (ReportedFinding & { readonly title: string; readonly words: Words })[];
-  readonly change?: {
-    readonly title: string;
-    readonly steps: readonly Step[];
-    readonly lines: readonly Words[];
-  };
+  readonly change?: { readonly steps: readonly Step[]; readonly lines: readonly Words[] };
+  /** Newest first. */
+  readonly events: readonly (Pick<RecordedEvent, 'time' | 'kind' | 'severity'> & { readonly words: Words })[];
   readonly sections: readonly { readonly title: string; readonly lines: readonly Words[] }[];
   /** Nodes that a switchover could be asked for. */
   readonly others: readonly string[];
@@ -47,13 +53,17 @@ export interface PageView {
 
 interface Step {
   readonly name: string;
-  readonly seconds: number;
+  /** Its place on the axis, from 0 to 1. */
+  readonly share: number;
   readonly text: string;
 }
 
+const shownEvents = 30;
+
 export function pageView(look: Look, key: string, history: LagHistory): PageView {
   const { recorded, situation, decision } = look;
-  const { epoch, lastTransition: last } = recorded;
+  const { epoch, lastTransition: last, events = [] } = recorded;
+  const headlines = headlinesOf(look);
   const current = decision.verdict.current;
   const sections = [...programSections(recorded), ...changeSections(recorded, situation)];
   return {
@@ -61,16 +71,26 @@ export function pageView(look: Look, key: string, history: LagHistory): PageView
     ...(epoch === undefined ? {} : { epoch }),
     at: situation.now,
     isPaused: situation.spec.paused,
-    headlines: headlinesOf(look).map(({ level, text }) => ({ level, words: partsOf(text) })),
+    headlines: headlines.map(({ level, text }) => ({ level, words: partsOf(text) })),
     nodes: situation.observation.nodes.map((node) => nodeCard(look, node, history)),
-    problems: findingsOf(look).map(problem),
+    problems: findingsOf(look)
+      .filter(({ reason }) => !headlines.some((one) => one.reason === reason))
+      .map(problem),
     ...(last === undefined ? {} : { change: lastChange(last) }),
+    events: events.slice(-shownEvents).toReversed().map(eventRow),
     sections: sections.filter(({ title }) => title !== 'Last change').map(inWords),
     others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== current),
   };
 }
 
 const inWords = ({ title, lines }: Section) => ({ title, lines: lines.map(partsOf) });
+
+const eventRow = ({ time, kind, severity, message, count }: RecordedEvent): PageView['events'][number] => ({
+  time: formatTime(time),
+  kind,
+  severity,
+  words: partsOf(count === undefined ? message : `(${count} times) ${message}`),
+});
 
 const labels = { critical: 'Critical', warning: 'Warning', info: 'Note' } as const;
 
@@ -114,11 +134,8 @@ function linkOf({ redis }: NodeObservation, lag: number | undefined): NonNullabl
   return { text: lag === 0 ? 'in sync' : `${formatBytes(lag)} behind`, isUp: true };
 }
 
-function programsOn(
-  { situation }: Look,
-  { host }: NodeObservation,
-  isPrimary: boolean,
-): NodeCard['programs'] {
+function programsOn(look: Look, { host }: NodeObservation, isPrimary: boolean): NodeCard['programs'] {
+  const { situation } = look;
   const held = heldUnits(situation).map(({ name }) => name);
   return situation.spec.units.map(({ name }) => {
     const unit = host.state === 'answers' ? host.units.find((one) => one.name === name) : undefined;
@@ -128,29 +145,35 @@ function programsOn(
     const isWaiting = isBehindGate(unit);
     const state = isWaiting ? (unit.gate === 'closed' ? 'loading' : 'waiting') : unit.state;
     const isRunning = state === 'running';
-    return { name, state, isRight: isPrimary ? isRunning : !isRunning };
+    return {
+      name,
+      state,
+      isRight: isPrimary ? isRunning : !isRunning,
+      heartbeat: isPrimary ? heartbeatAge(look, name) : undefined,
+    };
   });
 }
 
-/** How the last change went, step by step. */
+/** As of the last reading, since a source is read less often than a program writes. */
+function heartbeatAge({ decision, situation }: Look, unit: string): string | undefined {
+  const known = decision.memory.heartbeats?.[unit];
+  if (known === undefined) return undefined;
+  if (known.problem !== undefined) return 'heartbeat unreadable';
+  const view = situation.observation.heartbeats?.find((one) => one.unit === unit);
+  const at = lastBeatAt(known, view);
+  if (at === undefined) return 'no heartbeat yet';
+  return `heartbeat ${formatSeconds(Math.max(0, known.goodAt - at) / 1000)} old`;
+}
+
 function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
-  const { kind, from, to, cause, completionTime } = record;
-  const parts: readonly (readonly [string, number | undefined])[] = [
-    ['detected', record.detectSeconds],
-    ['fenced', record.fenceSeconds],
-    ['promoted', record.promoteSeconds],
-    ['programs started', record.unitsSeconds],
-  ];
-  const { writeGapSeconds: gap } = record;
-  const lines = [
-    ...(gap === undefined ? [] : [`write downtime: ${formatSeconds(gap)}`]),
-    ...lossTexts(record),
-  ];
+  const { timeline } = describeChange(record);
+  const whole = timeline.at(-1)?.seconds || 1;
   return {
-    title: `${kind} ${from === undefined ? '' : `${from} → `}${to} (${cause}), ${formatTime(completionTime)}`,
-    steps: parts.flatMap(([name, seconds]) =>
-      seconds === undefined ? [] : [{ name, seconds, text: formatSeconds(seconds) }],
-    ),
-    lines: lines.map(partsOf),
+    steps: timeline.map(({ name, seconds }) => ({
+      name,
+      share: seconds / whole,
+      text: formatSeconds(seconds),
+    })),
+    lines: lastChangeLines(record).map(partsOf),
   };
 }

@@ -35,11 +35,12 @@ function nodeCard({ name, isPrimary, facts, programs }) {
     el(
       'ul',
       {},
-      ...programs.map(({ name: program, state, isRight }) =>
+      ...programs.map(({ name: program, state, isRight, heartbeat = '' }) =>
         el(
           'li',
           { class: `program ${state} ${isRight ? '' : 'wrong'}` },
           el('span', {}, program.replace(/\.service$/, '')),
+          el('span', { class: 'heartbeat' }, heartbeat),
           el('span', { class: 'state' }, state),
         ),
       ),
@@ -64,12 +65,26 @@ function nodes(all) {
 
 const lines = (all) => el('div', { class: 'lines' }, ...all.map((line) => el('p', {}, ...words(line))));
 
-function change({ title, steps, lines: said }) {
-  const times = steps.map(({ name, text }) => el('li', {}, el('b', {}, text), el('span', {}, name)));
-  return [
-    el('div', { class: 'change' }, el('p', {}, title), el('ol', { class: 'steps' }, ...times), lines(said)),
-  ];
+/** A row per step on one axis: its bar runs from the step before to this one. */
+function change({ steps, lines: [title, ...said] }) {
+  const rows = steps.map(({ name, share, text }, index) => {
+    const bar = el('i');
+    bar.style.setProperty('--from', steps[index - 1]?.share ?? 0);
+    bar.style.setProperty('--to', share);
+    return el('li', {}, el('span', {}, name), el('span', { class: 'track' }, bar), el('b', {}, text));
+  });
+  const timeline = el('ol', { class: 'steps', 'aria-label': 'Time since the beginning' }, ...rows);
+  return [el('div', { class: 'change' }, el('p', {}, ...words(title)), timeline, lines(said))];
 }
+
+const event = ({ time, kind, severity, words: parts }) =>
+  el(
+    'li',
+    { class: severity },
+    el('time', {}, time),
+    el('strong', {}, severity === 'info' ? kind : severity),
+    el('p', {}, ...words(parts)),
+  );
 
 /** Said aloud when the state has changed, not when a number in it has. */
 function speak(headlines) {
@@ -109,6 +124,7 @@ function show({ view, groups, mode }) {
     ),
   );
   draw('change', view?.change, change);
+  draw('events', view?.events, (all) => all.map(event));
   draw(
     'lag',
     view?.nodes.filter((node) => !node.isPrimary),

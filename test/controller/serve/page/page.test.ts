@@ -147,7 +147,13 @@ test('after a failover: how it went, and how to move back', async (t) => {
   await stage.untilStatus('the failover', ({ lastTransition }) => lastTransition?.kind === 'Failover');
   await assertShown(url, 'failed-over', /b is primary/);
   const { page } = await openPage(browser(), url, { width: 1400, colorScheme: 'light' });
-  await page.locator('#change', { hasText: 'detected' }).waitFor();
+  await page.locator('#change', { hasText: 'programs started' }).waitFor();
+  const steps = await page.locator('.steps li > span:first-child').allTextContents();
+  assert.deepEqual([steps[0], ...steps.slice(-2)], ['detected', 'promoted', 'programs started']);
+  assert.equal(
+    (await page.locator('main > section').allTextContents()).join().match(/understudy failback/g)?.length,
+    1,
+  );
   await page.context().close();
 });
 
