@@ -3868,4 +3868,57 @@ spec:
                       preserved:
                         description: Preserved snapshot of the data that only the old primary had, as node:path
                         type: string
+                events:
+                  description: What was observed, decided and done, oldest first. Bounded in count and size
+                  type: array
+                  items:
+                    description: An event
+                    type: object
+                    required:
+                      - id
+                      - time
+                      - kind
+                      - severity
+                      - reason
+                      - message
+                    properties:
+                      id:
+                        description: Sequence number. An event that repeats gets a new one
+                        type: integer
+                        format: int64
+                        minimum: 1
+                      time:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      kind:
+                        description: "observed: a change in the group. decided: what the controller will do. done: the outcome"
+                        type: string
+                        enum:
+                          - observed
+                          - decided
+                          - done
+                      severity:
+                        description: How serious it is
+                        type: string
+                        enum:
+                          - critical
+                          - warning
+                          - info
+                      reason:
+                        description: One CamelCase word
+                        type: string
+                      subject:
+                        description: "What it is about, as in findings. Absent: the group"
+                        type: string
+                      message:
+                        description: What happened, and why
+                        type: string
+                      count:
+                        description: "How often it has happened since firstTime. Absent: once"
+                        type: integer
+                        format: int64
+                        minimum: 2
+                      firstTime:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
               x-kubernetes-map-type: atomic

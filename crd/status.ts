@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { eventsSchema } from './event-status.ts';
 import { utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
 import { lastSeenSchema } from './last-seen-status.ts';
@@ -397,6 +398,7 @@ export const statusSchema = z.strictObject({
     .array(transitionRecordSchema.describe('A change of primary'))
     .optional()
     .describe('The last 20 changes, newest first'),
+  events: eventsSchema.optional(),
 });
 
 export type Status = z.infer<typeof statusSchema>;
