@@ -1,5 +1,6 @@
 import { shellWord } from '../../reconcilers/facts/shell-word.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
+import { actionText } from '../../reconcilers/report/timeline/action-text.ts';
 import { withGroup } from '../access/open-group.ts';
 import {
   isPrimaryAlready,
@@ -10,7 +11,6 @@ import {
 } from '../operations/move-request.ts';
 import type { GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { actionText } from '../render/action-text.ts';
 import type { GroupDocument, Look } from '../render/look.ts';
 import { partsOf } from '../render/wrap.ts';
 import type { GroupFeed } from '../serve/page/group-feed.ts';

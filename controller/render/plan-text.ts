@@ -3,7 +3,7 @@ import { derive, nodeOf } from '../../reconcilers/facts/derive.ts';
 import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import type { Advice, Finding } from '../../reconcilers/reasons.ts';
 import { formatSeconds } from '../../reconcilers/report/quantities.ts';
-import { actionText } from './action-text.ts';
+import { actionText } from '../../reconcilers/report/timeline/action-text.ts';
 import { severalControllers } from './headline.ts';
 import type { Look } from './look.ts';
 import type { Page } from './status-text.ts';

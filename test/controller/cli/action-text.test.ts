@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { actionText } from '../../../controller/render/action-text.ts';
 import type { Action } from '../../../reconcilers/action.ts';
+import { actionText } from '../../../reconcilers/report/timeline/action-text.ts';
 
 const data = { runId: 'r', replicationId: 'a', offset: 1 };
 const units = ['bot.service'];

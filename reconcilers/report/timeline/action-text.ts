@@ -1,4 +1,4 @@
-import type { Action } from '../../reconcilers/action.ts';
+import type { Action } from '../../action.ts';
 
 /** An action as a sentence for an operator. Settings are named; their values are left out. */
 export function actionText(action: Action): string {
