@@ -84,3 +84,19 @@ reasons:
       partly: retries
       left: a higher epoch, which may be that of another controller
       ground: unproved
+  ControllerStarted:
+    meaning: A controller began to manage the group, after its start or as the new leader.
+    remedy: None. If you did not expect it, read the log of the previous controller.
+    repaired: notAFault
+  SpecChanged:
+    meaning: The controller has taken up an edit of the spec.
+    repaired: notAFault
+  ActionDone:
+    meaning: The controller has carried out an action on a node.
+    repaired: notAFault
+  FindingEnded:
+    meaning: A finding no longer applies. The message names those that remain for its subject.
+    repaired: notAFault
+  RequestEnded:
+    meaning: A drill, rollout, restore or password rotation has ended. The message gives its outcome.
+    repaired: notAFault
