@@ -4,9 +4,11 @@ import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
 import { ledgerOf } from '../../reconcilers/facts/group-facts.ts';
 import type { Observation } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
+import { renewals } from '../../reconcilers/fencing/lease.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { Decision } from '../../reconcilers/reconcile.ts';
+import type { GroupEvent } from '../../reconcilers/report/events.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { isFromPass, unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
 import { decideOrSkip } from '../../reconcilers/rest/skip-pass.ts';
@@ -23,11 +25,12 @@ import { GroupOwners } from './group-owners.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
-import type { KeepLeases, PassEvent } from './reconcile-pass.ts';
+import type { KeepLeases, PassEvent, PassResult } from './reconcile-pass.ts';
 import { reconcilePass } from './reconcile-pass.ts';
 import { recordUnconnected } from './record-unconnected.ts';
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
+import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
 import type { SnapshotNews } from './watches/snapshot-watch.ts';
 import { WorkQueue } from './work-queue.ts';
 
@@ -36,6 +39,8 @@ export interface ControllerOptions extends Connecting {
   readonly timers?: Timers;
   /** Absent: task requests are ignored. */
   readonly performTask?: PerformTask | undefined;
+  /** The name of this controller in an election. */
+  readonly identity?: string;
   readonly commandTimeoutMs: number;
   readonly findingSources?: readonly FindingSource[];
   readonly tell: (event: ControllerEvent) => void;
@@ -43,6 +48,8 @@ export interface ControllerOptions extends Connecting {
 
 export type ControllerEvent =
   | (PassEvent & { readonly key: string; readonly pass: number })
+  /** A new entry of the group's timeline. */
+  | { readonly kind: 'event'; readonly key: string; readonly event: GroupEvent }
   /** The connection to the node's Redis was lost. The next look says why. */
   | { readonly kind: 'lost'; readonly key: string; readonly node: string }
   /** A handover is about to disconnect the primary's clients. The next primary follows in a moment. */
@@ -84,8 +91,13 @@ export class Controller {
   readonly #tasks: TaskRunner | undefined;
   /** The last reported reason why a group could not be claimed. */
   readonly #unclaimed = new Map<string, string>();
+  readonly #recorders = new Map<string, TimelineRecorder>();
 
-  constructor(options: ControllerOptions) {
+  constructor(given: ControllerOptions) {
+    const options = {
+      ...given,
+      store: withTimeline(given.store, given.clock, (key) => this.#recorderOf(key)),
+    };
     this.#options = options;
     this.#timers = options.timers ?? processTimers;
     this.#owners = new GroupOwners(this.#timers, options.probeMs);
@@ -191,6 +203,7 @@ export class Controller {
       if (event.kind === 'acted' && event.action.kind === 'record')
         notifier?.recorded(key, event.outcome.kind === 'done');
       tell({ ...event, key, pass });
+      this.#recorderOf(key).note(event, clock.now());
     };
     const keepLeases: KeepLeases = (all, leases, work) => this.#leases.during(all, leases, work);
     const reach = { nodes, observer, store, clock, commandTimeoutMs };
@@ -230,12 +243,37 @@ export class Controller {
     }
     held.status = stored.status;
     held.memory = memory;
+    await this.#flushEvents(key, held, result);
     held.busy = result === 'idle' ? 0 : held.busy + 1;
     held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
     if (held.failures > 0)
       this.#queue.addAfter(key, backoffMs(held.failures, firstBackoffMs, longestBackoffMs));
     else if (result === 'acted') this.#queue.add(key);
     else this.#scheduleProbe(key, held, lookAgainInMs);
+  }
+
+  #recorderOf(key: string): TimelineRecorder {
+    const { identity, tell } = this.#options;
+    const recorder =
+      this.#recorders.get(key) ??
+      new TimelineRecorder(identity, (event) => tell({ kind: 'event', key, event }));
+    this.#recorders.set(key, recorder);
+    return recorder;
+  }
+
+  /** Records the events that no write of status has followed, such as the last actions of a repair. */
+  async #flushEvents(
+    key: string,
+    { nodes, group, memory }: ConnectedGroup,
+    result: PassResult['result'],
+  ): Promise<void> {
+    const { store, clock } = this.#options;
+    const stored = store.get(key);
+    if (stored === undefined || !this.#recorderOf(key).takeFlush(stored, result, clock.now())) return;
+    const { status, version } = stored;
+    await this.#leases.during(nodes, renewals(group.spec, status, memory), () =>
+      store.writeStatus(key, status, version),
+    );
   }
 
   #scheduleProbe(key: string, { phase }: ConnectedGroup, lookAgainInMs?: number): void {
@@ -273,6 +311,7 @@ export class Controller {
       if (store.handOver === undefined) await this.#retirement.leave(key);
       this.#groups.release(key);
       this.#queue.forget(key);
+      this.#recorders.delete(key);
       tell({ kind: 'gone', key });
       store.handOver?.(key);
       return;
@@ -305,6 +344,7 @@ export class Controller {
     this.#retirement.forget(key);
     this.#owners.forget(key);
     this.#queue.setFailing(key, false);
+    this.#recorders.delete(key);
     this.#groups.release(key);
     this.#options.notifier?.forget(key);
     this.#options.tell({ kind: 'retired', key, unreached });

@@ -1,4 +1,8 @@
+import type { RecordedEvent } from '../../crd/event-status.ts';
+import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
 import type { Condition, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
+import type { Action, Outcome } from '../action.ts';
+import { isSame } from '../facts/is-same.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { freshRepairs } from '../facts/repairs.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
@@ -8,6 +12,7 @@ import {
   isPending,
   settledSnapshots,
 } from '../facts/replication/snapshot-comparisons.ts';
+import { wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
@@ -15,42 +20,83 @@ import { isOwnRestart } from '../transition/restart-loss.ts';
 import { watchStopText } from '../transition/watch-stops.ts';
 import { prunedSnapshots } from './change-lines.ts';
 import { repairText } from './repairs/repair-text.ts';
+import { actionText } from './timeline/action-text.ts';
+import { isFromPass } from './unconnected.ts';
 
-/** One thing that an operator wants to read in `kubectl describe fg`. */
-export interface GroupEvent {
-  readonly type: 'Normal' | 'Warning';
-  /** A shared Reason, or the one of a condition or an outcome. */
-  readonly reason: string;
-  readonly message: string;
+/** One thing that happened to a group: an entry of its timeline, a line of the log, a Kubernetes Event. */
+export interface GroupEvent
+  extends Pick<RecordedEvent, 'kind' | 'severity' | 'reason' | 'subject' | 'message'> {
+  /** When it happened (ms). Absent: in the pass that records it. */
+  readonly at?: number | undefined;
 }
 
-const normal = (reason: string, message: string): GroupEvent => ({ type: 'Normal', reason, message });
-const warning = (reason: string, message: string): GroupEvent => ({ type: 'Warning', reason, message });
+/** What the controller knows about a write of status, beyond the two records. */
+export interface EventContext {
+  /** When (ms) a finding was first seen, by `findingId`. Its record may come later. */
+  readonly firstSeen?: ReadonlyMap<string, number>;
+  /** The last edit of the spec: when (ms) it was first seen, and the fields that it changed. */
+  readonly edit?: { readonly at: number; readonly fields: readonly string[] } | undefined;
+}
 
-/**
- * The events between two records of status: first failures, then actions, then recoveries. Each fact is reported once. Empty
- * when nothing happened.
- */
-export function eventsOf(before: Status, after: Status): readonly GroupEvent[] {
+const eventOf =
+  (kind: GroupEvent['kind']) =>
+  (severity: Severity, reason: string, message: string): GroupEvent => ({ kind, severity, reason, message });
+const [observed, decided, done] = [eventOf('observed'), eventOf('decided'), eventOf('done')];
+
+/** The events between two records of status, causes first. Each fact is reported once. */
+export function eventsOf(before: Status, after: Status, context: EventContext = {}): readonly GroupEvent[] {
   const completed = completions(before, after);
-  const changed = judgements(before, after);
   const failed = setbacks(before, after);
   const echoed = completed.length + failed.length > 0 ? echoes : [];
   return [
-    ...changed.filter(({ type }) => type === 'Warning'),
+    ...edits(before, after, context),
     ...fences(before, after),
-    ...starts(before, after),
-    ...failed,
-    ...takenUp(before, after),
+    // The record that ends a change has its effects, and the one that begins it has its cause.
     ...completed,
+    ...newFindings(before, after, context),
+    ...lapses(before, after),
+    ...failed,
+    ...starts(before, after),
+    ...takenUp(before, after),
     ...recounts(before, after),
     ...watchStops(before, after),
     ...repairs(before, after),
     ...copies(before, after),
     ...redundantCopies(before, after),
-    ...prunedSnapshots(before, after).map(({ message }) => warning(Reason.SnapshotsDeleted, message)),
-    ...changed.filter(({ type, reason }) => type === 'Normal' && !echoed.includes(reason)),
+    ...prunedSnapshots(before, after).map(({ message }) => done('warning', Reason.SnapshotsDeleted, message)),
+    ...requests(before, after),
+    ...endedFindings(before, after),
+    ...recoveries(before, after).filter(({ reason }) => !echoed.includes(reason)),
   ];
+}
+
+export function actionEvent(action: Action, outcome: Outcome): GroupEvent {
+  const text = actionText(action);
+  const subject = 'node' in action ? { subject: action.node } : {};
+  if (outcome.kind === 'done') return { ...done('info', Reason.ActionDone, text), ...subject };
+  const end = outcome.kind === 'refused' ? 'Refused' : 'Outcome unknown';
+  return { ...done('warning', outcome.reason, `${text} ${end}: ${outcome.message}`), ...subject };
+}
+
+export const skipEvent = (skipped: readonly Action[], reason: string): GroupEvent =>
+  decided(
+    'warning',
+    reason,
+    `Postponed until the failed action succeeds: ${skipped.map(actionText).join(' ')}`,
+  );
+
+export const startEvent = (identity: string | undefined): GroupEvent =>
+  observed(
+    'info',
+    Reason.ControllerStarted,
+    `The controller ${identity === undefined ? 'has started' : `${identity} leads`}, and manages the group from now on.`,
+  );
+
+function edits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
+  const [known, generation] = [before.observedGeneration, after.observedGeneration];
+  if (known === undefined || generation === known) return [];
+  const fields = edit?.fields.map((name) => `spec.${name}`).join(', ') || 'The spec';
+  return [{ ...observed('info', Reason.SpecChanged, `${fields} changed.`), at: edit?.at }];
 }
 
 const started: Readonly<Record<TransitionKind, Reason>> = {
@@ -66,7 +112,7 @@ function starts(before: Status, after: Status): GroupEvent[] {
   if (open === undefined || open.epoch === earlier?.epoch) return [];
   const goesOn = earlier?.to === open.to && earlier.from === open.from;
   const message = `${open.kind} ${path(open)} ${goesOn ? 'continues' : 'starts'} in epoch ${open.epoch} (${open.cause}).`;
-  return [{ type: open.kind === 'Failover' ? 'Warning' : 'Normal', reason: started[open.kind], message }];
+  return [decided(open.kind === 'Failover' ? 'warning' : 'info', started[open.kind], message)];
 }
 
 const path = ({ from, to }: { from?: string | undefined; to: string }): string =>
@@ -86,12 +132,16 @@ function setbacks(before: Status, after: Status): GroupEvent[] {
       : `The controller tries again at ${wholeSecond(Date.parse(attempt.retryTime))}.`;
     // The attempt's own message may end with a command.
     const message = `${kind} to ${attempt.to}${times} ${end}. ${next} The reason: ${attempt.message}`;
-    return [warning(Reason.ChangeRolledBack, message)];
+    return [decided('warning', Reason.ChangeRolledBack, message)];
   }
   const ended = open !== undefined && after.transition === undefined;
   if (!ended || after.lastTransition?.epoch === open.epoch) return [];
   return [
-    normal(Reason.ChangeCancelled, `${open.kind} ${path(open)} was cancelled: it is no longer needed.`),
+    decided(
+      'info',
+      Reason.ChangeCancelled,
+      `${open.kind} ${path(open)} was cancelled: it is no longer needed.`,
+    ),
   ];
 }
 
@@ -99,7 +149,11 @@ function setbacks(before: Status, after: Status): GroupEvent[] {
 function takenUp({ currentPrimary: known }: Status, { currentPrimary, epoch }: Status): GroupEvent[] {
   if (known !== undefined || currentPrimary === undefined) return [];
   return [
-    normal(Reason.PrimaryRecorded, `${currentPrimary} is now the recorded primary, in epoch ${epoch ?? 0}.`),
+    decided(
+      'info',
+      Reason.PrimaryRecorded,
+      `${currentPrimary} is now the recorded primary, in epoch ${epoch ?? 0}.`,
+    ),
   ];
 }
 
@@ -126,11 +180,12 @@ function completion(last: TransitionRecord): GroupEvent {
   const message = `${change} in epoch ${last.epoch}${details}.`;
   const lossless = last.lostBytes === 0 && last.lostBytesExact === true;
   const warns = (last.kind === 'Failover' && !lossless) || (last.lostBytes ?? 0) > 0;
-  return { type: warns ? 'Warning' : 'Normal', reason: completedReasons[last.kind], message };
+  return done(warns ? 'warning' : 'info', completedReasons[last.kind], message);
 }
 
 const restartLoss = ({ to, lostBytes, lostKeys }: TransitionRecord): GroupEvent =>
-  warning(
+  observed(
+    'warning',
     Reason.PrimaryRestartedStale,
     `${to} restarted with an older copy of its data and lost ${lostKeys === undefined ? '' : `about ${lostKeys} keys, `}at least ${lostBytes ?? 0} bytes of writes. No other node has them.`,
   );
@@ -163,18 +218,18 @@ function recounts(before: Status, { lastTransition: last }: Status): GroupEvent[
   const now = loss(last).join(', ');
   if (now === loss(known).join(', ')) return [];
   const message = `The lost writes of the ${last.kind.toLowerCase()} ${path(last)} in epoch ${last.epoch} were counted again: ${now}.`;
-  return [
-    last.lostBytes === 0 ? normal(Reason.LossRecounted, message) : warning(Reason.LossRecounted, message),
-  ];
+  return [observed(last.lostBytes === 0 ? 'info' : 'warning', Reason.LossRecounted, message)];
 }
 
 const watchStops = (before: Status, after: Status): GroupEvent[] =>
-  freshWatchStops(before, after).map((record) => warning(Reason.StoppedByWatch, watchStopText(record)));
+  freshWatchStops(before, after).map((record) =>
+    observed('warning', Reason.StoppedByWatch, watchStopText(record)),
+  );
 
 const repairs = (before: Status, after: Status): GroupEvent[] =>
   freshRepairs(before, after)
     .map(repairText)
-    .map(({ title, text }) => warning(Reason.RepairStarted, `${title}. ${text}`));
+    .map(({ title, text }) => decided('warning', Reason.RepairStarted, `${title}. ${text}`));
 
 function copies(before: Status, after: Status): GroupEvent[] {
   const { preserved = [], lastTransition } = after;
@@ -186,12 +241,12 @@ function copies(before: Status, after: Status): GroupEvent[] {
     const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
     const what = hasNothingToRestore(snapshot) ? `The data of ${node}` : `Data that only ${node} had`;
     const message = `${what} was copied to ${place} (${bytes} bytes).${found}`;
-    if (settled.includes(snapshot)) return [normal(Reason.DataPreserved, message)];
+    if (settled.includes(snapshot)) return [done('info', Reason.DataPreserved, message)];
     // An old snapshot is listed again when its host has fewer.
     if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
     // The event of its change of primary has already reported this copy.
     if (isPending(snapshot) || known.has(place) || lastTransition?.preserved === place) return [];
-    return [normal(Reason.DataPreserved, message)];
+    return [done('info', Reason.DataPreserved, message)];
   });
 }
 
@@ -200,7 +255,8 @@ const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: 
     .filter(({ comparison }) => comparison?.result === 'Redundant')
     .filter((old) => !preserved.some((one) => isSameSnapshot(one, old)))
     .map((old) =>
-      normal(
+      done(
+        'info',
         Reason.SnapshotRedundant,
         `The snapshot ${keptId(old)} was deleted: the primary has all of its data.`,
       ),
@@ -208,11 +264,11 @@ const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: 
 
 function fences(before: Status, { fences: proved = [] }: Status): GroupEvent[] {
   const known = new Set((before.fences ?? []).map(({ node, proof, epoch }) => `${node} ${proof} ${epoch}`));
-  return proved.flatMap(({ node, proof, epoch }) =>
-    known.has(`${node} ${proof} ${epoch}`)
-      ? []
-      : [normal(Reason.NodeFenced, `${node} is fenced (${proof}), in epoch ${epoch}.`)],
-  );
+  return proved
+    .filter(({ node, proof, epoch }) => !known.has(`${node} ${proof} ${epoch}`))
+    .map(({ node, proof, epoch }) =>
+      done('info', Reason.NodeFenced, `${node} is fenced (${proof}), in epoch ${epoch}.`),
+    );
 }
 
 /** The event of the started change has said this already. */
@@ -222,49 +278,112 @@ const underWay: readonly string[] = [
   Reason.FailbackInProgress,
   Reason.AdoptionInProgress,
 ];
-/** Other conditions fail together with the primary; the event of PrimaryAvailable has said so. */
+/** Reasons for which a new message is a new event: the operator fixes one mistake and meets the next. */
+const newWithMessage: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected];
+
+export const findingId = ({ reason, subject }: ReportedFinding): string => `${reason} ${subject}`;
+
+const findingsIn = ({ findings = [] }: Status): ReportedFinding[] =>
+  findings.filter(({ reason }) => !underWay.includes(reason));
+
+const about = (subject: string): Pick<GroupEvent, 'subject'> => (subject === wholeGroup ? {} : { subject });
+
+function newFindings(before: Status, after: Status, { firstSeen }: EventContext): GroupEvent[] {
+  const known = new Map(findingsIn(before).map((finding) => [findingId(finding), finding]));
+  return findingsIn(after).flatMap((finding) => {
+    const { severity, reason, subject, message } = finding;
+    const event = { ...observed(severity, reason, message), ...about(subject) };
+    const old = known.get(findingId(finding));
+    if (old === undefined) return [{ ...event, at: firstSeen?.get(findingId(finding)) }];
+    const isWorse = severity === 'critical' && old.severity !== severity;
+    return isWorse || (newWithMessage.includes(reason) && old.message !== message) ? [event] : [];
+  });
+}
+
+/** One event for each subject. It names the faults that remain, so that a replaced finding does not read as a recovery. */
+function endedFindings(before: Status, after: Status): GroupEvent[] {
+  // Without a probe, nothing is known to have ended.
+  if (!isFromPass(after)) return [];
+  const current = findingsIn(after);
+  const ids = new Set(current.map(findingId));
+  const ended = findingsIn(before).filter((old) => old.until === undefined && !ids.has(findingId(old)));
+  const names = (findings: readonly ReportedFinding[]): string =>
+    findings.map(({ reason }) => reason).join(', ');
+  return [...Map.groupBy(ended, ({ subject }) => subject)].map(([subject, findings]) => {
+    const faults = current.filter((one) => one.subject === subject && one.severity !== 'info');
+    const rest = faults.length === 0 ? '' : ` Still open: ${names(faults)}.`;
+    return {
+      ...observed('info', Reason.FindingEnded, `Ended: ${names(findings)}.${rest}`),
+      ...about(subject),
+    };
+  });
+}
+
+const isWell = ({ type, status }: Condition): boolean => status === (type === 'Paused' ? 'False' : 'True');
+
+/** Conditions fail with these because the primary has, and its finding says so. */
 const consequences: readonly string[] = [
   Reason.PrimaryNotAnswering,
   Reason.UnitsWaitForPrimary,
   Reason.NoPrimaryKnown,
 ];
-/** Reasons for which a new message is a new event: the operator fixes one mistake and meets the next. */
-const newWithMessage: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected];
-/** Only a change of status is an event: while a node rejoins, FailoverReady has many reasons, and other conditions report them. */
-const flipsOnly: readonly string[] = ['FailoverReady'];
 
-/** Conditions that have just failed or recovered. If several have the same message, it is reported once. */
-function judgements(before: Status, after: Status): GroupEvent[] {
-  const reported = new Set<string>();
-  const all = after.conditions ?? [];
-  // The pause explains the other conditions that are not met.
-  const pausedFirst = [...all].sort((a, b) => Number(b.type === 'Paused') - Number(a.type === 'Paused'));
-  return pausedFirst.flatMap((condition) => {
-    const known = before.conditions?.find(({ type }) => type === condition.type);
-    const { reason, message } = condition;
-    if (reported.has(reason) || reported.has(message) || !isEvent(condition, known)) return [];
-    reported.add(reason).add(message);
-    return [{ type: severity(condition), reason, message }];
+/** Conditions that fail with a reason that no finding has, such as NoReplica. Alerts on Kubernetes Events may rely on it. */
+function lapses(
+  { conditions: known = [] }: Status,
+  { conditions = [], findings = [] }: Status,
+): GroupEvent[] {
+  const reported = [...underWay, ...consequences, ...findings.map(({ reason }) => reason)];
+  return conditions
+    .filter((condition) => !isWell(condition) && !reported.includes(condition.reason))
+    .filter(({ reason }, at, all) => all.findIndex((other) => other.reason === reason) === at)
+    .filter(({ type, reason }) => known.some((old) => old.type === type && old.reason !== reason))
+    .map(({ reason, message }) => observed(reason === Reason.Paused ? 'info' : 'warning', reason, message));
+}
+
+/** Conditions that are met again. For a new group, only Ready is reported. */
+function recoveries({ conditions: known = [] }: Status, { conditions = [] }: Status): GroupEvent[] {
+  return conditions.filter(isWell).flatMap(({ type, reason, message }) => {
+    const old = known.find((condition) => condition.type === type);
+    const isNew = old === undefined ? type === 'Ready' : !isWell(old);
+    return isNew ? [observed('info', reason, message)] : [];
   });
 }
 
-/** A pause is no problem, since the operator asked for it. */
-const severity = (condition: Condition): GroupEvent['type'] =>
-  condition.reason === Reason.Paused || isWell(condition) ? 'Normal' : 'Warning';
-
-const isWell = ({ type, status }: Condition): boolean => status === (type === 'Paused' ? 'False' : 'True');
-
-function isEvent(condition: Condition, known: Condition | undefined): boolean {
-  const { type, reason } = condition;
-  const well = isWell(condition);
-  // For a new group, only Ready is reported.
-  if (known === undefined && type !== 'Ready') return false;
-  const wasWell = known !== undefined && isWell(known);
-  if (well) return !wasWell;
-  const isReported =
-    underWay.includes(reason) || (type !== 'PrimaryAvailable' && consequences.includes(reason));
-  if (isReported) return false;
-  if (wasWell || known === undefined) return true;
-  if (newWithMessage.includes(reason) && known.message !== condition.message) return true;
-  return known.reason !== reason && !flipsOnly.includes(type);
+/** The ends of requests, and backups. A running request is a finding. */
+function requests(before: Status, after: Status): GroupEvent[] {
+  const fresh = <T>(
+    last: (status: Status) => T | undefined,
+    event: (record: T) => GroupEvent,
+  ): GroupEvent[] => {
+    const record = last(after);
+    return record === undefined || isSame(record, last(before)) ? [] : [event(record)];
+  };
+  const ended = (what: string, outcome: string, message: string): GroupEvent =>
+    done(
+      outcome === 'Failed' ? 'warning' : 'info',
+      Reason.RequestEnded,
+      `${what} ${outcome.toLowerCase()}: ${message}`,
+    );
+  const isRotated = before.passwordRotation !== undefined && after.passwordRotation === undefined;
+  return [
+    ...fresh(
+      ({ drills }) => drills?.last,
+      ({ outcome, message }) => ended('Drill', outcome, message),
+    ),
+    ...fresh(
+      ({ rollouts }) => rollouts?.last,
+      ({ outcome, message }) => ended('Rollout', outcome, message),
+    ),
+    ...fresh(
+      ({ restores }) => restores?.last,
+      ({ failure, backup }) =>
+        ended('Restore', failure?.kind ?? 'Completed', failure?.message ?? `${backup} is loaded.`),
+    ),
+    ...fresh(
+      ({ backups }) => backups?.lastGoodTime,
+      () => done('info', Reason.BackupMade, 'A backup was made and verified.'),
+    ),
+    ...(isRotated ? [ended('Password rotation', 'Completed', 'only the new password works.')] : []),
+  ];
 }

@@ -185,7 +185,7 @@ export class GroupContender {
       term.handOver(next.to.identity);
     }, successionMs);
     await runTerm(term, {
-      ...{ secrets, commandTimeoutMs, probeMs, log },
+      ...{ secrets, commandTimeoutMs, probeMs, log, identity },
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#sightings.memory(now),
       connect: expectingSilence(connect, seen),

@@ -130,6 +130,7 @@ export class Replica {
     const store = this.#shardStore ?? new GuardedStore(this.store, term);
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
+      identity: this.#terms.identity,
       onEnd: () => passwords?.stop(),
     });
     this.#publisher.resign();

@@ -30,7 +30,7 @@ test('kubectl describe tells the story of a failover and of the way back', async
     );
     const all = await reasons(stage);
     const story = all.slice(all.indexOf('PrimaryProcessDead'));
-    const expected = ['PrimaryProcessDead', 'FailoverStarted', 'NoReplica', 'FailoverCompleted', 'Placed'];
+    const expected = ['PrimaryProcessDead', 'FailoverStarted', 'FailoverCompleted', 'NoReplica', 'Placed'];
     assert.deepEqual(
       story.filter((reason) => expected.includes(reason)),
       expected,

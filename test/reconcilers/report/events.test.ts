@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Condition, Status } from '../../../crd/status.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
+import { eventText } from '../../../reconcilers/report/timeline/timeline.ts';
+import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
 
@@ -12,7 +14,7 @@ async function story(group: SimGroup, milliseconds: number): Promise<string[]> {
   while (group.world.now < until) {
     const before = group.status;
     const result = await group.pass();
-    for (const { type, reason } of eventsOf(before, group.status)) lines.push(`${type} ${reason}`);
+    for (const { severity, reason } of eventsOf(before, group.status)) lines.push(`${severity} ${reason}`);
     group.world.advance(result === 'idle' || result === 'failed' ? 50 : 1);
   }
   return lines;
@@ -63,20 +65,35 @@ test('a failover and the way back tell one story, each fact once', async () => {
   await story(group, 5_000);
   endProcess(group.world.get('a'), 'crashed', group.world.now);
   assert.deepEqual(await story(group, 2_000), [
-    'Warning PrimaryProcessDead',
-    'Warning FailoverStarted',
-    'Warning NoReplica',
-    'Warning FailedOver',
-    'Warning FailoverCompleted',
-    'Normal Placed',
-    'Warning RepairStarted',
+    'critical PrimaryProcessDead',
+    'warning FailoverStarted',
+    'warning FailoverCompleted',
+    'warning CandidateUnreachable',
+    'info FailedOver',
+    'info CoolingDown',
+    'warning NoReplica',
+    'info FindingEnded',
+    'info Placed',
+    'warning RepairStarted',
+    'critical SplitBrain',
+    'warning CandidateNotReplica',
+    'info FindingEnded',
+    'warning CandidateSyncing',
+    'info FindingEnded',
   ]);
-  assert.deepEqual(await story(group, 5_000), ['Normal Converged', 'Normal InSync', 'Normal WouldSucceed']);
+  assert.deepEqual(await story(group, 5_000), [
+    'info FindingEnded',
+    'info Converged',
+    'info InSync',
+    'info WouldSucceed',
+  ]);
   group.annotations = { 'understudy.dev/failback': String(group.status.epoch) };
   assert.deepEqual(await story(group, 3_000), [
-    'Normal FailbackStarted',
-    'Normal FailbackCompleted',
-    'Normal Converged',
+    'info FailbackStarted',
+    'info FindingEnded',
+    'info FailbackCompleted',
+    'info FindingEnded',
+    'info Converged',
   ]);
   assert.deepEqual(await story(group, 20_000), []);
 });
@@ -105,14 +122,15 @@ test('what was lost is told with how sure it is, and a failover without loss is 
   const lossy = { ...record, detectSeconds: 5, promoteSeconds: 0.02, lostBytes: 70, lostBytesExact: false };
   assert.deepEqual(eventsOf({}, { lastTransition: lossy }), [
     {
-      type: 'Warning',
+      kind: 'done',
+      severity: 'warning',
       reason: 'FailoverCompleted',
       message:
         'Failover from a to b is done in epoch 2: detected in 5 s, promoted in 0.02 s, about 70 bytes lost (an estimate).',
     },
   ]);
   const lossless = { ...record, lostBytes: 0, lostBytesExact: true };
-  assert.deepEqual(eventsOf({}, { lastTransition: lossless })[0]?.type, 'Normal');
+  assert.deepEqual(eventsOf({}, { lastTransition: lossless })[0]?.severity, 'info');
 });
 
 test('a recount is told once, and the copy with it', () => {
@@ -131,13 +149,15 @@ test('a recount is told once, and the copy with it', () => {
   const after = { lastTransition: counted, preserved };
   assert.deepEqual(eventsOf({ lastTransition: known }, after), [
     {
-      type: 'Warning',
+      kind: 'observed',
+      severity: 'warning',
       reason: 'LossRecounted',
       message:
         'The lost writes of the failover from a to b in epoch 2 were counted again: 42 bytes lost, the old data is kept at a:/copy (900 bytes).',
     },
     {
-      type: 'Normal',
+      kind: 'done',
+      severity: 'info',
       reason: 'DataPreserved',
       message: 'Data that only c had was copied to c:/other (5 bytes).',
     },
@@ -151,50 +171,66 @@ test('a proof of fencing, a promotion by hand and a cancelled change are reporte
   const { completionTime: _completed, ...begun } = record;
   const transition = { ...begun, kind: 'Switchover', epoch: 3, fromEpoch: 2, step: 'HandOver' } as const;
   const reasons = (before: Status, after: Status) =>
-    eventsOf(before, after).map(({ type, reason }) => `${type} ${reason}`);
-  assert.deepEqual(reasons({}, { fences: [fence] }), ['Normal NodeFenced']);
+    eventsOf(before, after).map(({ severity, reason }) => `${severity} ${reason}`);
+  assert.deepEqual(reasons({}, { fences: [fence] }), ['info NodeFenced']);
   assert.deepEqual(reasons({ fences: [fence] }, { fences: [{ ...fence, time: record.completionTime }] }), []);
-  assert.deepEqual(reasons({}, { lastTransition: adoption }), ['Normal AdoptionCompleted']);
-  assert.deepEqual(reasons({}, { transition }), ['Normal SwitchoverStarted']);
+  assert.deepEqual(reasons({}, { lastTransition: adoption }), ['info AdoptionCompleted']);
+  assert.deepEqual(reasons({}, { transition }), ['info SwitchoverStarted']);
   assert.deepEqual(reasons({ transition }, { transition: { ...transition, step: 'StartUnits' } }), []);
-  assert.deepEqual(reasons({ transition }, {}), ['Normal ChangeCancelled']);
+  assert.deepEqual(reasons({ transition }, {}), ['info ChangeCancelled']);
   assert.match(
     eventsOf({ transition }, { transition: { ...transition, epoch: 4 } })[0]?.message ?? '',
     / continues in epoch 4/,
   );
 });
 
-test('pausing is told once and is no warning; what is due meanwhile is told when it comes', () => {
-  const running = [
-    condition('Ready', 'True', 'Converged'),
-    condition('PrimaryAsRequested', 'True', 'AsRequested'),
-    condition('FailoverReady', 'True', 'WouldSucceed'),
-    condition('Paused', 'False', 'NotPaused'),
-  ];
-  const paused = [
-    condition('Ready', 'True', 'Converged'),
-    condition('PrimaryAsRequested', 'True', 'AsRequested'),
-    condition('FailoverReady', 'False', 'Paused', 'nothing would be done'),
-    condition('Paused', 'True', 'Paused', 'left alone'),
-  ];
-  const due = [condition('Ready', 'False', 'Paused', 'a change is due'), ...paused.slice(1)];
-  assert.deepEqual(eventsOf({ conditions: running }, { conditions: paused }), [
-    { type: 'Normal', reason: 'Paused', message: 'left alone' },
-  ]);
-  assert.deepEqual(eventsOf({ conditions: paused }, { conditions: due }), [
-    { type: 'Normal', reason: 'Paused', message: 'a change is due' },
-  ]);
+test('pausing is told once and is no warning', async () => {
+  const group = new SimGroup(['a', 'b']);
+  await group.settle();
+  group.edit({ paused: true });
+  assert.deepEqual(await story(group, 3_000), ['info SpecChanged', 'info Paused']);
 });
 
 test('a document that is refused is told again when it has another mistake, and once for all conditions', () => {
-  const refused = (message: string): Status => ({
-    conditions: [
-      condition('Ready', 'False', 'SpecInvalid', message),
-      condition('UnitsPlaced', 'Unknown', 'SpecInvalid', message),
-    ],
+  const ready = {
+    conditions: [condition('Ready', 'True', 'Converged'), condition('UnitsPlaced', 'True', 'Placed')],
+  };
+  const refused = (message: string): Status =>
+    unconnectedStatus(ready, { reason: 'SpecInvalid', message }, { generation: 1, now: 0 });
+  const messages = (before: Status, after: Status) => eventsOf(before, after).map(({ message }) => message);
+  assert.deepEqual(messages(ready, refused('primary is no node')), ['primary is no node']);
+  assert.deepEqual(messages(refused('primary is no node'), refused('primary is no node')), []);
+  assert.deepEqual(messages(refused('primary is no node'), refused('one name twice')), ['one name twice']);
+});
+
+test('a finding that another one replaces is no recovery, and none ends without a probe', () => {
+  const conditions = [condition('UnitsPlaced', 'True', 'Placed')];
+  const found = (reason: string): Status => ({
+    conditions,
+    findings: [{ reason, subject: 'b', severity: 'warning', message: reason }],
   });
-  const first = eventsOf({}, refused('primary is no node'));
-  assert.deepEqual(first, [{ type: 'Warning', reason: 'SpecInvalid', message: 'primary is no node' }]);
-  assert.deepEqual(eventsOf(refused('primary is no node'), refused('primary is no node')), []);
-  assert.equal(eventsOf(refused('primary is no node'), refused('two nodes of one name')).length, 1);
+  assert.deepEqual(eventsOf(found('CandidateLinkDown'), found('CandidateUnreachable')).map(eventText), [
+    'CandidateUnreachable (b): CandidateUnreachable',
+    'FindingEnded (b): Ended: CandidateLinkDown. Still open: CandidateUnreachable.',
+  ]);
+  const before = found('CandidateLinkDown');
+  const blind = unconnectedStatus(before, { reason: 'Unconnected', message: '' }, { generation: 1, now: 0 });
+  assert.deepEqual(
+    eventsOf(before, blind).map(({ reason }) => reason),
+    ['Unconnected'],
+  );
+});
+
+test('the end of a restore is reported once, with its outcome', () => {
+  const last = { request: 'r', backup: 'b1', completionTime: record.completionTime };
+  const failed: Status = {
+    restores: { last: { ...last, failure: { kind: 'Failed', message: 'No room.' } } },
+  };
+  assert.partialDeepStrictEqual(eventsOf({}, failed), [
+    { severity: 'warning', message: 'Restore failed: No room.' },
+  ]);
+  assert.partialDeepStrictEqual(eventsOf({}, { restores: { last } }), [
+    { severity: 'info', message: 'Restore completed: b1 is loaded.' },
+  ]);
+  assert.deepEqual(eventsOf(failed, failed), []);
 });

@@ -35,7 +35,7 @@ test('another node that is taken up as the primary after a power cut is recorded
   assert.deepEqual([last?.kind, last?.from, last?.to, last?.lostBytesExact], ['Adoption', 'a', 'b', false]);
   assert.ok((last?.lostBytes ?? 0) > 0);
   const told = eventsOf(before, group.status).find(({ reason }) => reason === 'AdoptionCompleted');
-  assert.equal(told?.type, 'Warning');
+  assert.equal(told?.severity, 'warning');
   assert.match(told?.message ?? '', /bytes lost/);
 });
 

@@ -1,6 +1,6 @@
 import { servicesAnnotation } from '../../../../crd/annotations.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
-import type { GroupEvent } from '../../../../reconcilers/report/events.ts';
+import type { KubeEvent } from '../events/event-object.ts';
 import type { KeptEvent } from '../kept-object.ts';
 import type { ServiceNames } from './service-name.ts';
 
@@ -8,7 +8,7 @@ import type { ServiceNames } from './service-name.ts';
 export function hostNews(
   host: string,
   { failed, ips, usable }: { failed: boolean; ips: readonly string[]; usable: readonly string[] },
-): GroupEvent | undefined {
+): KubeEvent | undefined {
   if (failed) {
     const kept = ips.length === 0 ? 'no endpoint has it' : `its last addresses are kept (${ips.join(', ')})`;
     const message = `${host} cannot be resolved here: ${kept}. Give the node an IP address, or a name that the cluster's DNS knows.`;
@@ -23,7 +23,7 @@ export function hostNews(
 export function objectNews(
   id: string,
   event: Exclude<KeptEvent, { kind: 'written' }>,
-): GroupEvent | undefined {
+): KubeEvent | undefined {
   if (event.kind === 'well') return undefined;
   if (event.kind === 'taken') {
     const message = `There is a ${id} that does not belong to this group: it is left unchanged, so clients do not find this group through it. Delete or rename it, or set the annotation ${servicesAnnotation}: "off".`;
@@ -37,7 +37,7 @@ export function objectNews(
 }
 
 /** Reports the Services' names when they do not begin with the group's name. */
-export function nameNews({ primary, replicas, nodes }: ServiceNames): GroupEvent {
+export function nameNews({ primary, replicas, nodes }: ServiceNames): KubeEvent {
   const message = `The group's name is not valid for a Service, so its Services are called ${primary}, ${replicas} and ${nodes}.`;
   return { type: 'Normal', reason: Reason.ServiceNameShortened, message };
 }

@@ -1,7 +1,6 @@
 import PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../../crd/annotations.ts';
 import type { Status } from '../../../../crd/status.ts';
-import type { GroupEvent } from '../../../../reconcilers/report/events.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { ControllerEvent } from '../../../loop/controller.ts';
 import type { StoredGroup } from '../../../ports/store.ts';
@@ -12,6 +11,7 @@ import {
   promotedEndpoints,
 } from '../../../serve/clients/group-endpoints.ts';
 import type { ApiFault } from '../api-fault.ts';
+import type { KubeEvent } from '../events/event-object.ts';
 import type { KubeAccess } from '../kube-access.ts';
 import { HostAddresses, type LookUp } from './host-addresses.ts';
 import { OwnedMirror } from './owned-mirror.ts';
@@ -23,7 +23,7 @@ interface PublisherTerms {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** Reports news to the operator, once as long as it holds. */
-  readonly tell: (key: string, news: GroupEvent) => void;
+  readonly tell: (key: string, news: KubeEvent) => void;
   readonly onFault?: (fault: ApiFault) => void;
   readonly onWrite?: (write: Write) => void;
   /** Absent: names are resolved as this machine does it. */

@@ -1,7 +1,7 @@
 import type PQueue from 'p-queue';
-import type { GroupEvent } from '../../../../reconcilers/report/events.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { Endpoints } from '../../../serve/clients/group-endpoints.ts';
+import type { KubeEvent } from '../events/event-object.ts';
 import { type KeptEvent, KeptObject } from '../kept-object.ts';
 import type { KubeAccess } from '../kube-access.ts';
 import { hostNews, nameNews, objectNews } from './endpoint-news.ts';
@@ -29,7 +29,7 @@ export interface PublisherContext {
   readonly mirror: OwnedMirror;
   readonly hosts: HostAddresses;
   readonly queue: PQueue;
-  readonly tell: (key: string, news: GroupEvent) => void;
+  readonly tell: (key: string, news: KubeEvent) => void;
   readonly onWrite: (write: Write) => void;
 }
 
@@ -143,7 +143,7 @@ export class PublishedGroup {
   }
 
   /** Reports news once, for as long as it stays the same. */
-  #tell(subject: string, news: GroupEvent | undefined): void {
+  #tell(subject: string, news: KubeEvent | undefined): void {
     if (news === undefined) this.#reported.delete(subject);
     else if (this.#reported.get(subject) !== news.message) {
       this.#reported.set(subject, news.message);

@@ -1,6 +1,12 @@
 import { createHash } from 'node:crypto';
 import { apiGroup, kind } from '../../../../crd/failover-group.ts';
-import type { GroupEvent } from '../../../../reconcilers/report/events.ts';
+
+/** One thing that an operator wants to read in `kubectl describe fg`. */
+export interface KubeEvent {
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
+}
 
 /** The FailoverGroup that an Event is about. */
 export interface ObjectRef {
@@ -13,7 +19,7 @@ export interface ObjectRef {
 interface EventTerms {
   readonly name: string;
   readonly ref: ObjectRef;
-  readonly news: GroupEvent;
+  readonly news: KubeEvent;
   readonly firstAt: number;
   readonly lastAt: number;
   readonly count: number;

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { GroupEvent } from '../../../../reconcilers/report/events.ts';
 import { ApiFault } from '../api-fault.ts';
 import type { ApiCall, KubeAccess } from '../kube-access.ts';
+import type { KubeEvent } from './event-object.ts';
 import { eventName, eventObject, type ObjectRef } from './event-object.ts';
 import { TokenBuckets } from './token-buckets.ts';
 
@@ -19,7 +19,7 @@ interface Series {
   readonly key: string;
   readonly name: string;
   readonly ref: ObjectRef;
-  readonly news: GroupEvent;
+  readonly news: KubeEvent;
   readonly firstAt: number;
   lastAt: number;
   count: number;
@@ -63,7 +63,7 @@ export class EventRecorder {
   }
 
   /** Returns at once. `news` holds no secret: its words come from conditions and outcomes. */
-  record(ref: ObjectRef, news: GroupEvent): void {
+  record(ref: ObjectRef, news: KubeEvent): void {
     const now = this.#terms.now();
     const key = JSON.stringify([ref.uid, ref.namespace, ref.name, news.type, news.reason, news.message]);
     const known = this.#series.get(key);

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
 import { UnderstudyError } from '../../../../controller/ports/understudy-error.ts';
 import { GroupEvents } from '../../../../controller/stores/kubernetes/events/group-events.ts';
-import type { Action, Outcome } from '../../../../reconcilers/action.ts';
-import { SimGroup } from '../../../support/world/sim-group.ts';
+import type { GroupEvent } from '../../../../reconcilers/report/events.ts';
 import { endProcess } from '../../../support/world/sim-redis.ts';
+import { TimelineStage } from '../../loop/timeline-stage.ts';
 
 const key = 'prod/sim';
 
@@ -20,94 +20,46 @@ function stage() {
   };
   const events = new GroupEvents(recorder, { uid: () => groups.uid });
   const take = (): string[] => lines.splice(0).map((line) => line.replace('prod sim u-1 ', ''));
-  const acted = (action: Action, outcome: Outcome): ControllerEvent => ({
-    kind: 'acted',
-    key,
-    pass: 1,
-    action,
-    epoch: 2,
-    outcome,
-    milliseconds: 1,
-  });
-  return { events, groups, take, acted };
+  return { events, groups, take };
 }
 
-const stop: Action = { kind: 'stopUnits', node: 'a', units: ['x.service'] };
-const refused: Outcome = { kind: 'refused', reason: 'UnitsNotProvedStopped', message: 'x does not end' };
-
-test('recorded changes are reported once, and a restarted controller does not repeat them', async () => {
-  const group = new SimGroup(['a', 'b']);
-  await group.settle();
-  const run = async (told: (event: ControllerEvent) => void): Promise<void> => {
-    for (let pass = 0; pass < 20; pass += 1) {
-      await group.pass();
-      for (const event of group.events) told({ ...event, key, pass });
-      group.world.advance(50);
-    }
-  };
-  const { events, take } = stage();
-  await run((event) => events.note(event));
-  assert.deepEqual(take(), []);
-  endProcess(group.world.get('a'), 'crashed', group.world.now);
-  await run((event) => events.note(event));
-  const reasons = take().map((line) => line.split(':')[0]);
-  assert.equal(reasons.filter((reason) => reason === 'FailoverStarted').length, 1);
-  assert.equal(reasons.filter((reason) => reason === 'FailoverCompleted').length, 1);
-  const second = stage();
-  await run((event) => second.events.note(event));
-  assert.deepEqual(second.take(), []);
+const entry = (severity: GroupEvent['severity'], reason: string, message: string): ControllerEvent => ({
+  kind: 'event',
+  key,
+  event: { kind: 'observed', severity, reason, message },
 });
 
-test('a write of status that got through without an answer is told at the next look', async () => {
-  const group = new SimGroup(['a', 'b']);
-  await group.settle();
+test('a failover in the timeline becomes Events with the released reasons, and its details do not', async () => {
+  const timeline = await TimelineStage.settled();
+  const { world } = timeline.group;
+  endProcess(world.get('a'), 'crashed', world.now);
+  await timeline.run(10);
   const { events, take } = stage();
-  await group.pass();
-  for (const event of group.events) events.note({ ...event, key, pass: 1 });
-  endProcess(group.world.get('a'), 'crashed', group.world.now);
-  for (let pass = 2; pass < 30; pass += 1) {
-    await group.pass();
-    for (const event of group.events)
-      if (event.kind === 'acted' && event.action.kind === 'record')
-        events.note({
-          ...event,
-          key,
-          pass,
-          outcome: { kind: 'unknown', reason: 'OutcomeUnknown', message: 'no answer' },
-        });
-      else events.note({ ...event, key, pass });
-    group.world.advance(50);
-  }
-  const reasons = take().map((line) => line.split(':')[0]);
+  for (const event of timeline.emitted) events.note({ kind: 'event', key, event });
+  const reasons = take().map((line) => line.split(':')[0] ?? '');
+  const released = [
+    'PrimaryProcessDead',
+    'FailoverStarted',
+    'FailoverCompleted',
+    'NoReplica',
+    'Placed',
+    'RepairStarted',
+    'Converged',
+    'InSync',
+    'WouldSucceed',
+  ];
   assert.deepEqual(
-    reasons.filter((reason) => reason?.startsWith('Failover')),
-    ['FailoverStarted', 'FailoverCompleted'],
+    reasons.filter((reason) => released.includes(reason)),
+    released,
   );
-});
-
-test('an action that keeps failing is told when it begins, and again after it was done', () => {
-  const { events, take, acted } = stage();
-  const line = 'UnitsNotProvedStopped: stopUnits on a was refused: x does not end';
-  for (let times = 0; times < 3; times += 1) events.note(acted(stop, refused));
-  assert.deepEqual(take(), [line]);
-  events.note(acted(stop, { kind: 'unknown', reason: 'OutcomeUnknown', message: 'no answer' }));
-  assert.deepEqual(take(), ['OutcomeUnknown: stopUnits on a has an unknown outcome: no answer']);
-  events.note(acted(stop, { kind: 'done' }));
-  events.note(acted(stop, refused));
-  assert.deepEqual(take(), [line]);
-});
-
-test('a deposed leader reports nothing', () => {
-  const { events, take, acted } = stage();
-  events.note(acted(stop, { kind: 'refused', reason: 'NotLeading', message: 'no lease' }));
-  events.note(acted({ kind: 'record', status: {} }, { kind: 'refused', reason: 'Conflict', message: '' }));
-  assert.deepEqual(take(), []);
+  assert.ok(reasons.length < 20 && !reasons.includes('ActionDone'), reasons.join());
 });
 
 test('a document that is refused, and a secret that is not there, are told once each', () => {
   const { events, take } = stage();
   const message = 'spec.primary names no node';
   for (let times = 0; times < 3; times += 1) events.note({ kind: 'problem', key, message });
+  events.note(entry('critical', 'SpecInvalid', message));
   assert.deepEqual(take(), ['SpecInvalid: spec.primary names no node']);
   const cause = new UnderstudyError('SecretUnavailable', 'there is no secret redis-auth');
   for (let times = 0; times < 3; times += 1) events.note({ kind: 'fault', key, cause });
@@ -123,8 +75,8 @@ test('a finalizer that the API server does not take is told once, as a fault of 
 });
 
 test('a deleted group is still known by its uid, and what was left on its nodes is told', () => {
-  const { events, groups, take, acted } = stage();
-  events.note(acted(stop, { kind: 'done' }));
+  const { events, groups, take } = stage();
+  events.note(entry('info', 'ActionDone', 'Promote b.'));
   groups.uid = undefined;
   events.note({ kind: 'retired', key, unreached: ['a'] });
   const [line] = take();

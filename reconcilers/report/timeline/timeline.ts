@@ -1,0 +1,78 @@
+import type { RecordedEvent } from '../../../crd/event-status.ts';
+import { isoTime } from '../../facts/iso-time.ts';
+import { Reason } from '../../reasons.ts';
+import type { GroupEvent } from '../events.ts';
+
+/** Status is written on the failover's path and held in memory for every group, so the timeline is small. */
+export const timelineLimits = { events: 100, bytes: 24_576, message: 1_000 } as const;
+
+/** The newest of each list outlast all other events. */
+const milestones: readonly (readonly string[])[] = [
+  [Reason.FailoverStarted, Reason.FailoverCompleted, Reason.LossRecounted, Reason.PrimaryRestartedStale],
+  [Reason.SwitchoverCompleted, Reason.FailbackCompleted, Reason.AdoptionCompleted, Reason.ChangeRolledBack],
+];
+const keptMilestones = 8;
+
+/** The timeline with these events, in the order in which they happened. `now` (ms) is the time of those without one. */
+export function withEvents(
+  timeline: readonly RecordedEvent[],
+  events: readonly GroupEvent[],
+  now: number,
+): RecordedEvent[] {
+  const all = [...timeline];
+  for (const { at = now, ...event } of events.toSorted((one, other) => (one.at ?? now) - (other.at ?? now))) {
+    const id = (all.at(-1)?.id ?? 0) + 1;
+    const old = foldedInto(all, event);
+    if (old !== undefined) all.splice(all.indexOf(old), 1);
+    const repeats = old && { count: (old.count ?? 1) + 1, firstTime: old.firstTime ?? old.time };
+    all.push({ id, time: isoTime(at), ...event, message: storable(event.message), ...repeats });
+  }
+  return withinLimits(all);
+}
+
+/**
+ * The entry that a repeated event replaces. The first occurrence stays where it is, beside its cause, and so does everything
+ * before the last milestone.
+ */
+export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent): RecordedEvent | undefined {
+  const { kind, severity, reason, subject } = event;
+  const from = timeline.findLastIndex((old) => milestones.some((reasons) => reasons.includes(old.reason)));
+  // Reason and subject identify a fault, whose figures may differ each time.
+  const isFault = kind === 'observed' && severity !== 'info';
+  const same = timeline
+    .slice(from + 1)
+    .filter((old) => old.reason === reason && old.subject === subject && old.severity === severity)
+    .filter((old) => isFault || old.message === storable(event.message));
+  return same.length < 2 ? undefined : same.at(-1);
+}
+
+/** PostgreSQL rejects JSON with a NUL or half a surrogate pair, and a rejected status would block a failover. */
+function storable(message: string): string {
+  const cut =
+    message.length > timelineLimits.message ? `${message.slice(0, timelineLimits.message - 1)}…` : message;
+  return cut.toWellFormed().replaceAll('\0', '\ufffd');
+}
+
+const bytesOf = (value: object): number => new TextEncoder().encode(JSON.stringify(value)).length;
+
+function withinLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
+  const lasting = milestones.flatMap((reasons) =>
+    timeline.filter(({ reason }) => reasons.includes(reason)).slice(-keptMilestones),
+  );
+  // The newest event always stays, since the next ID follows from it.
+  const expendable = timeline.slice(0, -1).filter((event) => !lasting.includes(event));
+  const kept = new Set(timeline);
+  let bytes = bytesOf(timeline);
+  for (const event of [...expendable, ...lasting.toSorted((one, other) => one.id - other.id)]) {
+    if (kept.size <= timelineLimits.events && bytes <= timelineLimits.bytes) break;
+    kept.delete(event);
+    bytes -= bytesOf(event);
+  }
+  return [...kept];
+}
+
+/** An event as one sentence, for `understudy events` and the log. */
+export function eventText({ reason, subject, message }: GroupEvent): string {
+  if (reason === Reason.ActionDone) return message;
+  return `${reason}${subject === undefined ? '' : ` (${subject})`}: ${message}`;
+}

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { RecordedEvent } from '../../../crd/event-status.ts';
+import type { GroupEvent } from '../../../reconcilers/report/events.ts';
+import { timelineLimits, withEvents } from '../../../reconcilers/report/timeline/timeline.ts';
+
+const event = (reason: string, message = reason, severity: GroupEvent['severity'] = 'info'): GroupEvent => ({
+  kind: 'observed',
+  severity,
+  reason,
+  message,
+});
+
+const recorded = (events: readonly GroupEvent[]): RecordedEvent[] =>
+  events.reduce<RecordedEvent[]>((timeline, one, second) => withEvents(timeline, [one], second * 1000), []);
+
+test('a flapping finding keeps its first occurrence, and one more entry counts the rest', () => {
+  const flaps = Array.from({ length: 200 }, (_, at) => [
+    event('ReplicaLagging', `${at} bytes`, 'warning'),
+    event('FindingEnded'),
+  ]);
+  const timeline = recorded(flaps.flat());
+  assert.deepEqual(
+    timeline.map(({ id, message, count }) => [id, message, count]),
+    [
+      [1, '0 bytes', undefined],
+      [2, 'FindingEnded', undefined],
+      [399, '199 bytes', 199],
+      [400, 'FindingEnded', 199],
+    ],
+  );
+  assert.equal(timeline[2]?.firstTime, '1970-01-01T00:00:02.000Z');
+});
+
+test('each failover keeps its own steps', () => {
+  const failover = [event('FailoverStarted'), event('ActionDone'), event('FailoverCompleted')];
+  assert.equal(recorded([failover, failover, failover].flat()).length, 9);
+});
+
+for (const [name, reason, text] of [
+  ['short events', 'ActionDone', 'x'],
+  ['long messages', 'ActionDone', '界'.repeat(5_000)],
+  ['rollbacks', 'ChangeRolledBack', 'x'.repeat(500)],
+] as const)
+  test(`a flood of ${name} stays within the limits and does not push a failover out`, () => {
+    const flood = Array.from({ length: 150 }, (_, at) => event(reason, `${at} ${text}`));
+    const timeline = recorded([event('FailoverCompleted'), ...flood]);
+    assert.ok(timeline.length <= timelineLimits.events);
+    assert.ok(Buffer.byteLength(JSON.stringify(timeline)) <= timelineLimits.bytes);
+    assert.deepEqual([timeline[0]?.reason, timeline.at(-1)?.id], ['FailoverCompleted', 151]);
+  });
+
+test('events are recorded in the order in which they happened', () => {
+  const timeline = withEvents([], [event('C'), { ...event('A'), at: 1 }, { ...event('B'), at: 1 }], 5);
+  assert.deepEqual(
+    timeline.map(({ reason }) => reason),
+    ['A', 'B', 'C'],
+  );
+});
+
+test('a message has nothing that PostgreSQL rejects, even where it is cut', () => {
+  const [{ message = '' } = {}] = recorded([event('X', `\0a${'😀'.repeat(600)}b`)]);
+  const [{ message: shifted = '' } = {}] = recorded([event('X', '😀'.repeat(600))]);
+  for (const text of [message, shifted])
+    assert.ok(text.isWellFormed() && !text.includes('\0') && text.endsWith('…'));
+});
