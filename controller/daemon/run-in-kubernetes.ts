@@ -14,7 +14,7 @@ import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
 import { mayNamePrimary, whyNotReady } from '../stores/kubernetes/readiness.ts';
 import { Replica, type ReplicaTerms } from '../stores/kubernetes/replica.ts';
 import { leaseName, shardedName, shardOf } from '../stores/kubernetes/shards/shard.ts';
-import type { Log, LogLevel } from '../telemetry/log.ts';
+import type { Log, LogFormat, LogLevel } from '../telemetry/log.ts';
 import { stderrLog } from '../telemetry/log.ts';
 import { Metrics } from '../telemetry/metrics.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
@@ -34,6 +34,7 @@ export interface ClusterRunOptions
     Partial<SentinelOptions> {
   readonly probeMs: number;
   readonly logLevel: LogLevel;
+  readonly logFormat?: LogFormat;
   /** Absent: the one that kubectl would use, or the pod's service account. */
   readonly kubeconfig?: string;
   /** Absent: the whole cluster. */
@@ -51,7 +52,7 @@ export interface ClusterRunOptions
 /** Manages the groups of a cluster while this replica leads, until SIGTERM. Throws UnderstudyError. */
 export async function runInKubernetes(options: ClusterRunOptions): Promise<void> {
   const { namespace, selector, probeMs, over } = options;
-  const log = stderrLog(options.logLevel);
+  const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
   allowForManyGroups();
   const metrics = new Metrics();

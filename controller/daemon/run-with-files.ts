@@ -13,7 +13,7 @@ import type { FindDocument } from '../serve/page/group-feed.ts';
 import { FileStore } from '../stores/file/file-store.ts';
 import { skippedFileFindings } from '../stores/file/skipped-files.ts';
 import { EventLog } from '../telemetry/event-log.ts';
-import type { LogLevel } from '../telemetry/log.ts';
+import type { LogFormat, LogLevel } from '../telemetry/log.ts';
 import { stderrLog } from '../telemetry/log.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
 import { certificateFindings } from './certificate-findings.ts';
@@ -28,6 +28,7 @@ export interface RunOptions extends PortOptions {
   readonly stateDir?: string | undefined;
   readonly probeMs: number;
   readonly logLevel: LogLevel;
+  readonly logFormat?: LogFormat;
 }
 
 const commandTimeoutMs = 500;
@@ -37,7 +38,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   checkPortOptions(options);
   const path = resolve(options.file);
   const { folder, dirs, warning, release } = await claimGroups(path, options.stateDir);
-  const log = stderrLog(options.logLevel);
+  const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
   if (warning !== undefined) log.write('warn', 'state directory', { detail: warning });
   const store = new FileStore(path, {

@@ -1,6 +1,8 @@
 import type { Action, Outcome } from '../../reconcilers/action.ts';
 import { releaseNode } from '../../reconcilers/facts/operator-command.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
 import type { Decision } from '../../reconcilers/reconcile.ts';
+import { eventText } from '../../reconcilers/report/timeline/timeline.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Log, LogFields } from './log.ts';
@@ -11,6 +13,8 @@ interface Reported {
   readonly blocked: string;
   readonly fault: string;
 }
+
+const levels = { info: 'info', warning: 'warn', critical: 'error' } as const;
 
 const nothingReported: Reported = { analysis: '', blocked: '', fault: '' };
 
@@ -28,7 +32,15 @@ export class EventLog {
 
   note(event: ControllerEvent): void {
     const group = event.key;
+    // A log for people has the timeline's sentences for these.
+    if (this.#log.say !== undefined && (event.kind === 'acted' || event.kind === 'leftOut')) return;
     switch (event.kind) {
+      case 'event': {
+        const { severity, reason } = event.event;
+        const done = reason === Reason.ActionDone ? 'Done: ' : '';
+        this.#log.say?.(levels[severity], group, `${done}${eventText(event.event)}`);
+        break;
+      }
       case 'decided':
         this.#decided(event.decision, { group, reconcileId: `${this.#process}-${event.pass}` });
         break;

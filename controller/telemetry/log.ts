@@ -1,8 +1,13 @@
+import { fstatSync } from 'node:fs';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
+import { terminalText } from '../ports/terminal-text.ts';
 import { LineSink } from './line-sink.ts';
 
 export const logLevels = ['debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 export type LogLevel = (typeof logLevels)[number];
+export const logFormats = ['json', 'text'] as const;
+export type LogFormat = (typeof logFormats)[number];
+type Level = Exclude<LogLevel, 'silent'>;
 
 /** The fields of a log line. There are no others, so no secret gets into the log. */
 export interface LogFields {
@@ -21,20 +26,44 @@ export interface LogFields {
 
 /** One line: a constant message and its fields. */
 export interface Log {
-  write(level: Exclude<LogLevel, 'silent'>, message: string, fields?: LogFields): void;
+  write(level: Level, message: string, fields?: LogFields): void;
+  /** Writes a sentence as it is. Only a log for people has this. */
+  say?(level: Level, group: string | undefined, sentence: string): void;
   /** Whether lines of that level are kept. */
-  keeps(level: Exclude<LogLevel, 'silent'>): boolean;
+  keeps(level: Level): boolean;
   /** Writes out all lines before it returns. */
   flush(): void;
 }
 
-/** JSON lines on stderr. */
-export function stderrLog(level: LogLevel): Log {
+/** One line for each entry on stderr: JSON, or a sentence. */
+export function stderrLog(level: LogLevel, format: LogFormat = 'json'): Log {
   const stderr = new LineSink(2);
+  if (format === 'text') return textLog(level, stderr);
   const logger: Logger = pino({ level, base: null, timestamp: stdTimeFunctions.isoTime }, stderr);
   return {
     write: (at, message, fields = {}) => logger[at](fields, message),
     keeps: (at) => logger.isLevelEnabled(at),
     flush: () => stderr.flush(),
   };
+}
+
+/** The prefixes of sd-daemon(3), from which journald takes a line's priority. */
+const priorities: Readonly<Record<Level, number>> = { debug: 7, info: 6, warn: 4, error: 3, fatal: 2 };
+
+function textLog(least: LogLevel, stderr: LineSink): Log {
+  // Children of a service inherit the variable, so it counts only if it names our stderr (systemd.exec(5)).
+  const { dev, ino } = fstatSync(2, { bigint: true });
+  const isJournal = process.env.JOURNAL_STREAM === `${dev}:${ino}`;
+  const keeps = (level: Level): boolean => logLevels.indexOf(level) >= logLevels.indexOf(least);
+  const say = (level: Level, group: string | undefined, sentence: string): void => {
+    if (!keeps(level)) return;
+    const prefix = isJournal ? `<${priorities[level]}>` : `${new Date().toISOString()} ${level.padEnd(5)} `;
+    stderr.write(`${prefix}${terminalText(group === undefined ? sentence : `${group}: ${sentence}`)}\n`);
+  };
+  const write: Log['write'] = (level, message, { group, action, node, reason, detail } = {}) => {
+    const facts = [action, node, reason].filter((fact) => fact !== undefined).join(', ');
+    const head = `${message.charAt(0).toUpperCase()}${message.slice(1)}${facts === '' ? '' : ` (${facts})`}`;
+    say(level, group, detail === undefined ? `${head}.` : `${head}: ${detail}`);
+  };
+  return { write, say, keeps, flush: () => stderr.flush() };
 }

@@ -1,13 +1,14 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { HttpOptions } from '../../daemon/http-side.ts';
 import type { SentinelOptions } from '../../daemon/sentinel-side.ts';
-import { type LogLevel, logLevels } from '../../telemetry/log.ts';
+import { type LogFormat, type LogLevel, logFormats, logLevels } from '../../telemetry/log.ts';
 import { type Frame, milliseconds } from '../program-frame.ts';
 import { bindEnvironment } from './environment-options.ts';
 
 interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions> {
   readonly probeMs: number;
   readonly logLevel: LogLevel;
+  readonly logFormat: LogFormat;
   readonly kubernetes?: boolean;
   readonly namespace?: string;
   readonly selector?: string;
@@ -63,6 +64,11 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
     .option('--sentinel-peers <host:port,...>', 'Sentinel addresses of the other controllers', places)
     .option('--probe-ms <n>', 'probe interval for each group, in milliseconds', milliseconds, 1_000)
     .addOption(new Option('--log-level <level>', 'minimum log level').choices(logLevels).default('info'))
+    .addOption(
+      new Option('--log-format <format>', 'text: plain sentences, for a terminal or journald')
+        .choices(logFormats)
+        .default('json'),
+    )
     .action(async ({ kubernetes, ...flags }: RunFlags) => {
       if (kubernetes === true) {
         const { runInKubernetes } = await import('../../daemon/run-in-kubernetes.ts');

@@ -37,7 +37,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
   const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, { mustWrite: true });
   await database.readConnectionString();
-  const log = stderrLog(options.logLevel);
+  const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
   const copyFile = await ownCopyFile(databaseFrom, stateDir);
   const mirror = new Mirror(new Table(database), {

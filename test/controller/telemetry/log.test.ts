@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
 
@@ -39,4 +39,20 @@ test('a process whose log nobody reads any more ends all the same', { timeout },
   await once(child.stderr, 'close');
   child.stdin.write('end');
   assert.deepEqual(await once(child, 'exit'), [7, null]);
+});
+
+test('sentences have a priority instead of a time only if stderr is the journal', { timeout }, () => {
+  const lineWith = (stream: string): string => {
+    const script = `
+import { fstatSync } from 'node:fs';
+import { stderrLog } from '${log}';
+const { dev, ino } = fstatSync(2, { bigint: true });
+process.env.JOURNAL_STREAM = ${stream};
+const log = stderrLog('info', 'text');
+log.write('debug', 'decided');
+log.write('warn', 'blocked', { group: 'g', reason: 'Paused', detail: 'one\\n<0>two' });`;
+    return spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' }).stderr;
+  };
+  assert.equal(lineWith("dev + ':' + ino"), '<4>g: Blocked (Paused): one\\n<0>two\n');
+  assert.match(lineWith("'1:1'"), /^\d{4}-\S+Z warn {2}g: Blocked \(Paused\): one\\n<0>two\n$/);
 });
