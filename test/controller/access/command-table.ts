@@ -121,6 +121,14 @@ export const commandTable: Readonly<Record<string, Row>> = {
     assert.match(String(result.stderr), /^Warning: .* set spec\.primary to b in Git\./);
     await botsOn(group, 'b');
   },
+  events: async (group) => {
+    const { events } = await run(group, 'events --since 1h');
+    assert.partialDeepStrictEqual(events, [
+      { kind: 'decided', reason: 'SwitchoverStarted' },
+      { kind: 'done', reason: 'ActionDone' },
+      { kind: 'done', reason: 'SwitchoverCompleted' },
+    ]);
+  },
   backup: async (group) => {
     await ready(group);
     assert.match(JSON.stringify(await onBackups(group, 'backup')), /"keys":1\b/);

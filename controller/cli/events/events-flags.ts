@@ -1,0 +1,37 @@
+import { type Command, InvalidArgumentError } from 'commander';
+import { type Frame, type GroupFlags, onGroup } from '../program-frame.ts';
+
+export function addEventsCommand(program: Command, { terminal, ended, choice }: Frame): void {
+  onGroup(program.command('events'))
+    .description('show what was observed, decided and done, and why')
+    .option('--follow', 'keep printing new events until Ctrl-C; with --json, one document per line')
+    .option(
+      '--since <when>',
+      'only events since this time (2026-12-24T18:00Z) or this long ago (90s, 1h30m, 2d)',
+      since,
+    )
+    .action(async (flags: GroupFlags & { follow?: boolean; since?: number }) => {
+      const { eventsCommand } = await import('./events-command.ts');
+      ended(await eventsCommand(terminal, { ...choice(), ...flags }));
+    });
+}
+
+const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** A time without a zone is local, as for journalctl. */
+function since(text: string): number {
+  if (/^(\d{1,6}[smhd])+$/.test(text)) {
+    const parts = [...text.matchAll(/(\d+)(\w)/g)];
+    return parts.reduce(
+      (time, [, count, unit = '']) => time - Number(count) * (unitMs[unit] ?? 0),
+      Date.now(),
+    );
+  }
+  const [, day = '', time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d\S*))?$/.exec(text) ?? [];
+  const at = Date.parse(`${day}T${time}`);
+  // Date.parse takes 30 February for a day in March.
+  if (!Number.isNaN(at) && new Date(day).toJSON()?.startsWith(day)) return at;
+  throw new InvalidArgumentError(
+    'must be a duration such as 90s, 1h30m or 2d, or a time such as 2026-12-24T18:00Z.',
+  );
+}
