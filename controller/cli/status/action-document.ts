@@ -5,7 +5,7 @@ import type { Action } from '../../../reconcilers/action.ts';
 export function actionDocument(action: Action, epoch: number): object {
   switch (action.kind) {
     case 'record':
-      return { ...action, status: withFormerNames(action.status) };
+      return { ...action, status: withFormerNames({ ...action.status, events: undefined }) };
     case 'applyConfig':
       // Names only: the value of a setting may be a secret.
       return { ...action, epoch, settings: Object.keys(action.settings) };

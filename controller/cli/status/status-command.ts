@@ -58,7 +58,8 @@ function recordDocument(
     findings: recordedFindings(status, Date.now()),
     controllerRunning,
     spec: { primary, paused, nodes: nodes.map(({ name }) => name), units: units.map(({ name }) => name) },
-    status: withFormerNames(status),
+    // The timeline has its own command.
+    status: withFormerNames({ ...status, events: undefined }),
   };
 }
 
