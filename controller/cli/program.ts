@@ -10,6 +10,7 @@ import { addDemoCommand } from './demo/demo-flags.ts';
 import { addDoctorCommand } from './doctor/doctor-flags.ts';
 import { addDrainCommands } from './drain/drain-flags.ts';
 import { addDrillCommand } from './drill/drill-flags.ts';
+import { addEventsCommand } from './events/events-flags.ts';
 import { ExitCode, exitCodeOf } from './exit-code.ts';
 import { addHoldCommands } from './hold/hold-flags.ts';
 import { addNodeCommands } from './node/node-flags.ts';
@@ -40,6 +41,7 @@ const commands: readonly ((program: Command, frame: Frame) => void)[] = [
   addSetupCommands,
   addRunCommand,
   addStatusCommands,
+  addEventsCommand,
   addDoctorCommand,
   addRehearseCommand,
   addRolloutCommand,
