@@ -23,6 +23,7 @@ import { lastQuiet } from './fencing/isolated-writes.ts';
 import { lastRenewalNow, watchDoubtNow } from './fencing/lease.ts';
 import { receptionNow } from './fencing/reception.ts';
 import { replicaContactNow } from './fencing/replica-contact.ts';
+import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastOutOfMemory } from './findings/redis-limits.ts';
 import { processAfter } from './lineage/run.ts';
@@ -138,6 +139,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     quietAt: lastQuiet(node, now),
     hadKeys: hadKeys(group, node),
     integrity: node.integrity,
+    ...keysNow(group, node),
     previousView: data,
     manualChanges: manualChanges(group, node),
     outOfMemoryAt: lastOutOfMemory(node, now),

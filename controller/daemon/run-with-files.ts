@@ -12,6 +12,7 @@ import { Directory } from '../serve/clients/directory.ts';
 import type { FindDocument } from '../serve/page/group-feed.ts';
 import { FileStore } from '../stores/file/file-store.ts';
 import { skippedFileFindings } from '../stores/file/skipped-files.ts';
+import { stateDiskFindings } from '../stores/file/state-disk.ts';
 import { EventLog } from '../telemetry/event-log.ts';
 import type { LogLevel } from '../telemetry/log.ts';
 import { stderrLog } from '../telemetry/log.ts';
@@ -78,6 +79,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     performTask: (task, context) => performTask(task, context, { stateDir: async () => dirs.current }),
     findingSources: [
       skippedFileFindings,
+      stateDiskFindings(dirs.current),
       ({ group }) => passwordFindings(group, secrets),
       ...(await certificateFindings(options)),
     ],

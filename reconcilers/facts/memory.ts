@@ -1,5 +1,7 @@
+import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import type { History } from '../lineage/history.ts';
+import type { KeyCounts } from '../lineage/key-collapse.ts';
 import type { Ledger } from '../lineage/ledger.ts';
 import type { Run } from '../lineage/run.ts';
 import type { ServerView, WriteBlock } from './observation.ts';
@@ -93,9 +95,11 @@ export interface ManualChange {
 }
 
 export interface NodeMemory extends WitnessMemory {
-  /** Its Redis at the previous probe. This and the next two are for findings only: no decision reads them. */
+  /** Its Redis at the previous probe. This and the next four are for findings only: no decision reads them. */
   readonly previousView?: ServerView | undefined;
   readonly manualChanges?: readonly ManualChange[] | undefined;
+  readonly keyCounts?: KeyCounts | undefined;
+  readonly keyCollapse?: KeyCollapse | undefined;
   /** When (ms) it last refused writes for lack of memory. */
   readonly outOfMemoryAt?: number | undefined;
   /** What keeps it from accepting writes as a primary, and since when (ms). */
@@ -217,6 +221,7 @@ export interface NodeMemory extends WitnessMemory {
     | {
         /** The error of Redis when it could not write its config file, or the line of the included file. */
         readonly message: string;
+        readonly errno?: string;
         readonly includedFile?: string;
         /** CONFIG REWRITE is unsafe there, and `message` says why. */
         readonly isSkipped?: boolean;

@@ -69,6 +69,8 @@ export interface RedisData {
   readonly isSaving?: boolean;
   /** Whether the last write to disk failed (`rdb_last_bgsave_status`, `aof_last_write_status`, MISCONF). */
   readonly diskFailing: boolean;
+  /** The failed write was to the AOF, so no fork is involved and BGSAVE does not help. */
+  readonly isAofFailing?: boolean;
   /** Path of its config file; undefined when it was started without one. */
   readonly configFile?: string;
   /** Current values of the settings that the controller asked for. */
@@ -130,6 +132,8 @@ export interface ReplicaView extends RedisData {
   readonly backlogStart?: number;
   /** It gave up its replication state for a full resync, and the link is down again. */
   readonly resyncFailed?: boolean;
+  /** Its own replicas, if it has any. */
+  readonly chained?: readonly AttachedReplica[];
 }
 
 /** The answers of a Redis that can be worked with, whatever its role. */

@@ -5,6 +5,9 @@ import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { blockedWrites } from './blocked-writes.ts';
 import { certificateFinding } from './certificate.ts';
+import { keysCollapsed } from './key-collapse.ts';
+import type { Found } from './reported.ts';
+import { unknownReplicas } from './unknown-replicas.ts';
 
 /** Memory use hovers around the limit while writes are refused, so the finding outlasts a refusal by this long (ms). */
 const oomLingerMs = 60_000;
@@ -75,15 +78,20 @@ export function noPersistence(
   };
 }
 
-/** Limits that a Redis has reached or will reach. */
-export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
-  const found = [outOfMemory(group, primary), blockedWrites(group, primary)];
+/** What the servers report about their limits, keys and replicas. */
+export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined): Found[] {
+  const found: (Found | undefined)[] = [
+    outOfMemory(group, primary),
+    blockedWrites(group, primary),
+    keysCollapsed(group),
+  ];
   for (const node of group.nodes) {
     const validity = node.data?.certificate;
     found.push(
       nearMaxClients(group, node),
       validity && certificateFinding(node.name, `Redis on ${node.name}`, validity, group.now),
       noPersistence(group, node),
+      unknownReplicas(group, node),
     );
   }
   return found.filter((finding) => finding !== undefined);

@@ -33,6 +33,34 @@ reasons:
     repaired:
       ground: choice
       detail: snapshots, an AOF, or neither
+  KeysCollapsed:
+    title: Most keys are gone
+    meaning: The primary [lost more than half of its keys](../troubleshooting.md#most-keys-are-gone) without a restart, failover or restore. Clears after a full restore, when 90% of the count is back, or after 24 hours.
+    remedy: Run `understudy restore ID --keys '*'` with a backup from before. For a cache, add the reason to `spec.acknowledge`.
+    repaired:
+      ground: choice
+      detail: the deletion may be intended
+  ReplicaNotInSpec:
+    title: Redis has an unknown replica
+    meaning: A server that is not in `spec.nodes` replicates from a node. It is neither repointed nor promoted in a failover.
+    remedy: Add it to `spec.nodes`, detach it, or add the reason to `spec.acknowledge`.
+    repaired:
+      ground: choice
+      detail: the replica may be intended
+  ControllerDiskLow:
+    title: The controller's disk is nearly full
+    meaning: The disk of the state directory has less than 100 MB and less than 10% free, or fewer than 100 inodes.
+    remedy: Free space there, or choose another `--state-dir`.
+    repaired: { ground: reach }
+  ControllerDiskFull:
+    title: The controller's disk is full
+    severity: critical
+    meaning: The disk of the state directory is full. Once the controller's reserve of 256 KiB is used up, status cannot be saved and there is no failover.
+    remedy: Free space there, or choose another `--state-dir`.
+    repaired:
+      partly: saves status in its reserve
+      left: the disk
+      ground: reach
   ActionIneffective:
     title: An action of the controller has no effect
     meaning: An action succeeded 10 times in a row and is still needed. The controller now repeats it with a backoff of up to 30 s. An action that protects data or stops a second copy of a program is repeated every second.

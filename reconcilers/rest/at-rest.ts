@@ -29,7 +29,10 @@ const isHealthy = ({ conditions = [] }: Status): boolean =>
 function hasOpenWork(status: Status): boolean {
   const { transition, failedAttempt, passwordRotation, drills, rollouts, restores, notices } = status;
   const open = [transition, failedAttempt, passwordRotation, drills?.open, rollouts?.open, restores?.open];
-  return open.some((work) => work !== undefined) || (notices?.outbox ?? []).length > 0;
+  // The end of a collapse depends on the key count, which may differ between probes at rest.
+  return (
+    [...open, status.keyCollapse].some((work) => work !== undefined) || (notices?.outbox ?? []).length > 0
+  );
 }
 
 /** Whether every value that may differ between two probes at rest is on the healthy side of its limit. */

@@ -3,7 +3,8 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { readStatus } from '../../../crd/read-status.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import type { RecordedStatus } from '../../ports/group-access.ts';
-import { recordFileOf } from '../../stores/file/find-state.ts';
+import { findStateDir, recordFileOf } from '../../stores/file/find-state.ts';
+import { withFullDisk } from '../../stores/file/state-disk.ts';
 
 /** The record of a group's file; an empty one when no controller has written any. Never rejects. */
 export async function readRecordedStatus(
@@ -24,7 +25,8 @@ export async function readRecordedStatus(
     const record = JSON.parse(text) as { generation?: unknown; status?: unknown };
     const generation = typeof record.generation === 'number' ? record.generation : 0;
     const read = readStatus(record.status);
-    if (read !== undefined) return { generation, status: read.status };
+    if (read !== undefined)
+      return { generation, status: withFullDisk(read.status, await findStateDir(file, stateDir)) };
   } catch {
     // Reported below, like a file without a status.
   }

@@ -122,6 +122,7 @@ type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
 function dataOf(info: InfoFields, { replicationId, offset }: Position, runId: string): InfoData {
   const keys = countKeys(info);
   const oom = info.get('errorstat_OOM');
+  const isAofFailing = (info.get('aof_last_write_status') ?? 'ok') !== 'ok';
   const data: InfoData = {
     state: 'answers',
     runId,
@@ -134,10 +135,9 @@ function dataOf(info: InfoFields, { replicationId, offset }: Position, runId: st
     uncountedMemoryBytes: natural(info, 'mem_not_counted_for_evict') ?? 0,
     oomErrors: oom === undefined ? 0 : Number(partOf(oom, 'count') ?? 0),
     // Redis refuses writes with MISCONF when one of these is not ok.
-    diskFailing:
-      (info.get('rdb_last_bgsave_status') ?? 'ok') !== 'ok' ||
-      (info.get('aof_last_write_status') ?? 'ok') !== 'ok',
+    diskFailing: isAofFailing || (info.get('rdb_last_bgsave_status') ?? 'ok') !== 'ok',
   };
+  if (isAofFailing) data.isAofFailing = true;
   // Empty when the server was started without a config file.
   const configFile = info.get('config_file');
   if (configFile) data.configFile = configFile;
@@ -165,6 +165,7 @@ function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
   if (lastIoSeconds !== undefined) replica.lastIoSeconds = lastIoSeconds;
   const linkDownSeconds = natural(info, 'master_link_down_since_seconds');
   if (linkDownSeconds !== undefined) replica.linkDownSeconds = linkDownSeconds;
+  if (info.has('slave0')) replica.chained = attachedReplicas(info);
   return Object.assign(replica, backlog(info));
 }
 

@@ -77,3 +77,14 @@ test('a timer fires at the first probe after its time, whichever probe that is',
     assert.ok(probes.situation.status.findings?.some(({ reason }) => reason === Reason.CertificateExpiring));
   }
 });
+
+test('a FLUSHALL between two skipped passes is reported by the next probe', () => {
+  const withKeys =
+    (keys: number): Change =>
+    (situation) =>
+      onRedis('b', { keys })(onRedis('a', { keys })(situation));
+  const probes = skipping(withKeys(5_000)(healthy));
+  assert.ok(probes.next(1_000, writing).isSkipped);
+  const { decision } = probes.next(1_000, (situation) => withKeys(0)(writing(situation)));
+  assert.ok(decision.status.findings?.some(({ reason }) => reason === Reason.KeysCollapsed));
+});

@@ -1,0 +1,77 @@
+import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
+import type { Status } from '../../crd/status.ts';
+import { say } from '../facts/advice.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
+import { lastSightOf } from '../facts/last-seen.ts';
+import type { NodeMemory } from '../facts/memory.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { keptId } from '../facts/replication/kept-copies.ts';
+import { hasRegained, keyCountsAfter, keysBeforeCollapse } from '../lineage/key-collapse.ts';
+import { Reason } from '../reasons.ts';
+import { type Found, isAcknowledged } from './reported.ts';
+
+const longestMs = 86_400_000;
+/** Clients may write new keys at once, so it stays this long (ms) beyond the delay of the slowest sink. */
+const shortestMs = 120_000;
+
+/** Memory keeps a collapse until status has it, since only one probe shows it and that pass may write nothing. */
+export function keysNow(
+  { status, now }: GroupFacts,
+  node: NodeFacts,
+): Pick<NodeMemory, 'keyCounts' | 'keyCollapse'> {
+  const { name, primary, memory } = node;
+  const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
+  if (primary === undefined || name !== status.currentPrimary)
+    return { keyCounts: memory.keyCounts, keyCollapse: pending };
+  const seen = lastSightOf(status, node);
+  const keys = seen && keysBeforeCollapse(seen, memory.keyCounts, primary);
+  const found = keys === undefined ? undefined : { time: wholeSecond(now), keys, ...newestCopy(status) };
+  return { keyCounts: keyCountsAfter(memory.keyCounts, primary, now), keyCollapse: pending ?? found };
+}
+
+/** Read when the collapse is found: a later backup lacks the keys. */
+function newestCopy({ backups: { last } = {}, preserved: [snapshot] = [] }: Status): { backup?: string } {
+  if (last?.id !== undefined && last.problem === undefined && last.keys !== 0) return { backup: last.id };
+  // An earlier backup, which status does not name, may be newer than the snapshot.
+  return snapshot === undefined || last !== undefined ? {} : { backup: keptId(snapshot) };
+}
+
+/** The status with the first collapse that is not over. */
+export function withKeyCollapse(group: GroupFacts): Status {
+  const { keyCollapse: recorded, ...others } = group.status;
+  const collapse = recorded ?? group.nodes.find(({ memory }) => memory.keyCollapse)?.memory.keyCollapse;
+  const keyCollapse = collapse === undefined || isOver(group, collapse) ? undefined : collapse;
+  if (keyCollapse === recorded) return group.status;
+  return keyCollapse === undefined ? others : { ...others, keyCollapse };
+}
+
+function isOver({ spec, status, nodes, now }: GroupFacts, collapse: KeyCollapse): boolean {
+  const at = Date.parse(collapse.time);
+  const restore = status.restores?.last;
+  const isRestored = restore !== undefined && !restore.failure && Date.parse(restore.completionTime) >= at;
+  if (isRestored || now - at >= longestMs) return true;
+  const delaySeconds = Math.max(0, ...(spec.notify ?? []).map(({ afterSeconds = 0 }) => afterSeconds));
+  const primary = nodes.find(({ name }) => name === status.currentPrimary)?.primary;
+  return (
+    now - at >= shortestMs + delaySeconds * 1000 && primary !== undefined && hasRegained(collapse, primary)
+  );
+}
+
+export function keysCollapsed(group: GroupFacts): Found | undefined {
+  if (group.status.keyCollapse === undefined) return undefined;
+  const { time, keys, backup } = group.status.keyCollapse;
+  const restore = understudy(group, 'restore', backup ?? 'ID', '--keys', '*');
+  const remedy =
+    backup === undefined
+      ? say`To look for a backup from before, run: ${understudy(group, 'backups')}\nTo copy its keys back, run: ${restore}`
+      : say`To copy the missing keys back from ${backup}, the newest known copy from before, run: ${restore}`;
+  const reason = Reason.KeysCollapsed;
+  return {
+    reason,
+    // Only a warning can be acknowledged, and for a cache it is no more than that.
+    severity: isAcknowledged(group.spec, { reason }) ? 'warning' : 'critical',
+    until: wholeSecond(Date.parse(time) + longestMs),
+    ...say`By ${time} the primary had lost most of its ${keys} keys to FLUSHALL, FLUSHDB, mass deletion or eviction, and the replicas follow it. If that is normal here, add ${reason} to spec.acknowledge. ${remedy}`,
+  };
+}

@@ -1,0 +1,60 @@
+import type { LastSeen } from '../../crd/status.ts';
+import type { Server } from './history.ts';
+import { hasLostMostKeys } from './restart.ts';
+
+/** Fewer keys than this come and go in normal use. */
+const fewestKeys = 100;
+/** Deleting or expiring a key puts at least its name into the replication stream: `$1\r\nk\r\n`. */
+const bytesPerDeletion = 7;
+const sampleMs = 60_000;
+const samples = 10;
+
+type Counted = Server & { readonly persistentKeys?: number };
+
+/** A primary's keys without a TTL, once a minute, newest first. */
+export interface KeyCounts {
+  readonly replicationId: string;
+  /** When (ms) the newest was taken. */
+  readonly at: number;
+  readonly counts: readonly number[];
+}
+
+export function keyCountsAfter(before: KeyCounts | undefined, primary: Counted, now: number): KeyCounts {
+  const { replicationId, keys, persistentKeys = keys } = primary;
+  const same = before?.replicationId === replicationId ? before : undefined;
+  if (same !== undefined && now - same.at < sampleMs) return same;
+  return { replicationId, at: now, counts: [persistentKeys, ...(same?.counts ?? [])].slice(0, samples) };
+}
+
+/**
+ * How many keys the primary had, if its clients have just removed most of them. A restart, a failover and a restore begin
+ * a new replication ID, and report their own losses.
+ */
+export function keysBeforeCollapse(
+  seen: LastSeen,
+  counts: KeyCounts | undefined,
+  primary: Counted,
+): number | undefined {
+  if (seen.replicationId !== primary.replicationId || primary.offset < seen.offset) return undefined;
+  if (wasFlushed(seen, primary)) return seen.keys;
+  return counts?.replicationId === primary.replicationId ? steadyCountLost(counts, seen, primary) : undefined;
+}
+
+/** The stream grew too little to name the keys that are gone, so FLUSHALL or FLUSHDB removed them. */
+function wasFlushed(seen: LastSeen, primary: Counted): boolean {
+  const { keys = 0, offset } = seen;
+  if (keys < fewestKeys || primary.hasNoBacklog === true || !hasLostMostKeys(seen, primary)) return false;
+  return primary.offset - offset < (keys - primary.keys) * bytesPerDeletion;
+}
+
+/** A queue also loses its keys one by one, but its count is not steady before that. */
+function steadyCountLost({ counts }: KeyCounts, seen: LastSeen, { keys }: Counted): number | undefined {
+  const least = Math.min(...counts);
+  const wasSteady = counts.length === samples && least >= fewestKeys && Math.max(...counts) <= 2 * least;
+  const hasJustHalved = 2 * keys < least && 2 * (seen.keys ?? 0) >= least;
+  return wasSteady && hasJustHalved ? counts[0] : undefined;
+}
+
+/** Whether nine tenths of the keys are there again. */
+export const hasRegained = (before: { readonly keys: number }, { keys }: Pick<Server, 'keys'>): boolean =>
+  10 * keys >= 9 * before.keys;
