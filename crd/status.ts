@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
+import { keyCollapseSchema } from './key-collapse-status.ts';
 import { lastSeenSchema } from './last-seen-status.ts';
 import { lineageSchema } from './lineage-status.ts';
 import { noticesSchema } from './notice-status.ts';
@@ -283,6 +284,7 @@ export const statusSchema = z.strictObject({
       'Replication position of the current primary when this status was last written. Writes lost in a power cut are counted from here',
     ),
   lineage: lineageSchema.optional(),
+  keyCollapse: keyCollapseSchema.optional(),
   lastRequestedPrimary: z
     .string()
     .optional()

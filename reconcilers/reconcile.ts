@@ -8,6 +8,7 @@ import type { Memory } from './facts/memory.ts';
 import { activeRestore } from './facts/replication/restoring.ts';
 import type { Situation } from './facts/situation.ts';
 import { epochOf } from './facts/situation.ts';
+import { withKeyCollapse } from './findings/key-collapse.ts';
 import { noteLook } from './note-look.ts';
 import { afterDeliveries } from './notices/deliveries.ts';
 import { withNotices } from './notices/with-notices.ts';
@@ -52,6 +53,7 @@ export interface Decision {
 const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
   withNewPassword,
+  withKeyCollapse,
   withBackup,
   withDrill,
   withRollout,

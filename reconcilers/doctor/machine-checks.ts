@@ -1,6 +1,7 @@
 import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
+import { redisTrouble } from '../facts/why-silent.ts';
 import type { Ailment, ExaminedNode, Patient } from './patient.ts';
 import { fixedBy } from './patient.ts';
 
@@ -110,17 +111,26 @@ const outdated: MachineCheck = ({ facts: { name }, machine }) => {
   };
 };
 
-const reach: MachineCheck = ({ facts, machine }, patient) => {
-  const [other] = machine?.cutOffFrom ?? [];
+const reach: MachineCheck = ({ facts: { name }, machine }, { nodes, group }) => {
+  const other = nodes.find(({ facts }) => machine?.cutOffFrom.includes(facts.name));
   if (other === undefined) return undefined;
-  const at = patient.nodes.find((node) => node.facts.name === other)?.facts;
-  const host = at?.spec?.redis.host ?? other;
-  return {
-    subject: 'reach',
-    urgency: 1,
-    message: `${facts.name} cannot connect to Redis on ${other}: it could not replicate from there. Let Redis listen on ${host}, and let the firewall of ${other} admit ${facts.name}.`,
-    ...fixedBy(redisCommand(patient.group.spec, at ?? facts, ['CONFIG', 'SET', 'bind', `127.0.0.1 ${host}`])),
-  };
+  const { name: peer, spec, redis, host } = other.facts;
+  const fact = `${name} cannot connect to Redis on ${peer}: it could not replicate from there.`;
+  const about = { subject: 'reach', urgency: 1 } as const;
+  const address = spec?.redis.host ?? peer;
+  const isRunning = host.state === 'answers' && host.redisUnit?.state === 'running';
+  const isLoopbackOnly = other.settings.bind?.split(' ').every((word) => /^-?(127\.|::1$)/.test(word));
+  if (isLoopbackOnly ?? (isRunning && redis.state === 'refused'))
+    return {
+      ...about,
+      message: `${fact} Redis runs there, but does not seem to listen on ${address}. If bind and port are right, check the firewall of ${peer}.`,
+      ...fixedBy(redisCommand(group.spec, other.facts, ['CONFIG', 'SET', 'bind', `127.0.0.1 ${address}`])),
+    };
+  const cause =
+    redis.state === 'silent' || redis.state === 'refused'
+      ? `Nor can the controller: ${peer} ${redisTrouble(redis)}.`
+      : `The controller can, so check the firewalls and the route from ${name} to ${address}.`;
+  return { ...about, message: `${fact} ${cause}` };
 };
 
 const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {

@@ -100,7 +100,11 @@ const traps: readonly Trap[] = [
 ];
 
 /** The settings that the doctor asks for. None of them is a secret. */
-export const examinedSettings: readonly string[] = [...traps.map(({ setting }) => setting), 'appendonly'];
+export const examinedSettings: readonly string[] = [
+  ...traps.map(({ setting }) => setting),
+  'appendonly',
+  'bind',
+];
 
 export const redisAilments = (patient: Patient): Ailment[] => [
   ...configAilments(patient),

@@ -15,7 +15,7 @@ reasons:
       ground: reach
   StoreUnavailable:
     meaning: Status cannot be saved, so nothing is changed on the nodes and there is no failover.
-    remedy: Free disk space or fix the status file's permissions. In Kubernetes, check the API server and RBAC.
+    remedy: Fix the cause in the message, such as a full disk, permissions or an unreachable database. In Kubernetes, check the API server and RBAC.
     repaired:
       partly: retries, and uses the writable one of several database hosts
       left: the store

@@ -81,7 +81,7 @@ reasons:
       detail: the controller cannot log in
   PrimaryDiskFailing:
     meaning: The primary cannot save its data. If it refuses writes for that reason, the controller switches over to a standby that can save.
-    remedy: Free disk space or memory, then run `BGSAVE` there.
+    remedy: Fix the cause in its Redis log, such as a failed fork or a full disk. After a failed snapshot, run `BGSAVE` there.
     repaired:
       partly: switches over if it refuses all writes and a standby would accept them (`repair.refusedWrites`), and runs `BGSAVE` once the disk has room (`repair.failedSaves`)
       left: the disk

@@ -38,7 +38,7 @@ reasons:
       detail: the controller does not grant itself permissions
   ConfigFileNotWritten:
     meaning: The node's role is not saved in redis.conf, so it could restart in an old role. The rewrite failed, is overridden, or was skipped as unsafe.
-    remedy: Make the file and its directory writable for Redis, or change the line that the message names.
+    remedy: Fix the cause in the message, such as permissions, a full or read-only file system, or a line in an included file.
     repaired:
       partly: retries a failed rewrite
       left: permissions or included files

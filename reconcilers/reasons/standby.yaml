@@ -71,8 +71,8 @@ reasons:
       left: a promotion that gives up writes
       ground: choice
   CandidateDiskFailing:
-    meaning: The standby cannot write to its disk. It is refused for a switchover and loses a tie in a failover.
-    remedy: Free disk space, or fix the error in its Redis log. If it lasts, run `BGSAVE` there.
+    meaning: The standby's last snapshot or AOF write failed. It is refused for a switchover and loses a tie in a failover.
+    remedy: Fix the cause in its Redis log, such as a failed fork or a full disk. After a failed snapshot, run `BGSAVE` there.
     repaired:
       partly: runs `BGSAVE` once the disk has room (`repair.failedSaves`)
       left: the disk

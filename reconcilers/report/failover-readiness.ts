@@ -1,5 +1,6 @@
 import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
+import { failedSave } from '../facts/causes/failed-save.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
@@ -96,7 +97,7 @@ const otherAgent: Check<Place> = ({ node: { name, data } }) => {
 const failingDisk: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
   if (data?.diskFailing !== true) return undefined;
-  const advice = say`${name} could not write its last snapshot to disk, and may refuse writes as a primary. Free space there, then run there: ${redisCommand(group.spec, node, ['BGSAVE'])}`;
+  const advice = say`${name} may refuse writes as a primary. ${failedSave(group.spec, node)}`;
   return { reason: Reason.CandidateDiskFailing, ...advice };
 };
 

@@ -45,7 +45,7 @@ export class BackupWatch {
   ): Pick<Observation, 'backup' | 'backupDue'> {
     const { backups, currentPrimary, transition, drills, restores, rollouts } = status;
     const { schedule, timeZone } = group.spec.backup ?? {};
-    if (schedule === undefined || timeZone === undefined) return {};
+    if (schedule === undefined || timeZone === undefined) return this.#last ? { backup: this.#last } : {};
     const due = this.#calendar.lastDue({ schedule, timeZone });
     const last = this.#last?.time ?? backups?.last?.time ?? backups?.since;
     const isDue =

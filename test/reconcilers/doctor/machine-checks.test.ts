@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { machineAilments } from '../../../reconcilers/doctor/machine-checks.ts';
 import type { Ailment, ExaminedNode } from '../../../reconcilers/doctor/patient.ts';
-import { groupOf } from '../group-of.ts';
+import { groupOf, type NodeTerms, silentFor } from '../group-of.ts';
 
 function finding(subject: string, exam: Partial<ExaminedNode>): Ailment | undefined {
   const group = groupOf();
@@ -29,3 +29,32 @@ test('checks that were skipped for another reason are reported with that reason'
   const found = finding('not-examined', { examFailure: { reason: 'OutcomeUnknown', message: 'timed out' } });
   assert.match(found?.message ?? '', /were not checked: timed out/);
 });
+
+const unreachable: readonly (readonly [string, NodeTerms, string | undefined, RegExp, boolean])[] = [
+  ['a machine that is off', silentFor(60), undefined, /Nor can the controller: ct101 does not answer/, false],
+  ['a Redis that the controller reaches', {}, '* -::*', /firewalls and the route/, false],
+  ['a Redis bound to loopback', {}, '127.0.0.1 -::1', /not seem to listen/, true],
+  ['a running Redis that refuses', { redis: { state: 'refused' } }, undefined, /not seem to listen/, true],
+];
+
+for (const [what, ct101, bind, message, setsBind] of unreachable)
+  test(`CONFIG SET bind is ${setsBind ? '' : 'not '}advised for ${what}`, () => {
+    const group = groupOf({ nodes: { ct101 } });
+    const nodes = group.nodes.map((facts) => ({
+      facts,
+      machine: { cutOffFrom: facts.name === 'ct100' ? ['ct101'] : [] },
+      settings: bind === undefined ? {} : { bind },
+      logs: {},
+    }));
+    const patient = {
+      group,
+      primary: 'ct100',
+      nodes,
+      hasController: true,
+      refusedLogins: [],
+      openSecrets: [],
+    };
+    const found = machineAilments(patient).find(({ subject }) => subject === 'reach');
+    assert.match(found?.message ?? '', message);
+    assert.equal(/CONFIG SET bind/.test(found?.command ?? ''), setsBind);
+  });

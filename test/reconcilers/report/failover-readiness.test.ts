@@ -59,7 +59,7 @@ const unknownKey = { state: 'unusable', detail: 'its host key is not known; add 
 const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
   ['the replica lost its link', 'ct101', redis({ link: 'down' }), 'CandidateLinkDown', /masterauth/],
   ['the replica hears nothing', 'ct101', redis({ lastIoSeconds: 20 }), 'ReplicaLagging', /not in sync/],
-  ['the replica’s disk fails', 'ct101', redis({ diskFailing: true }), 'CandidateDiskFailing', /Free space/],
+  ['the replica’s disk fails', 'ct101', redis({ diskFailing: true }), 'CandidateDiskFailing', /fork/],
   [
     'a password is refused',
     'ct101',
