@@ -1,4 +1,5 @@
 import { accessSync, constants } from 'node:fs';
+import { writeRemedy } from '../../reconcilers/facts/causes/file-errors.ts';
 import type { ElectionEvent } from '../leadership/election.ts';
 import { codeOf } from '../ports/error-code.ts';
 
@@ -8,7 +9,7 @@ export function whyNotWritable(stateDir: string): string | undefined {
     accessSync(stateDir, constants.W_OK);
     return undefined;
   } catch (cause) {
-    return `The state directory ${stateDir} is not writable (${codeOf(cause)}), so the controller cannot fail over. Check its disk and permissions.`;
+    return `The state directory ${stateDir} is not writable (${codeOf(cause)}), so the controller cannot fail over. ${writeRemedy(codeOf(cause), 'Fix its permissions.')}`;
   }
 }
 

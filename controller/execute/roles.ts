@@ -3,6 +3,7 @@ import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { isItsRole } from '../../reconcilers/facts/observation.ts';
 import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import {
+  errnoDetail,
   includedDetail,
   skippedDetail,
   unsavedDetail,
@@ -12,6 +13,7 @@ import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import type { ReplicationPosition } from '../ports/redis-node.ts';
 import { RedisReason } from '../redis/refusals.ts';
+import { errnoOfErrorReply } from '../redis/transport/classify-fault.ts';
 import { done, inOrder, refused } from './outcomes.ts';
 import { lookAgeMs } from './preserve.ts';
 import { startupConfig } from './startup-config.ts';
@@ -39,8 +41,10 @@ function notPersisted(outcome: Exclude<Outcome, { kind: 'done' }>): Outcome {
   if (outcome.reason === RedisReason.NoConfigFile) return done;
   const isServersWord =
     outcome.reason === RedisReason.CommandRefused || outcome.reason === RedisReason.NotAuthorised;
+  const errno = errnoOfErrorReply(outcome.message);
+  const unsaved = { [unsavedDetail]: outcome.message, ...(errno && { [errnoDetail]: errno }) };
   // safeguard: unsaved-role
-  return isServersWord ? { kind: 'done', detail: { [unsavedDetail]: outcome.message } } : outcome;
+  return isServersWord ? { kind: 'done', detail: unsaved } : outcome;
 }
 
 /**

@@ -1,3 +1,6 @@
+import { writeRemedy } from '../../reconcilers/facts/causes/file-errors.ts';
+import { UnderstudyError } from './understudy-error.ts';
+
 /** Why a call of the system failed, such as ENOENT, for messages to people. */
 export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoException).code ?? 'unknown error';
 
@@ -5,3 +8,11 @@ export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoExceptio
 export function firstError(cause: unknown): unknown {
   return cause instanceof AggregateError && cause.errors.length > 0 ? firstError(cause.errors[0]) : cause;
 }
+
+/** A command could not write a file. */
+export const writeFailure = (file: string, cause: unknown): UnderstudyError =>
+  new UnderstudyError(
+    'EditFailed',
+    `${file} cannot be written (${codeOf(cause)}). ${writeRemedy(codeOf(cause), 'Run this command as root, or fix the permissions.')}`,
+    { cause },
+  );

@@ -1,4 +1,5 @@
 import type { Outcome } from '../../reconcilers/action.ts';
+import { snapshotCauses } from '../../reconcilers/facts/causes/failed-save.ts';
 import type { Reply } from '../ports/redis-node.ts';
 import { list } from './answers.ts';
 import { parseInfo } from './probe/info.ts';
@@ -31,10 +32,7 @@ export async function savedFile(send: Send): Promise<Reply<string>> {
   const persistence = parseInfo(textOf(info));
   if (persistence.get('rdb_bgsave_in_progress') === '1') return busy;
   if (persistence.get('rdb_last_bgsave_status') !== 'ok')
-    return refused(
-      RedisReason.SnapshotFailed,
-      'Redis could not write its snapshot. Its log says why, and df -h shows whether its disk is full.',
-    );
+    return refused(RedisReason.SnapshotFailed, `Redis could not write its snapshot. ${snapshotCauses}`);
   const [directory, file] = place.map((answer) => list(answer)[1] ?? '');
   return { kind: 'done', value: `${directory}/${file}` };
 }

@@ -176,7 +176,7 @@ const otherAgents: Obstacle = ({ name, agents: [agent] }) =>
 const cutOff: Obstacle = ({ name, cutOffFrom }, hosts) => {
   const other = hosts.find((host) => cutOffFrom.includes(host.name));
   if (other?.redis === undefined || other.redis.listens.every(isLocal)) return undefined;
-  const message = `${name} cannot connect to Redis on ${other.name} (${other.address}:${other.redis.port}): let the firewall of ${other.name} admit it.`;
+  const message = `${name} cannot connect to Redis on ${other.name} (${other.address}:${other.redis.port}). Check the firewalls, the route, and bind on ${other.name}.`;
   return { subject: 'reach', urgency: 1, message };
 };
 

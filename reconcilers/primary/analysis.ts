@@ -42,7 +42,7 @@ export interface Row {
   readonly fence?: FenceNeed;
   /**
    * The fact, and what to do. `{node}` stands for the name of the primary, `{trouble}` for what is wrong with its Redis,
-   * `{PING}` for the redis-cli command that sends PING there.
+   * `{failedSave}` for why it cannot save, `{PING}` for the redis-cli command that sends PING there.
    */
   readonly message: string;
 }
@@ -80,8 +80,7 @@ export const analysisTable: readonly Row[] = [
     links: 'any',
     only: 'diskFailing',
     verdict: 'alive',
-    message:
-      '{node} answers, but cannot save its data: its disk is full or failing, or a fork failed. The log of its Redis has the cause. Fix that, then run there: {BGSAVE}',
+    message: '{node} answers, but cannot save its data. {failedSave}',
   },
   {
     reason: Reason.PrimaryAlive,

@@ -2,6 +2,7 @@ import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Check } from '../checklist.ts';
 import { firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
+import { failedSave } from '../facts/causes/failed-save.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { ledgerOf } from '../facts/group-facts.ts';
@@ -37,10 +38,7 @@ const mayBePromoted: Check<Candidacy> = ({ group, node, data }) =>
 // safeguard: data-before-disk
 const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
   planned && data.diskFailing
-    ? {
-        reason: Reason.CandidateDiskFailing,
-        ...say`${node.name} cannot write to its disk. Free space there, then run there: ${redisCommand(group.spec, node, ['BGSAVE'])}`,
-      }
+    ? { reason: Reason.CandidateDiskFailing, ...failedSave(group.spec, node) }
     : undefined;
 
 const hasRoom: Check<Candidacy> = ({ group, node, from, planned }) =>
@@ -112,7 +110,9 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.
   if (from.primary?.diskFailing === true) {
     if (hasReached(data, from.primary)) return undefined;
-    const advice = say`${node.name} is behind and disconnected: ${from.name} cannot write to its disk, and may refuse replicas (MISCONF). Free space there. If only snapshots fail, you can instead run on ${from.name}: ${redisCommand(group.spec, from, ['CONFIG', 'SET', 'stop-writes-on-bgsave-error', 'no'])}`;
+    const ignore = redisCommand(group.spec, from, ['CONFIG', 'SET', 'stop-writes-on-bgsave-error', 'no']);
+    const instead = from.primary.isAofFailing ? '' : say`\nTo go on without snapshots, run there: ${ignore}`;
+    const advice = say`${node.name} is behind and disconnected: ${from.name} cannot save its data, and may refuse replicas (MISCONF). ${failedSave(group.spec, from)}${instead}`;
     return { reason: Reason.CandidateLinkDown, ...advice };
   }
   if (from.data !== undefined && isGuarded(node) && !admittedBy(from).includes(node.name)) {

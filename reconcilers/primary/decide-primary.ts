@@ -1,5 +1,6 @@
 import { blockedBy } from '../checklist.ts';
 import { joined, runOn, say } from '../facts/advice.ts';
+import { failedSave } from '../facts/causes/failed-save.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -90,15 +91,14 @@ function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): A
   const { name, host } = node;
   const why = analysis.reason === Reason.PrimaryHostDown ? whyHostTellsNothing(host) : undefined;
   if (why !== undefined) {
-    const message = `Redis on ${name} does not answer, and its replicas have lost contact. Its host answers, but ${why}`;
+    const message = `Redis on ${name} does not answer, and its replicas have lost contact. ${why}`;
     return { ...analysis, message };
   }
-  const filled = (field: string) =>
-    field === 'node'
-      ? name
-      : field === 'trouble'
-        ? redisTrouble(node.redis)
-        : redisCommand(spec, node, field.split(' '));
+  const filled = (field: string) => {
+    if (field === 'node') return name;
+    if (field === 'trouble') return redisTrouble(node.redis);
+    return field === 'failedSave' ? failedSave(spec, node) : redisCommand(spec, node, field.split(' '));
+  };
   const { message: template } = analysis;
   return {
     ...analysis,
@@ -107,9 +107,10 @@ function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): A
 }
 
 function whyHostTellsNothing(host: HostView): string | undefined {
-  if (host.state === 'unusable') return `cannot be used: ${host.detail}`;
+  if (host.state === 'unusable') return `Its host answers, but cannot be used: ${host.detail}`;
+  if (host.state === 'none') return 'It has no ssh in the spec, so its machine was not checked.';
   return host.state === 'answers'
-    ? 'does not know whether Redis runs: spec.redis.unit names no unit that runs it.'
+    ? 'Its host answers, but does not know whether Redis runs: spec.redis.unit names no unit that runs it.'
     : undefined;
 }
 

@@ -65,11 +65,22 @@ export const isRestarted = (group: GroupFacts, node: NodeFacts): boolean =>
 
 /** The next step for a standby whose Redis has ended, by the controller or by a person. */
 export function standbyWayBack(group: GroupFacts, node: NodeFacts): Advice | undefined {
-  if (group.whyIdle !== undefined || !isRestarted(group, node)) return howToStart(node);
+  if (group.whyIdle !== undefined || !isRestarted(group, node)) return leftStopped(group, node);
   const { name, spec } = node;
   if (failedRepairs(group, { kind: 'crashedRedis', node: name }) < 2 || spec?.local !== undefined)
     return say`It has crashed, and the controller starts it again.`;
   return say`It does not stay up, and the controller keeps starting it. For the cause, run there: ${runOn(name, 'journalctl', '-u', group.spec.redis.unit)}`;
+}
+
+/** A standby's Redis that has ended, and that the controller does not start as a repair. */
+function leftStopped({ spec, status }: GroupFacts, node: NodeFacts): Advice | undefined {
+  if (node.spec?.local === undefined) return howToStart(node);
+  if (status.stoppedRedis?.includes(node.name)) return undefined;
+  if (node.redis.state === 'refused' && node.host.state === 'answers' && node.host.redisUnit === undefined)
+    return say`The controller cannot start it, because ${node.spec.local.directory} has no ${spec.redis.unit}. Start it yourself.`;
+  const start = howToStart(node);
+  if (start === undefined || isDown(node, undefined)) return start;
+  return say`It was stopped cleanly (SHUTDOWN or SIGTERM), so the controller leaves it stopped. ${start}`;
 }
 
 function isDown({ name, redis, host }: NodeFacts, stoppedByUs: readonly string[] | undefined): boolean {
@@ -112,29 +123,31 @@ export function wayBack(
 ): Advice {
   if (remedy !== undefined && whyIdle === undefined)
     return say`\nThe controller starts Redis on ${remedy.node} again.`;
-  const { name, spec } = primary;
-  const unit = endedUnit(primary);
-  if (unit === undefined) return { message: '' };
-  // No systemd starts it there. Without a record it counts as never started, and the controller starts it.
-  if (spec?.local !== undefined)
-    return say`\nTo have the controller start Redis on ${name} again, run: ${runOn(name, 'rm', recordFile(spec.local.directory, unit.name))}`;
-  return say`\n${howToStart(primary) ?? ''}`;
+  const start = howToStart(primary);
+  return start === undefined ? { message: '' } : say`\n${start}`;
 }
 
 /** The command by which a person starts a Redis that has ended, or nothing. It may come back with an old copy of the data. */
 export function howToStart(node: NodeFacts): Advice | undefined {
-  const unit = node.spec?.local === undefined ? endedUnit(node) : undefined;
-  if (unit === undefined) return undefined;
-  return say`To start Redis on ${node.name} with the data on its disk, run there: ${runOn(node.name, 'systemctl', 'start', unit.name)}`;
+  const { name, spec } = node;
+  const unit = endedUnit(node);
+  if (unit === undefined || isNeverStarted(node)) return undefined;
+  // No systemd starts it there. Without a record it counts as never started, and the controller starts it.
+  if (spec?.local !== undefined)
+    return say`To have the controller start Redis on ${name} again, run: ${runOn(name, 'rm', recordFile(spec.local.directory, unit.name))}`;
+  return say`To start Redis on ${name} with the data on its disk, run there: ${runOn(name, 'systemctl', 'start', unit.name)}`;
 }
 
-/** The next step for a standby that is silent. Its data comes from the primary, so Redis may be restarted there. */
+/** The next step for a standby that is unreachable. Its data comes from the primary, so Redis may be restarted there. */
 export function howToWake({ name, redis, host, spec }: NodeFacts): Advice | undefined {
   if (redis.state === 'silent' && host.state === 'silent')
     return say`Nor does its machine: switch it on, or look at its network.`;
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
-  if (redis.state !== 'silent' || unit?.state !== 'running' || spec?.local !== undefined) return undefined;
-  return say`Its machine answers. If Redis stays silent, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
+  if (unit?.state !== 'running' || spec?.local !== undefined) return undefined;
+  if (redis.state === 'refused')
+    return say`Yet ${unit.name} is active there. If this lasts, check bind, port and the firewall.`;
+  if (redis.state !== 'silent') return undefined;
+  return say`Its machine answers, so Redis hangs or a firewall drops its packets. If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
 }
 
 function endedUnit({ redis, host }: NodeFacts): UnitView | undefined {

@@ -1,7 +1,9 @@
 import { access, constants } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../crd/failover-group.ts';
+import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
 import { ownNode } from '../../leadership/own-node.ts';
+import { codeOf } from '../../ports/error-code.ts';
 import type { WritableSecret } from '../../ports/group-access.ts';
 import { Secret } from '../../ports/secret.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
@@ -35,9 +37,8 @@ export async function sharedSecret(source: SecretSource, sharing: Sharing): Prom
     location: `${file} on every node`,
     check: async () => {
       await access(file, constants.W_OK).catch((cause: unknown) => {
-        throw new UnderstudyError('EditFailed', `${file} cannot be changed. Run this as root on a node.`, {
-          cause,
-        });
+        const remedy = writeRemedy(codeOf(cause), 'Run this as root on a node.');
+        throw new UnderstudyError('EditFailed', `${file} cannot be changed. ${remedy}`, { cause });
       });
       await saveOnOthers();
     },

@@ -3,7 +3,7 @@ import { chown, realpath, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { SecretSource } from '../../../crd/failover-group.ts';
-import { codeOf } from '../../ports/error-code.ts';
+import { writeFailure } from '../../ports/error-code.ts';
 import type { WritableSecret } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { secretOrigin } from '../../secrets/secret-path.ts';
@@ -42,9 +42,7 @@ async function replace(file: string, text: string): Promise<void> {
     await writeDurably(target, text, mode & 0o777);
     await chown(target, uid, gid);
   } catch (cause) {
-    const code = codeOf(cause);
-    const advice = code === 'EACCES' ? ' Run this command as root.' : '';
-    throw new UnderstudyError('EditFailed', `${file} cannot be changed (${code}).${advice}`, { cause });
+    throw writeFailure(file, cause);
   }
 }
 

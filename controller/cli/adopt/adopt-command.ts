@@ -10,7 +10,7 @@ import { isReplica } from '../../../reconcilers/adopt/surveyed-host.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { listDocuments } from '../../access/open-group.ts';
 import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
-import { codeOf } from '../../ports/error-code.ts';
+import { writeFailure } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';
@@ -130,8 +130,8 @@ async function keepPassword(hosts: readonly SurveyedHost[], terms: SurveyTerms):
     await mkdir(dirname(passwordPlace), { recursive: true, mode: 0o700 });
     await writeDurably(passwordPlace, `${password}\n`, 0o600);
     return `The password of Redis is in ${passwordPlace}, where the service looks for it.`;
-  } catch {
-    return `${passwordPlace} could not be written: put the password of Redis there as root.`;
+  } catch (cause) {
+    return `${writeFailure(passwordPlace, cause).message} The password of Redis must be put there.`;
   }
 }
 
@@ -203,7 +203,6 @@ async function write(file: string, text: string): Promise<string> {
     await writeDurably(file, text);
     return file;
   } catch (cause) {
-    const code = codeOf(cause);
-    throw new UnderstudyError('EditFailed', `${file} cannot be written (${code}).`, { cause });
+    throw writeFailure(file, cause);
   }
 }

@@ -3,7 +3,7 @@ import type { SecretSource } from '../../../crd/failover-group.ts';
 import { shownHostKey } from '../../hosts/ssh/transport/host-key-scan.ts';
 import { fingerprint, KnownHosts, keyType, knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
 import type { SshLogin } from '../../hosts/ssh/transport/ssh-login.ts';
-import { codeOf } from '../../ports/error-code.ts';
+import { writeFailure } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -54,7 +54,6 @@ async function append(file: string, text: string): Promise<void> {
   try {
     await appendFile(file, text);
   } catch (cause) {
-    const code = codeOf(cause);
-    throw new UnderstudyError('EditFailed', `${file} cannot be written (${code}).`, { cause });
+    throw writeFailure(file, cause);
   }
 }

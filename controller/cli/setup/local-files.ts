@@ -1,6 +1,6 @@
 import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { codeOf } from '../../ports/error-code.ts';
+import { codeOf, writeFailure } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { writeDurably } from '../../stores/file/durable-write.ts';
 
@@ -24,6 +24,6 @@ export async function putFile(file: string, text: string, mode: number): Promise
     await writeDurably(file, text, mode);
     await chmod(file, mode);
   } catch (cause) {
-    throw new UnderstudyError('EditFailed', `${file} cannot be written (${codeOf(cause)}).`, { cause });
+    throw writeFailure(file, cause);
   }
 }

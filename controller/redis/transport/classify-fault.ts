@@ -114,4 +114,19 @@ export function reasonOfErrorReply(message: string): RedisReason {
   return RedisReason.CommandRefused;
 }
 
+/** Redis ends the reply to a failed CONFIG REWRITE with the text of strerror(3). */
+const errnos: Readonly<Record<string, string>> = {
+  'Permission denied': 'EACCES',
+  'Operation not permitted': 'EPERM',
+  'No space left on device': 'ENOSPC',
+  'Disk quota exceeded': 'EDQUOT',
+  'Read-only file system': 'EROFS',
+  'Device or resource busy': 'EBUSY',
+  'Input/output error': 'EIO',
+  'No such file or directory': 'ENOENT',
+};
+
+export const errnoOfErrorReply = (reply: string): string | undefined =>
+  Object.entries(errnos).find(([text]) => reply.includes(text))?.[1];
+
 const firstWord = (message: string): string => message.split(' ', 1)[0] ?? '';

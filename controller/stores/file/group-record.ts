@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { clearDrafts, NotFlushed, writeDurably } from './durable-write.ts';
@@ -140,7 +141,11 @@ export class GroupRecord {
         await this.#reload();
         return { kind: 'unknown', reason: Reason.OutcomeUnknown, message: error.message };
       }
-      const message = `${this.#path} cannot be written (${codeOf(error)}), so nothing is changed on the nodes. Free disk space, fix the permissions, or choose another directory with --state-dir.`;
+      const remedy = writeRemedy(
+        codeOf(error),
+        'Fix the permissions, or choose another directory with --state-dir.',
+      );
+      const message = `${this.#path} cannot be written (${codeOf(error)}), so nothing is changed on the nodes. ${remedy}`;
       return { kind: 'refused', reason: Reason.StoreUnavailable, message };
     }
   }

@@ -3,6 +3,7 @@ import { access } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { formatProblem } from '../../../crd/parse.ts';
+import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { findStateDir } from './find-state.ts';
@@ -54,8 +55,10 @@ export async function changeRequest(
   });
   if (errors.size < requestFilesOf(place).length) return isChanged;
   const reasons = [...errors].map(([path, error]) => `${dirname(path)} (${codeOf(error)})`).join(' or ');
+  const ifDenied = "Run this as root or as the controller's user, with its --state-dir if it has one.";
+  const remedies = new Set([...errors.values()].map((error) => writeRemedy(codeOf(error), ifDenied)));
   throw new UnderstudyError(
     'EditFailed',
-    `The request cannot be stored in ${reasons}. Run this as root or as the controller's user, with its --state-dir if it has one.`,
+    `The request cannot be stored in ${reasons}. ${[...remedies].join(' ')}`,
   );
 }

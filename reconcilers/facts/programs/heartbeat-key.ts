@@ -4,7 +4,7 @@ import type { NodeFacts } from '../group-facts.ts';
 export function whyKeyIsStuck({ name, data, primary, memory }: NodeFacts, since: number): string | undefined {
   if (data === undefined) return undefined;
   if (primary === undefined) return `Redis on ${name} is a replica, which takes no writes.`;
-  if (primary.diskFailing) return `Redis on ${name} cannot write to its disk, so it may refuse writes.`;
+  if (primary.diskFailing) return `Redis on ${name} cannot save its data, so it may refuse writes.`;
   if (primary.writeBlock !== undefined) return `Redis on ${name} accepts no writes.`;
   if (memory.outOfMemoryAt !== undefined && memory.outOfMemoryAt >= since)
     return `Redis on ${name} refuses writes, since it has reached maxmemory.`;

@@ -1,6 +1,7 @@
 import type { Action, Effect, Outcome } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
 import { runOn, say } from '../../facts/advice.ts';
+import { writeRemedy } from '../../facts/causes/file-errors.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import type { Memory, NodeMemory } from '../../facts/memory.ts';
 import { nodeMemory } from '../../facts/memory.ts';
@@ -96,6 +97,9 @@ export const includedDetail = 'includedFile';
 /** A second key, if the controller did not send CONFIG REWRITE because it is unsafe. */
 export const skippedDetail = 'rewriteSkipped';
 
+/** A second key, if Redis named the error of the failed write, such as ENOSPC. */
+export const errnoDetail = 'errno';
+
 /** Notes in memory whether the node's config file is up to date after this action. */
 export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: number): Memory {
   if (!(writes(action) || isPassing(action)) || !('node' in action)) return memory;
@@ -113,10 +117,12 @@ export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: 
   const includedFile = outcome.detail?.[includedDetail];
   const included = includedFile === undefined ? {} : { includedFile: String(includedFile) };
   const skipped = outcome.detail?.[skippedDetail] === undefined ? {} : { isSkipped: true };
+  const errno = outcome.detail?.[errnoDetail];
+  const cause = errno === undefined ? {} : { errno: String(errno) };
   return becomes({
     ...known,
     saved: false,
-    unwritable: { message: String(message), ...included, ...skipped, count, at },
+    unwritable: { message: String(message), ...cause, ...included, ...skipped, count, at },
   });
 }
 
@@ -139,8 +145,8 @@ export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Fi
 const triesAgain = 'The controller tries again by itself, at least every 5 minutes.';
 
 function notWritten(
-  { name: node, data }: NodeFacts,
-  { message, includedFile, isSkipped }: NonNullable<NodeMemory['unwritable']>,
+  { name: node, data, spec }: NodeFacts,
+  { message, errno, includedFile, isSkipped }: NonNullable<NodeMemory['unwritable']>,
 ): Advice | string {
   if (isSkipped === true)
     return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${triesAgain}`;
@@ -148,9 +154,10 @@ function notWritten(
   if (includedFile !== undefined)
     return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${triesAgain}`;
   const folder = file?.slice(0, Math.max(1, file.lastIndexOf('/')));
-  const remedy =
-    file === undefined
+  // Only a packaged Redis is known to run as the user redis.
+  const ifDenied =
+    file === undefined || spec?.local !== undefined
       ? 'Let Redis write that file and its folder.'
       : say`To let Redis write it, run on ${node}: ${runOn(node, 'chown', 'redis:', folder ?? '/', file)}`;
-  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${triesAgain} ${remedy}`;
+  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${triesAgain} ${writeRemedy(errno, ifDenied)}`;
 }

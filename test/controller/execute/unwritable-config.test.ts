@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { executeAction } from '../../../controller/execute/execute-action.ts';
 import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
@@ -53,6 +53,9 @@ test('a role that cannot be written to the config file is in force all the same,
   const outcome = await persisted(reach);
   assert.equal(outcome.kind, 'done');
   assert.match(String(outcome.detail?.[unsavedDetail]), /Rewriting config file/);
+  await rm(dirname(server.configFile), { recursive: true });
+  const gone = await persisted(reach);
+  assert.equal(gone.kind === 'done' && gone.detail?.errno, 'ENOENT');
 });
 
 test('a replicaof in an included file, which CONFIG REWRITE leaves there, is found where the node has a host', async (t) => {

@@ -39,7 +39,7 @@ test('silence in a copy counts only as far as the copy is known to be complete',
 });
 
 const blocked = [
-  ['refuses', { diskFailing: true }, /cannot write to its disk/],
+  ['refuses', { diskFailing: true }, /cannot save its data/],
   ['holds', { writeBlock: 'pause' }, /accepts no writes/],
 ] as const;
 

@@ -89,7 +89,7 @@ test('an outcome that nobody knows leaves it on record', async () => {
 
 const refusal: Outcome = {
   kind: 'done',
-  detail: { [unsavedDetail]: 'ERR Rewriting config file: Permission denied' },
+  detail: { [unsavedDetail]: 'ERR Rewriting config file: Permission denied', errno: 'EACCES' },
 };
 
 /** One pass in which a's server cannot write its file. */
@@ -116,7 +116,7 @@ test('a file that cannot be written stays on record and keeps FailoverReady at F
   assert.deepEqual([found?.status, found?.reason], ['False', 'ConfigFileNotWritten']);
   assert.match(
     found?.message ?? '',
-    /Permission denied.*chown redis: \/etc\/redis \/etc\/redis\/redis\.conf/,
+    /\/etc\/redis\/redis\.conf .*Permission denied.*Let Redis write that file and its folder/,
   );
   // The controller that comes after it has not tried yet.
   const later = reconcile({ ...next, status: decision.status, memory: emptyMemory });

@@ -1,0 +1,21 @@
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Advice } from '../../reasons.ts';
+import { say } from '../advice.ts';
+import type { NodeFacts } from '../group-facts.ts';
+import { redisCommand } from '../redis-command.ts';
+
+/** INFO says that a snapshot failed, but not why. */
+export const snapshotCauses =
+  'A fork may have failed (memory, or a limit on tasks), or the data directory is full or not writable. The Redis log has the cause.';
+
+/** Why a Redis with `diskFailing` cannot save, as far as that is known, and the next step. Nothing may follow on its last line. */
+export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
+  const { name, host, data } = node;
+  const freeBytes = host.state === 'answers' ? host.freeDiskBytes : undefined;
+  // The host measures the disk for preserved snapshots, which need not be that of the data directory.
+  const isShort = freeBytes !== undefined && freeBytes < (data?.usedMemoryBytes ?? 0);
+  const short = isShort ? ' Its host is short of disk space.' : '';
+  if (data?.isAofFailing === true)
+    return say`${name} cannot write its AOF.${short} The Redis log has the cause, such as a full or failing disk. Redis retries by itself.`;
+  return say`The last snapshot on ${name} failed.${short} ${snapshotCauses} Fix that, then run there: ${redisCommand(spec, node, ['BGSAVE'])}`;
+}

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { errnoOfErrorReply } from '../../../controller/redis/transport/classify-fault.ts';
+import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { whyNotWritten } from '../../../reconcilers/plan/settings/config-files.ts';
+import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
+import { type GroupTerms, groupOf, machine, type NodeTerms, now, replicaOf } from '../group-of.ts';
+
+const rewrites = {
+  'Permission denied': /chown redis: \/etc\/redis \/etc\/redis\/redis\.conf$/,
+  'No space left on device': /df -h/,
+  'Read-only file system': /ReadWritePaths/,
+  'Device or resource busy': /mount its directory/,
+  'Too many open files': /Check the path/,
+};
+
+for (const [error, remedy] of Object.entries(rewrites))
+  test(`a rewrite that fails with "${error}" gets its own remedy`, () => {
+    const message = `ERR Rewriting config file: ${error}`;
+    const errno = errnoOfErrorReply(message);
+    const redis = replicaOf('ct100', { configFile: '/etc/redis/redis.conf' });
+    const unwritable = { message, ...(errno && { errno }), count: 1, at: now };
+    const group = groupOf({ nodes: { ct101: { redis, memory: { unwritable } } } });
+    const said = whyNotWritten(nodeOf(group, 'ct101'), group.status)?.message ?? '';
+    assert.match(said, remedy);
+    assert.equal(said.includes('chown'), error === 'Permission denied');
+  });
+
+function aboutStandby(ct101: NodeTerms, terms: GroupTerms = {}): string {
+  const group = groupOf({ ...terms, nodes: { ct101 } });
+  const [from, node] = [nodeOf(group, 'ct100'), nodeOf(group, 'ct101')];
+  return whyNotTakeOver({ group, node, from, planned: true })?.message ?? '';
+}
+
+test('a failed snapshot names the fork, and a lack of space only where that was measured', () => {
+  const redis = replicaOf('ct100', { diskFailing: true, usedMemoryBytes: 1_000 });
+  const said = (freeDiskBytes: number) =>
+    aboutStandby({ redis, host: machine('stopped', { freeDiskBytes }) });
+  assert.match(said(1e9), /failed\. A fork may have failed.*BGSAVE$/);
+  assert.match(said(0), /short of disk space/);
+});
+
+test('a failed AOF write names neither a fork nor BGSAVE', () => {
+  const said = aboutStandby({ redis: replicaOf('ct100', { diskFailing: true, isAofFailing: true }) });
+  assert.match(said, /cannot write its AOF/);
+  assert.doesNotMatch(said, /fork|BGSAVE/);
+});
+
+test('a closed port of a running Redis points to bind and port', () => {
+  assert.match(aboutStandby({ redis: { state: 'refused' } }), /is active there.*bind, port/);
+});
+
+test('a Redis that a person stopped on a local host is explained, and one that the controller starts is not', () => {
+  const spec = { nodes: simSpec(['ct100', 'ct101']).nodes };
+  const unit = plainUnit('redis-server.service', 'stopped');
+  const stopped = (redisUnit: typeof unit): NodeTerms => ({
+    redis: { state: 'refused' },
+    host: machine('stopped', { redisUnit }),
+  });
+  const ended = stopped({ ...unit, endedSeconds: 5 });
+  assert.match(aboutStandby(ended, { spec }), /stopped cleanly.* run: rm \/ct101\/\S+\.record$/);
+  assert.doesNotMatch(aboutStandby(ended, { spec, status: { stoppedRedis: ['ct101'] } }), /cleanly| rm /);
+  const host = { state: 'answers', bootId: 'boot', epoch: 3, units: [] } as const;
+  assert.match(aboutStandby({ ...ended, host }, { spec }), /Start it yourself/);
+  assert.doesNotMatch(aboutStandby(stopped(unit), { spec }), /cleanly| rm /);
+});
