@@ -1938,6 +1938,24 @@ spec:
                           time:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
+                keyCollapse:
+                  description: The primary has lost most of its keys without a restart or a change of primary
+                  type: object
+                  required:
+                    - time
+                    - keys
+                  properties:
+                    time:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    keys:
+                      description: How many keys the primary had before
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    backup:
+                      description: The newest known backup or preserved snapshot from before
+                      type: string
                 lastRequestedPrimary:
                   description: The last value of spec.primary that was carried out, or overruled by a failover. A different value in spec.primary asks for a switchover
                   type: string
