@@ -20,6 +20,8 @@ export function isAtRest(situation: Situation, decision: Decision): boolean {
     isHealthy(status) &&
     isIdle({ status, now }) &&
     status.failedAttempt === undefined &&
+    // The end of a collapse depends on the key count, which may differ between probes at rest.
+    status.keyCollapse === undefined &&
     (status.notices?.outbox ?? []).length === 0 &&
     hasMargins(situation)
   );
