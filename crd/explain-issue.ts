@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import type { z } from 'zod';
+import { isDistinctive, maskValue, redacted } from './mask.ts';
 import { nearest } from './nearest-name.ts';
 import { valueAt } from './partial-check.ts';
 import type { Path } from './problem.ts';
@@ -9,7 +10,7 @@ import { type SchemaField, schemaFieldAt } from './schema-field.ts';
 export interface Explanation {
   readonly path: Path;
   readonly message: string;
-  readonly suggestion?: string;
+  readonly suggestion?: string | undefined;
 }
 
 interface Subject {
@@ -27,21 +28,33 @@ const typeNames: Readonly<Record<string, string>> = {
   array: 'a list',
 };
 
-/** People often write a password where only its source belongs, so messages never repeat values from there. */
-function mayShow(path: Path): boolean {
-  return !path.some((key) => /(.From|^auth|^config|passw)/i.test(String(key)));
+/** People often write a secret where only its source belongs, so messages never repeat values from there. */
+function isForSecret(path: Path, { schema }: Subject): boolean {
+  const hasSource = schemaFieldAt(schema, path)?.names.some((name) => name.endsWith('From')) === true;
+  return hasSource || path.some((key) => /(.From|^auth|^config|passw)/i.test(String(key)));
 }
 
-function shown(value: unknown, path: Path): string {
+function shown(path: Path, subject: Subject): string {
+  const value = valueAt(subject.document, ...path);
   if (value === null) return 'empty';
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object') return 'a map';
   const what =
     typeof value === 'string' ? 'the text' : typeof value === 'number' ? 'the number' : 'the value';
-  if (!mayShow(path)) return `${what} that stands there (not shown)`;
-  const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
+  if (isForSecret(path, subject)) return `${what} that stands there (not shown)`;
+  const text = typeof value === 'string' ? JSON.stringify(maskValue(value)) : String(value);
   return `${what} ${text.length > 60 ? `${text.slice(0, 57)}…` : text}`;
 }
+
+/** A path as a message may show it. A key can be a secret too, or the rest of a URL that YAML has split at a comma. */
+export const maskPath = (path: Path, subject: Subject): Path =>
+  path.map((key, at) => {
+    if (typeof key !== 'string' || schemaFieldAt(subject.schema, path.slice(0, at))?.names.includes(key))
+      return key;
+    const isLiteral =
+      isForSecret(path.slice(0, at), subject) && isDistinctive(key) && !/^[A-Za-z-]+$/.test(key);
+    return isLiteral || key.includes('@') ? redacted : maskValue(key);
+  });
 
 function exampleText(field: SchemaField | undefined): string {
   if (field?.example === undefined) return '';
@@ -83,9 +96,8 @@ function wrongType(path: Path, expected: string, subject: Subject): Explanation 
     expected === 'string' && (typeof value === 'number' || typeof value === 'boolean')
       ? ' (put it in quotes)'
       : '';
-  const suggestion = quotedMeaning(value, expected);
-  const message = `must be ${wanted}${hint}, but is ${shown(value, path)}${exampleText(field)}`;
-  return { path, message, ...(suggestion === undefined ? {} : { suggestion }) };
+  const message = `must be ${wanted}${hint}, but is ${shown(path, subject)}${exampleText(field)}`;
+  return { path, message, suggestion: quotedMeaning(value, expected) };
 }
 
 function limit(issue: z.core.$ZodIssue & { origin: string }, bound: number | bigint, side: string): string {
@@ -98,7 +110,7 @@ function limit(issue: z.core.$ZodIssue & { origin: string }, bound: number | big
 function outOfRange(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig, subject: Subject): Explanation {
   const [bound, side] = issue.code === 'too_small' ? [issue.minimum, 'at least'] : [issue.maximum, 'at most'];
   const value = valueAt(subject.document, ...issue.path);
-  const size = Array.isArray(value) ? `has ${value.length}` : `is ${shown(value, issue.path)}`;
+  const size = Array.isArray(value) ? `has ${value.length}` : `is ${shown(issue.path, subject)}`;
   return { path: issue.path, message: `${limit(issue, bound, side)}, but ${size}` };
 }
 
@@ -107,8 +119,8 @@ function notAllowed(issue: z.core.$ZodIssueInvalidValue, subject: Subject): Expl
   if (value === undefined) return missing(issue.path, subject);
   const allowed = issue.values.map(String);
   const suggestion = typeof value === 'string' ? nearest(value, allowed) : undefined;
-  const message = `must be ${allowed.join(' or ')}, but is ${shown(value, issue.path)}`;
-  return { path: issue.path, message, ...(suggestion === undefined ? {} : { suggestion }) };
+  const message = `must be ${allowed.join(' or ')}, but is ${shown(issue.path, subject)}`;
+  return { path: issue.path, message, suggestion };
 }
 
 function unknownFields(issue: z.core.$ZodIssueUnrecognizedKeys, subject: Subject): readonly Explanation[] {
@@ -116,23 +128,17 @@ function unknownFields(issue: z.core.$ZodIssueUnrecognizedKeys, subject: Subject
   return issue.keys.map((key) => {
     const suggestion = nearest(key, field?.names ?? []);
     const message = `is not a field here; known are ${(field?.namesToShow ?? []).join(', ')}`;
-    return { path: [...issue.path, key], message, ...(suggestion === undefined ? {} : { suggestion }) };
+    return { path: [...issue.path, key], message, suggestion };
   });
 }
 
 function noneOfUnion(issue: z.core.$ZodIssueInvalidUnion, subject: Subject): Explanation {
-  const value = valueAt(subject.document, ...issue.path);
   const closer = issue.errors.flat().find((error) => error.code !== 'invalid_type');
   if (closer !== undefined) return { path: issue.path, message: closer.message };
   return {
     path: issue.path,
-    message: `must be a text, a number or true or false, but is ${shown(value, issue.path)}`,
+    message: `must be a text, a number or true or false, but is ${shown(issue.path, subject)}`,
   };
-}
-
-function formatMessage(issue: z.core.$ZodIssue, subject: Subject): Explanation {
-  const value = valueAt(subject.document, ...issue.path);
-  return { path: issue.path, message: `${issue.message}, but is ${shown(value, issue.path)}` };
 }
 
 /** Puts one finding of zod into words. Each unknown field gets its own explanation, since each has its own line. */
@@ -150,17 +156,9 @@ export function explainIssue(issue: z.core.$ZodIssue, subject: Subject): readonl
     case 'invalid_union':
       return [noneOfUnion(issue, subject)];
     case 'invalid_format':
-      return [formatMessage(issue, subject)];
-    case 'custom': {
-      const suggestion: unknown = issue.params?.suggestion;
-      return [
-        {
-          path: issue.path,
-          message: issue.message,
-          ...(typeof suggestion === 'string' ? { suggestion } : {}),
-        },
-      ];
-    }
+      return [{ path: issue.path, message: `${issue.message}, but is ${shown(issue.path, subject)}` }];
+    case 'custom':
+      return [{ path: issue.path, message: issue.message, suggestion: issue.params?.suggestion }];
     default:
       return [{ path: issue.path, message: issue.message }];
   }

@@ -1,9 +1,10 @@
 import { annotationFaults } from './annotations.ts';
-import { type Explanation, explainIssue } from './explain-issue.ts';
+import { type Explanation, explainIssue, maskPath } from './explain-issue.ts';
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
 import { withoutFormerNames } from './former-names.ts';
+import { mapStrings, maskText, maskValue } from './mask.ts';
 import { listAt, valueAt } from './partial-check.ts';
-import { formatPath, type Problem, sortProblems } from './problem.ts';
+import { formatPath, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
 import { withNumbersUnquoted } from './yaml/quoted-numbers.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
@@ -72,39 +73,50 @@ export function parseFailoverGroup(text: string, file: string): ParsedGroup {
 
 function parseText(text: string, file: string): ParsedGroup {
   const reading = readYaml(text);
-  if (!reading.ok) {
+  if (!reading.ok)
     return {
       ok: false,
       problems: sortProblems(reading.faults.map((fault) => ({ file, path: '', ...fault }))),
     };
-  }
   const { value, locate } = reading.source;
-  const strict = check(value);
-  const checked = strict.ok ? strict : check(withNumbersUnquoted(value, failoverGroupSchema));
-  const explanations = [...(checked.ok ? [] : checked.explanations), ...annotationExplanations(value)];
-  if (checked.ok && explanations.length === 0) return checked;
-  const problems = explanations.map(({ path, ...rest }) => ({
-    file,
-    ...locate(path),
-    path: formatPath(path),
-    ...rest,
-  }));
-  return { ok: false, problems: sortProblems(problems) };
+  return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }));
 }
+
+/** A file may have numbers in quotes, and its annotations are checked too. */
+function checkAsInFile(document: unknown): Checked {
+  const strict = check(document);
+  const checked = strict.ok ? strict : check(withNumbersUnquoted(document, failoverGroupSchema));
+  const explanations = [...explanationsOf(checked), ...annotationExplanations(document)];
+  return explanations.length === 0 ? checked : { ok: false, explanations };
+}
+
+const explanationsOf = (checked: Checked): readonly Explanation[] => (checked.ok ? [] : checked.explanations);
 
 /**
  * Checks an object from an API server. Invalid annotations pass, since Kubernetes does not check them when they are written.
  * The code that reads them reports the problem. Never throws.
  */
-export function validateFailoverGroup(value: unknown): ParsedGroup {
-  const checked = check(value);
+export const validateFailoverGroup = (value: unknown): ParsedGroup =>
+  parseValue(value, check, () => ({ file: '', line: 0, column: 0 }));
+
+/** The messages come from checking a masked copy, so no check can repeat a secret, however it cuts or splits the value. */
+function parseValue(
+  document: unknown,
+  checkOf: (document: unknown) => Checked,
+  placeOf: (path: Path) => Pick<Problem, 'file' | 'line' | 'column'>,
+): ParsedGroup {
+  const checked = checkOf(document);
   if (checked.ok) return checked;
-  const problems = checked.explanations.map(({ path, ...rest }) => ({
-    file: '',
-    line: 0,
-    column: 0,
-    path: formatPath(path),
-    ...rest,
-  }));
+  const copy = mapStrings(document, maskValue);
+  const byPath = (result: Checked) => Map.groupBy(explanationsOf(result), ({ path }) => formatPath(path));
+  const masked = byPath(copy === document ? checked : checkOf(copy));
+  const problems = [...byPath(checked)]
+    .flatMap(([path, explanations]) => masked.get(path) ?? explanations)
+    .map(({ path, message, suggestion }) => ({
+      ...placeOf(path),
+      path: formatPath(maskPath(path, { schema: failoverGroupSchema, document })),
+      message: maskText(message),
+      ...(suggestion === undefined ? {} : { suggestion }),
+    }));
   return { ok: false, problems: sortProblems(problems) };
 }

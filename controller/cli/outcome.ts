@@ -8,6 +8,8 @@ export interface CommandOutcome {
   readonly text: string;
   /** What --json prints, beside `ok` and `exitCode`. */
   readonly document: Readonly<Record<string, unknown>>;
+  /** The output is the user's own data, such as a stored spec. */
+  readonly isData?: boolean;
 }
 
 export interface OutputOptions {
@@ -16,9 +18,10 @@ export interface OutputOptions {
 
 /** Prints how a command ended: with --json one document as the last line of stdout. */
 export function printOutcome(terminal: Terminal, { json }: OutputOptions, outcome: CommandOutcome): ExitCode {
-  const { code, text, document } = outcome;
-  if (json === true) terminal.out(`${JSON.stringify({ ok: code === 0, exitCode: code, ...document })}\n`);
-  else if (code === 0) terminal.out(`${text}\n`);
+  const { code, text, document, isData } = outcome;
+  if (json === true)
+    terminal.out(`${JSON.stringify({ ok: code === 0, exitCode: code, ...document })}\n`, isData);
+  else if (code === 0) terminal.out(`${text}\n`, isData);
   else terminal.err(`${text}\n`);
   return code;
 }

@@ -30,7 +30,7 @@ async function printList(terminal: Terminal, { pagedItems }: PagedList): Promise
   let separator = '';
   terminal.out('[');
   for (const page of pagedItems) {
-    terminal.out(separator + json(page).slice(1, -1));
+    terminal.out(separator + json(page).slice(1, -1), true);
     separator = ',';
     await terminal.drain();
   }

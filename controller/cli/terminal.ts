@@ -1,11 +1,12 @@
+import { masked } from '../ports/secret.ts';
 import { terminalOutput } from '../ports/terminal-text.ts';
 import type { Paint } from '../render/paint.ts';
 import { paintFor } from '../render/paint.ts';
 
 /** Where a command writes to. Writing never fails: a reader that is gone is told by `isClosed`. */
 export interface Terminal {
-  /** Escapes control characters, as `err` does. */
-  out(text: string): void;
+  /** Escapes control characters and masks secrets, as `err` does. The user's own data is not masked: it must round-trip. */
+  out(text: string, isData?: boolean): void;
   err(text: string): void;
   /** For cursor and screen control: escapes nothing. */
   raw(stream: 'stdout' | 'stderr', text: string): void;
@@ -35,11 +36,11 @@ export async function processTerminal(): Promise<Terminal> {
   });
   stderr.on('error', () => undefined);
   return {
-    out: (text) => {
-      if (!isClosed) stdout.write(terminalOutput(text, stdout.isTTY === true));
+    out: (text, isData = false) => {
+      if (!isClosed) stdout.write(terminalOutput(isData ? text : masked(text), stdout.isTTY === true));
     },
     err: (text) => {
-      stderr.write(terminalOutput(text, stderr.isTTY === true));
+      stderr.write(terminalOutput(masked(text), stderr.isTTY === true));
     },
     raw: (stream, text) => {
       process[stream].write(text);

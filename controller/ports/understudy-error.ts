@@ -1,3 +1,5 @@
+import { masked } from './secret.ts';
+
 /** Every way in which this program itself can fail. Failed actions on nodes are outcomes, not errors. */
 export type UnderstudyErrorCode =
   /** The command line asks for something that does not exist. */
@@ -21,12 +23,12 @@ export type UnderstudyErrorCode =
   /** The person ended the command before its end. */
   | 'Interrupted';
 
-/** The message is for a person: the fact, then the next step. It never contains a secret. */
+/** The message is for a person: the fact, then the next step. Secrets in it are masked. */
 export class UnderstudyError extends Error {
   readonly code: UnderstudyErrorCode;
 
   constructor(code: UnderstudyErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
+    super(masked(message), options);
     this.name = 'UnderstudyError';
     this.code = code;
   }

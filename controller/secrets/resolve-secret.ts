@@ -74,10 +74,10 @@ function remedyFor(file: string, code: string, isForPerson: boolean): string {
 function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundings['env']): string {
   const value = env[name];
   if (value !== undefined) return usable(value, `$${name}`, place);
-  throw new UnderstudyError(
-    'SecretUnavailable',
-    `${place.field}: the environment variable ${name} is not set. Set it for this command and for the controller.`,
-  );
+  // A name that is not in upper case may be the secret itself.
+  const shown = /^[A-Z_]+[A-Z\d_]{0,4}$|^[A-Z\d]+_[A-Z\d_]+$/.test(name) ? name : 'that it names';
+  const message = `${place.field}: the environment variable ${shown} is not set. Set it for this command and for the controller.`;
+  throw new UnderstudyError('SecretUnavailable', message);
 }
 
 /** The text, if it can be the secret. Otherwise throws UnderstudyError, and open connections keep the previous secret. */

@@ -15,5 +15,6 @@ export async function exportCommand(
     code: ExitCode.done,
     text: yaml.replace(/\n$/, ''),
     document: { group, yaml },
+    isData: true,
   });
 }

@@ -32,7 +32,7 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
         ? `${id} has no such keys (${keys}), so nothing was compared.`
         : `${name} has ${compared === 1 ? 'that key' : `these ${compared} keys`} of ${id}, with the same value.`,
   ];
-  terminal.out(`${lines.join('\n')}\n`);
+  terminal.out(`${lines.join('\n')}\n`, differences.length > 0);
   return ExitCode.done;
 }
 

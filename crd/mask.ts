@@ -1,0 +1,72 @@
+/* Recognizes secrets by their form, whichever field they are in. Each pattern captures the text before a secret, then the secret. */
+
+export const redacted = '[redacted]';
+
+// The examples in our own messages are left alone.
+const scheme = /(?<!such as )(?<![\w+.-])[a-z][\w+.-]*:\/\/?(?!user:password@host\/)/.source;
+const passwordKey = /(?:password|passwd|pwd|secret|token|api[_-]?key|signature|\bsig) ?= ?(?!'…')/.source;
+/** A word, without the quote and punctuation that a sentence puts after it. */
+const word = /\S+?(?=["']?[,.;:)]?(?:\s|$))/.source;
+/** A password may contain anything, so it ends at the last @ of its clause. A number after the colon is a port. */
+const urlPassword = /(?!\d{1,5}\b| )[^\n@]{0,2048}(?:@(?:(?![,.;:)'"] |:\/\/).){0,256})?(?=@)|\S{1,256}(?=@)/
+  .source;
+const webhook =
+  /(?<!such as https:\/\/)(?:hooks\.slack\.com|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com|hc-ping\.com|ntfy\.sh)\/|:\/\/[^\s/]+\/(?:hooks|api\/push)\//
+    .source;
+
+/** For running text, where the end of a value is unknown. A path that was made of a URL has only one slash. */
+const inText: readonly RegExp[] = [
+  /(-----BEGIN [A-Z ]*PRIVATE KEY-----)((?:\\n|\s)+[\w+/-]{9}.*?(?=-----END|$))/gs,
+  new RegExp(`(${scheme}[^\\s:/[]*:)(${urlPassword})`, 'gi'),
+  /((?:https?|rediss?):\/\/?)([^\s:/]+)(?=@[^\s@]*(?:\s|$))/gi,
+  new RegExp(`(${passwordKey})('(?:\\\\.|[^'\\\\\\n])*'|"[^"\\n]+"|${word})`, 'gi'),
+  new RegExp(`(${webhook})(${word})`, 'gi'),
+  // Telegram, Slack, Standard Webhooks, ntfy, GitHub and JWT
+  /()((?<!\d)\d{5,}:[A-Z][\w-]{29,}|\b(?:xox[a-z]-|whsec_|tk_|gh[pousr]_|eyJ[\w-]{8,}\.)[\w+/=.-]{16,})/g,
+];
+
+/** For one whole value, such as a field or an argument. These would match too much in running text. */
+const inValue: readonly RegExp[] = [
+  // URL credentials, and user:password@host. A unit name may look like the latter.
+  /^([^:]*:\/\/?[^\s:/]*:|[\w.-]*:(?!\/))(.+)(?=@(?!\S*\.(?:service|timer)\b))/gs,
+  // YAML has cut the URL at a comma or a comment.
+  /^([\w+.-]+:\/\/[^\s:/[]*:)((?!\d+\b)[^@]+)$/g,
+  new RegExp(`(${passwordKey})((?!['"]).+?)(?=[\\s;&]+\\w+ ?=|$)`, 'gis'),
+  // Any webhook: its path holds a token.
+  /^(https?:\/\/[^/]+\/)((?=.*(?:\w{16}|[a-z]\d+[a-z]|[\da-f]{8}-)).+)/gi,
+];
+
+const replaced = (text: string, patterns: readonly RegExp[]): string =>
+  patterns.reduce((rest, pattern) => rest.replace(pattern, `$1${redacted}`), text);
+
+/** Most texts have none of these, and need no further search. */
+const suspect = /[@=]|:\/|\.(?:com|sh)\/|-----|\d:[A-Z]|xox|sec_|tk_|gh._|eyJ/;
+
+/** A text without the secrets that their form gives away. Masking it again changes nothing. */
+export const maskText = (text: string): string => (suspect.test(text) ? replaced(text, inText) : text);
+
+/** The same for one whole value. Apply it before the value is cut, split or quoted. */
+export const maskValue = (value: string): string => maskText(replaced(value, inValue));
+
+/** The secret parts of one whole value, such as the password of a URL. */
+export const secretsIn = (value: string): string[] =>
+  [...inValue, ...inText].flatMap((pattern) =>
+    [...value.matchAll(pattern)].map(([, , secret = '']) => secret),
+  );
+
+/** False for a word, number or address that ordinary text may contain by chance. */
+export const isDistinctive = (secret: string): boolean =>
+  secret.length >= 16 || (secret.length >= 6 && !/^(?:[A-Za-z ._-]+|[\d.:]+)$/.test(secret));
+
+/** Changes every string in a JSON value; `field` names the field or list that holds it. Unchanged parts keep their identity. */
+export function mapStrings<T>(value: T, change: (text: string, field: string) => string, field = ''): T {
+  if (typeof value === 'string') return change(value, field) as T;
+  if (typeof value !== 'object' || value === null) return value;
+  const isList = Array.isArray(value);
+  let result: T = value;
+  for (const key in value) {
+    const item = mapStrings(value[key], change, isList ? field : key);
+    if (!Object.is(item, value[key])) result = Object.assign(isList ? [] : {}, result, { [key]: item }) as T;
+  }
+  return result;
+}
