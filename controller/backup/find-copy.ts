@@ -1,5 +1,6 @@
 import { didYouMean } from '../../crd/nearest-name.ts';
 import type { Status } from '../../crd/status.ts';
+import { storeCommand } from '../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../reconcilers/report/quantities.ts';
 import { type GroupNode, holderOf } from '../ports/group-nodes.ts';
@@ -9,7 +10,6 @@ import { failureAt } from './failures.ts';
 import { inStore, type StoreTerms, storeOf } from './in-store.ts';
 import { type Backup, isGood, isRestorable } from './manifest.ts';
 import { readBackup } from './read-backup.ts';
-import { storeCommand } from './store-command.ts';
 import type { Dataset } from './temporary-server.ts';
 
 /** A backup or a preserved snapshot. */
@@ -24,7 +24,7 @@ export interface Copy extends Dataset {
 
 interface Sources extends StoreTerms {
   readonly nodes: readonly GroupNode[];
-  readonly commandOptions?: string | undefined;
+  readonly commandOptions?: readonly string[] | undefined;
 }
 
 type Preserved = NonNullable<Status['preserved']>[number];
@@ -60,7 +60,7 @@ export async function findCopy(
   if (wanted === undefined && undo !== undefined)
     throw new UnderstudyError(
       'BadUsage',
-      `${undo.backup} undoes the last restore, but is not in this store. Unless it was moved or deleted, run: ${storeCommand(sources, undo.directory, 'restore --undo')}`,
+      `${undo.backup} undoes the last restore, but is not in this store. Unless it was moved or deleted, run: ${storeCommand(sources, undo.directory, 'restore', '--undo')}`,
     );
   if (wanted === undefined)
     throw new UnderstudyError('BadUsage', 'Nothing was restored lately that could be undone.');

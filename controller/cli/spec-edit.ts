@@ -28,6 +28,6 @@ type SpecRequest =
 /** The outcome of a command that does not wait. */
 export const requested = (access: GroupAccess, request: SpecRequest): CommandOutcome => ({
   code: ExitCode.done,
-  text: `Requested. To watch it, run: ${operatorCommand(access, 'status --watch')}`,
+  text: `Requested. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
   document: { outcome: 'requested', group: access.group.metadata.name, ...request },
 });

@@ -57,8 +57,8 @@ export interface GroupAccess {
   readonly group: FailoverGroup;
   /** For messages: a path, or NAMESPACE/NAME. */
   readonly location: string;
-  /** The options that select this group in a printed command; undefined if it needs none. */
-  readonly commandOptions: string | undefined;
+  /** The arguments that select this group in a command that is pasted into the same shell. */
+  readonly commandOptions: readonly string[] | undefined;
   readonly controllerAdvice: ControllerAdvice;
   /**
    * The controller runs on other machines, under a supervisor. The caller may lack its network and secrets, and an

@@ -18,8 +18,8 @@ export interface StoredGroup {
   readonly unknownToCrd?: string;
   /** The group is being deleted: remove the leases from its nodes, then release it. */
   readonly retiring?: boolean;
-  /** The options that name the group in a command, for messages that tell the operator to run one: `--file /etc/group.yaml`. */
-  readonly commandOptions?: string;
+  /** The arguments that select the group in a stored message, which may be read from any directory. */
+  readonly commandOptions?: readonly string[];
 }
 
 /** A document without a usable group, and its problem. */

@@ -8,7 +8,7 @@ import type { SecretsPort } from './secrets.ts';
 export interface TaskContext {
   readonly group: FailoverGroup;
   readonly status: Status;
-  readonly commandOptions?: string | undefined;
+  readonly commandOptions?: readonly string[] | undefined;
   readonly secrets: Pick<SecretsPort, 'read'>;
   readonly runBy: 'controller' | 'command';
   /** The task's own connections, without a claim. They are closed when it ends. Throws UnderstudyError. */

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { SecretSource } from '../../crd/failover-group.ts';
+import { commandLine } from '../../reconcilers/facts/shell-word.ts';
 import { codeOf } from '../ports/error-code.ts';
 import { Secret } from '../ports/secret.ts';
 import type { SecretPlace } from '../ports/secrets.ts';
@@ -68,7 +69,7 @@ function remedyFor(file: string, code: string, isForPerson: boolean): string {
     return 'Fix its permissions. The service reads secrets from /etc/understudy, which needs: systemctl status understudy-secrets';
   return service === undefined || code !== 'ENOENT'
     ? 'Fix its path or its permissions.'
-    : `It exists only while ${service} runs. To start that, run: systemctl start ${service}`;
+    : `It exists only while ${service} runs. To start that, run: ${commandLine(['systemctl', 'start', service])}`;
 }
 
 function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundings['env']): string {
@@ -88,6 +89,6 @@ export function usable(text: string, origin: string, { field, isPassword = false
   const remedy =
     service === undefined
       ? 'put the secret itself there. Until then the one before stays in use, if there was one.'
-      : `it is a copy. Nothing is changed on the servers until you put the secret itself into the file that LoadCredential= names (systemctl cat ${service}) and run: systemctl restart ${service}`;
+      : `it is a copy. Nothing is changed on the servers until you put the secret itself into the file that LoadCredential= names (${commandLine(['systemctl', 'cat', service])}) and run: ${commandLine(['systemctl', 'restart', service])}`;
   throw new UnderstudyError('SecretUnavailable', `${field}: ${origin} ${why}: ${remedy}`);
 }

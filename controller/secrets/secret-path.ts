@@ -2,8 +2,6 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const secretsFolder = '/etc/understudy/';
-/** With this file, the database replaces the service's folder of groups, for the service and the commands alike. */
-export const serviceDatabaseFile = `${secretsFolder}store-url`;
 const credentialsFolder = '/run/credentials/understudy.service/';
 
 /** The file that root edits. A credential that systemd does not provide is an alias of /etc/understudy/NAME. */

@@ -1,11 +1,11 @@
 import type { Ailment } from '../doctor/patient.ts';
-import { shellWord } from '../facts/shell-word.ts';
+import { commandLine, shellWord } from '../facts/shell-word.ts';
 import { programObstacles } from './program-obstacles.ts';
 import type { SurveyedHost, SurveyedRedis } from './surveyed-host.ts';
 import { isLocal, isReplica, keysOf, primaryAmong } from './surveyed-host.ts';
 
 /** The same command again, with more words at its end. */
-type Again = (more: string) => string;
+type Again = (...more: string[]) => string;
 type Obstacle = (host: SurveyedHost, hosts: readonly SurveyedHost[], again: Again) => Ailment | undefined;
 
 const controller = 'the controller';
@@ -30,7 +30,7 @@ const severalServers: Obstacle = ({ name, ports }, _hosts, again) =>
         urgency: 1,
         message: `${name} has several Redis servers (ports ${ports.join(', ')}), and a group is about one. Say which port.`,
         on: controller,
-        command: again(`--port ${ports[0]}`),
+        command: again('--port', String(ports[0])),
       };
 
 const isKnown = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
@@ -44,14 +44,14 @@ const noAnswer: Obstacle = ({ name, redis }, _hosts, again) => {
       urgency: 1,
       message: `Redis on ${name} does not answer its own machine.`,
       on: name,
-      command: `systemctl status ${shellWord(unit)}`,
+      command: commandLine(['systemctl', 'status', unit]),
     };
   return {
     subject: 'redis-refuses',
     urgency: 1,
     message: `Redis on ${name} does not tell anything about itself: ${answer.replace(/\.$/, '')}. Put its password into a file.`,
     on: controller,
-    command: again('--password-from /etc/understudy/redis-password'),
+    command: again('--password-from', '/etc/understudy/redis-password'),
   };
 };
 
@@ -132,7 +132,7 @@ const otherPassword: Obstacle = ({ name, redis }, [first]) =>
 const restartsItself: Obstacle = ({ name, redis }) => {
   const { unit = '', restart = 'no' } = redis ?? {};
   if (unit === '' || restart === 'no') return undefined;
-  const folder = `/etc/systemd/system/${unit}.d`;
+  const folder = shellWord(`/etc/systemd/system/${unit}.d`);
   const lines =
     '[Unit]\\nWants=network-online.target\\nAfter=network-online.target\\n[Service]\\nRestart=no\\n';
   return {
@@ -170,7 +170,7 @@ const otherAgents: Obstacle = ({ name, agents: [agent] }) =>
         urgency: 1,
         message: `${agent} runs on ${name}. If it moves Redis or its address, the two of them would fight.`,
         on: name,
-        command: `systemctl disable --now ${shellWord(agent)}`,
+        command: commandLine(['systemctl', 'disable', '--now', agent]),
       };
 
 const cutOff: Obstacle = ({ name, cutOffFrom }, hosts) => {

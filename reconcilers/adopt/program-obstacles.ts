@@ -1,6 +1,6 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Ailment } from '../doctor/patient.ts';
-import { shellWord } from '../facts/shell-word.ts';
+import { commandLine } from '../facts/shell-word.ts';
 import type { FoundProgram } from './programs.ts';
 import { foundPrograms, isSingle, serviceOf } from './programs.ts';
 import type { SurveyedHost } from './surveyed-host.ts';
@@ -20,7 +20,7 @@ const runsTwice: Obstacle = ({ unit, on, peers }, hosts) => {
       urgency: 1,
       message: `${unit} runs on ${names(on)} at once. If each machine needs its own, leave it as it is. If it must run exactly once, stop it here, and take it into the group's file, where it stands as a comment.`,
       on: spare.name,
-      command: `systemctl disable --now ${shellWord(unit)}`,
+      command: commandLine(['systemctl', 'disable', '--now', unit]),
     },
   ];
 };
@@ -44,7 +44,7 @@ const atBoot: Obstacle = (program, hosts) =>
           urgency: 2,
           message: `${program.unit} starts by itself when ${name} boots, also when it runs elsewhere by then. The command does not stop it.`,
           on: name,
-          command: `systemctl disable ${shellWord(program.unit)}`,
+          command: commandLine(['systemctl', 'disable', program.unit]),
         }));
 
 const fixedAddress: Obstacle = (program, hosts) => {

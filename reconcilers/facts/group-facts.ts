@@ -104,7 +104,7 @@ export interface GroupFacts {
   readonly problem: Finding | undefined;
   /** What the controller's other parts report. */
   readonly contributed: Observation['findings'];
-  readonly commandOptions: string | undefined;
+  readonly commandOptions: readonly string[] | undefined;
   /** Why the plan is not carried out, for messages: 'the group is paused'. undefined: it is carried out. */
   readonly whyIdle: string | undefined;
   /** In the order of the spec. */

@@ -1,20 +1,28 @@
 import type { Remedy } from '../../crd/finding-status.ts';
-import { runOn, theController } from './advice.ts';
-import { argumentsOf } from './shell-word.ts';
+import { printed, runOn, theController } from './advice.ts';
+import { commandLine, optionsOf } from './shell-word.ts';
 
-/** How a command names the group; undefined: it finds the group by itself. */
-interface Target {
-  readonly commandOptions?: string | undefined;
+/** The arguments that select a group. Absent or empty: a bare command finds it. */
+export interface Target {
+  readonly commandOptions?: readonly string[] | undefined;
 }
 
-/** A command for the operator, ready to paste. It ends a message: what follows it would be pasted too. */
-export function operatorCommand({ commandOptions }: Target, words: string): string {
-  return `understudy ${words}${commandOptions === undefined ? '' : ` ${commandOptions}`}`;
+const isOption = (arg = ''): boolean => /^--[a-z][a-z-]*$/.test(arg);
+
+/** An `understudy` command for this group, one argument per word. A name that begins with a dash goes after `--`. */
+export function understudy({ commandOptions = [] }: Target, ...args: string[]): Remedy {
+  const dashed = args.filter((arg, at) => arg.startsWith('-') && !isOption(arg) && !isOption(args[at - 1]));
+  const words = [...args.filter((arg) => !dashed.includes(arg)), ...commandOptions];
+  return runOn(theController, 'understudy', ...words, ...(dashed.length === 0 ? [] : ['--', ...dashed]));
 }
 
-/** An `understudy` command with the options that select this group. */
-export const understudy = ({ commandOptions = '' }: Target, ...args: string[]): Remedy =>
-  runOn(theController, 'understudy', ...args, ...argumentsOf(commandOptions));
+/** The same as text, for a message without remedies. It ends a line: what follows it would be pasted too. */
+export const operatorCommand = (target: Target, ...args: string[]): string =>
+  printed(understudy(target, ...args));
+
+/** The same for a command that uses the backups in `to`, the value of --to. */
+export const storeCommand = (target: Target, to: string | undefined, ...args: string[]): string =>
+  operatorCommand(target, ...args, ...optionsOf({ to }));
 
 /** Answers the question whose data to keep. */
 export const acceptDataOf = (target: Target, node: string): Remedy =>
@@ -32,4 +40,4 @@ export const installNode = (target: Target, node: string): Remedy =>
  * replica again. `key`: NAMESPACE/NAME, or the name alone.
  */
 export const releaseNode = (key: string): string =>
-  `/usr/local/lib/understudy/understudy-node release ${key.split('/').at(-1)}`;
+  commandLine(['/usr/local/lib/understudy/understudy-node', 'release', ...key.split('/').slice(-1)]);

@@ -3,16 +3,19 @@ export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** The same for a person to read: quoted only where it must be. */
+/** A command for a remote shell, with every word quoted. */
+export const shellCommand = (words: readonly string[]): string => words.map(shellQuote).join(' ');
+
+/** One word for a person to read: quoted only where it must be. */
 export function shellWord(word: string): string {
   return /^[\w./@%+=:,-]+$/.test(word) ? word : shellQuote(word);
 }
 
-/** An argument list as a shell command. */
-export const commandLine = (args: readonly string[]): string => args.map(shellWord).join(' ');
-
-/** The inverse of `commandLine`. */
-export const argumentsOf = (line: string): string[] =>
-  (line.match(/(?:'[^']*'|\\'|[^ '])+/g) ?? []).map((word) =>
-    word.replaceAll(/'([^']*)'|\\'/g, (_all, quoted?: string) => quoted ?? "'"),
+/** The options that have a value, as arguments: `{ port: 22 }` gives `--port 22`. */
+export const optionsOf = (values: Readonly<Record<string, string | number | undefined>>): string[] =>
+  Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, String(value)],
   );
+
+/** An argument list as a shell command. Every printed command is built by this. */
+export const commandLine = (args: readonly string[]): string => args.map(shellWord).join(' ');

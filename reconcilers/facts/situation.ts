@@ -44,7 +44,7 @@ export interface Situation {
   /** Why a newer document is not used and this older one still is. */
   readonly problem?: Finding;
   /** How a command names this group: `--file /etc/group.yaml`. Absent: it finds the group by itself. */
-  readonly commandOptions?: string;
+  readonly commandOptions?: readonly string[];
   /** A command looks while no controller is running, so messages must not promise any action. */
   readonly isUnattended?: boolean;
 }

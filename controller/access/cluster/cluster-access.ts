@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { apiGroup, type FailoverGroup, type SecretSource } from '../../../crd/failover-group.ts';
 import { validateFailoverGroup } from '../../../crd/parse.ts';
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import type {
   GroupAccess,
   GroupChoice,
@@ -84,11 +84,10 @@ function stored(
 ): Omit<ListedDocument, 'parsed'> {
   const { name } = found.metadata;
   let latest = found;
-  const config = kubeconfig === undefined ? '' : ` --kubeconfig ${shellWord(kubeconfig)}`;
   const path = `${collectionOf(namespace)}/${name}`;
   return {
     location: `${namespace}/${name}`,
-    commandOptions: `--namespace ${namespace}${group === undefined ? '' : ` --group ${name}`}${config}`,
+    commandOptions: optionsOf({ namespace, group, kubeconfig }),
     controllerAdvice: clusterAdvice(kubeconfig),
     record: async () => {
       latest = await called(api, { method: 'GET', path });

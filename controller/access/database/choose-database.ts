@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { readablePath, serviceDatabaseFile } from '../../secrets/secret-path.ts';
-import { serviceFolder } from '../file/group-document.ts';
+import { readablePath } from '../../secrets/secret-path.ts';
+import { serviceDatabaseFile, serviceFolder } from '../../stores/file/options-for-file.ts';
 
 export const usesDatabase = (): boolean => existsSync(readablePath(serviceDatabaseFile));
 

@@ -13,6 +13,7 @@ import type {
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { databaseAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
+import { defaultFile } from '../../stores/file/options-for-file.ts';
 import { applyOverlay, withValue } from '../../stores/file/request-overlay.ts';
 import {
   type GroupRows,
@@ -22,6 +23,7 @@ import {
   type SpecValue,
 } from '../../stores/postgres/group-rows.ts';
 import { changeSpec, validGroup, withDocument } from '../../stores/postgres/stored-groups.ts';
+import { databaseFileOf } from './choose-database.ts';
 import { DatabaseView } from './database-view.ts';
 import { sharedSecret } from './shared-secret.ts';
 
@@ -87,9 +89,18 @@ function stored(
   refresh: () => Promise<unknown>,
 ): Omit<ListedDocument, 'parsed'> {
   const { fault } = view;
+  const bare = {
+    file: defaultFile(process.env),
+    databaseFrom: process.env.UNDERSTUDY_DATABASE_FROM || undefined,
+  };
   return {
     location: locationOf(name),
-    commandOptions: optionsForDatabase(view.table.database.file, name, groupNamesIn(view.rows)),
+    commandOptions: optionsForDatabase(
+      view.table.database.file,
+      name,
+      groupNamesIn(view.rows),
+      databaseFileOf(bare) ?? '',
+    ),
     controllerAdvice: databaseAdvice(name),
     record: async () => {
       if (fault === undefined) await refresh();

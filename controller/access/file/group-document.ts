@@ -8,7 +8,12 @@ import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { recordFileOf } from '../../stores/file/find-state.ts';
 import { groupFilesIn, readGroupFile, readGroupText, unreadablePath } from '../../stores/file/group-text.ts';
-import { optionsForFile } from '../../stores/file/options-for-file.ts';
+import {
+  defaultPath,
+  optionsAmong,
+  optionsForFile,
+  serviceFolder,
+} from '../../stores/file/options-for-file.ts';
 import { withRequests } from '../../stores/file/requests.ts';
 
 /** One group's file as it is now. */
@@ -18,8 +23,6 @@ interface GroupDocument {
   readonly file: string;
   readonly folder: string;
   readonly group: FailoverGroup;
-  /** How a command that is pasted into the same shell names this group; absent: it finds it by itself. */
-  readonly commandOptions?: string;
 }
 
 interface ReadDocument {
@@ -27,14 +30,12 @@ interface ReadDocument {
   readonly parsed: ParsedGroup;
 }
 
-const localFile = './failovergroup.yaml';
-/** Where the controller runs as a service, its groups are here (docs/two-hosts.md). */
-export const serviceFolder = '/var/lib/understudy-controller';
-
-/** The file to use when --file is not given. Whoever is woken at night should not have to know it. */
-export function defaultFile(env: NodeJS.ProcessEnv): string {
-  if (env.UNDERSTUDY_FILE !== undefined && env.UNDERSTUDY_FILE !== '') return env.UNDERSTUDY_FILE;
-  return !existsSync(localFile) && existsSync(serviceFolder) ? serviceFolder : localFile;
+/** The arguments that select the group of a file, in a command that is pasted into this shell. */
+export async function optionsHere(file: string, name: string | undefined): Promise<readonly string[]> {
+  const opened = defaultPath();
+  if (name === undefined || dirname(file) !== opened) return optionsForFile(file, opened);
+  const files = await groupFilesIn(opened).catch((): string[] => []);
+  return optionsForFile(file, opened, files.includes(file) ? optionsAmong(files.length, name) : undefined);
 }
 
 /** Finds and reads the chosen group. Throws UnderstudyError (GroupInvalid) with every problem and its line. */
@@ -50,13 +51,11 @@ export async function readGroup(choice: GroupChoice): Promise<GroupDocument> {
   // An invalid file may hold the group that the operator means.
   for (const { file, parsed } of wanted === undefined ? documents : [])
     if (!parsed.ok && (await mayBeGroup(file, choice))) throw ambiguous(path, documents, found.group);
-  const isDefault = resolve(defaultFile(process.env)) === found.file;
   return {
     path,
     file: found.file,
     group: await withRequests(found.file, found.group, choice.stateDir),
     folder: isFolder ? path : dirname(path),
-    ...(isDefault ? {} : { commandOptions: optionsForFile(found.file) }),
   };
 }
 

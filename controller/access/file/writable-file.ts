@@ -3,6 +3,7 @@ import { chown, realpath, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { SecretSource } from '../../../crd/failover-group.ts';
+import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import type { WritableSecret } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -24,7 +25,7 @@ export async function writableFile(source: SecretSource, folder: string): Promis
   if (location === undefined)
     throw new UnderstudyError(
       'NotSupported',
-      `No LoadCredential= of ${service} says where ${file} is copied from: systemctl cat ${service}`,
+      `No LoadCredential= of ${service} says where ${file} is copied from: ${commandLine(['systemctl', 'cat', service ?? ''])}`,
     );
   return {
     location,
@@ -54,7 +55,7 @@ async function restart(service: string): Promise<void> {
   } catch (cause) {
     throw new UnderstudyError(
       'EditFailed',
-      `The new password is saved, but ${service} did not start again. To see why, run: journalctl -n 50 -u ${service}`,
+      `The new password is saved, but ${service} did not start again. To see why, run: ${commandLine(['journalctl', '-n', '50', '-u', service])}`,
       { cause },
     );
   }

@@ -7,7 +7,8 @@ import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obsta
 import { foundPrograms, isSingle } from '../../../reconcilers/adopt/programs.ts';
 import type { SurveyedHost } from '../../../reconcilers/adopt/surveyed-host.ts';
 import { isReplica } from '../../../reconcilers/adopt/surveyed-host.ts';
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { commandLine, optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import { listDocuments } from '../../access/open-group.ts';
 import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
 import { codeOf } from '../../ports/error-code.ts';
@@ -48,7 +49,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   const file = newFile(options.file);
   const terms = { ...options, password };
   const hosts = await survey(terms);
-  const again = (more: string): string => `understudy adopt ${[...wordsOf(options), more].join(' ')}`;
+  const again = (...more: string[]): string => operatorCommand({}, 'adopt', ...argumentsOf(options), ...more);
   const blocking = blockingObstacles(hosts, again);
   if (blocking.length > 0)
     return printOutcome(terminal, options, {
@@ -81,8 +82,8 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
 function nextStep({ namespace, kubeconfig }: AdoptOptions, file: string): string {
   if (namespace === undefined)
     return 'Next: review the file, put it into /var/lib/understudy-controller, and run: understudy setup';
-  const config = kubeconfig === undefined ? '' : ` --kubeconfig ${shellWord(kubeconfig)}`;
-  return `Next: read the file and create its Secrets (step 3 of docs/kubernetes.md). Then run: kubectl${config} apply -f ${shellWord(file)}`;
+  const apply = commandLine(['kubectl', ...optionsOf({ kubeconfig }), 'apply', '-f', file]);
+  return `Next: read the file and create its Secrets (step 3 of docs/kubernetes.md). Then run: ${apply}`;
 }
 
 /** Reads --password-from. */
@@ -92,8 +93,8 @@ export async function givenPassword(file: string | undefined): Promise<string | 
   return (await resolveSecret({ file }, use, { env: process.env, folder: process.cwd() })).reveal();
 }
 
-/** The words of this command, to be said again. */
-function wordsOf({
+/** The arguments of this command, to repeat it. */
+function argumentsOf({
   file,
   places,
   name,
@@ -102,20 +103,12 @@ function wordsOf({
   identity,
   port,
   passwordFrom,
-}: AdoptOptions): readonly string[] {
-  const given = {
-    file,
-    name,
-    namespace,
-    as: as === 'root' ? undefined : as,
-    identity,
-    port,
-    'password-from': passwordFrom,
-  };
-  const words = Object.entries(given).flatMap(([option, value]) =>
-    value === undefined ? [] : [`--${option} ${shellWord(String(value))}`],
-  );
-  return [...words, ...places.map(shellWord)];
+}: AdoptOptions): string[] {
+  const user = as === 'root' ? undefined : as;
+  return [
+    ...optionsOf({ file, name, namespace, as: user, identity, port, 'password-from': passwordFrom }),
+    ...places,
+  ];
 }
 
 /** Where the service gets it from (deploy/systemd/understudy.service). */

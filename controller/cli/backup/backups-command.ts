@@ -1,12 +1,12 @@
 import Table from 'cli-table3';
 import type { Status } from '../../../crd/status.ts';
+import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../../reconcilers/report/quantities.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { knownBackups } from '../../backup/find-copy.ts';
 import type { Backup } from '../../backup/manifest.ts';
 import { isGood, isRestorable } from '../../backup/manifest.ts';
-import { storeCommand } from '../../backup/store-command.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { comparisonNote } from '../../render/sections.ts';
 import { wrap } from '../../render/wrap.ts';

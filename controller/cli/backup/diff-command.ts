@@ -1,6 +1,6 @@
+import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { type Comparison, compareKeys } from '../../backup/keys/compare-keys.ts';
 import type { KeyNames } from '../../backup/keys/key-names.ts';
-import { storeCommand } from '../../backup/store-command.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type PagedList, printPaged } from '../paged-outcome.ts';
@@ -27,7 +27,7 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
     ...differences,
     ...(expired === 0 ? [] : [`${expired} keys of ${id} have expired.`]),
     differences.length > 0
-      ? `To copy keys back, run: ${storeCommand(target, options.to, `restore ${id} --keys PATTERN`)}`
+      ? `To copy keys back, run: ${storeCommand(target, options.to, 'restore', id, '--keys', 'PATTERN')}`
       : compared === 0
         ? `${id} has no such keys (${keys}), so nothing was compared.`
         : `${name} has ${compared === 1 ? 'that key' : `these ${compared} keys`} of ${id}, with the same value.`,

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { serverProgram } from '../../backup/server-program.ts';
 import { runDemo, stepNames } from '../../demo/demo.ts';
@@ -72,7 +73,7 @@ async function play(session: Session, flags: DemoFlags, interrupted: AbortSignal
 function keptText({ folder, groupFile, page }: Session['stage']): string {
   return `The demo is still running in ${folder}
   web UI:       ${page.url}
-  status:       understudy status --file ${shellWord(groupFile)}
+  status:       ${operatorCommand({}, 'status', '--file', groupFile)}
                 (in a checkout: deploy/understudy)
   switch over:  edit spec.primary in that file
   clean up:     ${shellWord(`${folder}/end.sh`)}`;

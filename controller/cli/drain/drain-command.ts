@@ -59,7 +59,7 @@ export async function drainCommand(
   // The controller records first and acts then: the other node must no longer depend on this one.
   if (isFree) await delay(settleMs);
   const end = until.until === undefined ? '' : ` The drain ends by itself at ${until.until}.`;
-  const undrain = operatorCommand(access, `undrain ${node}`);
+  const undrain = operatorCommand(access, 'undrain', node);
   const text = isFree
     ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
     : `Do not shut ${node} down yet. ${nobody ?? (await stillAbsent(access)) ?? whatIsLeft((await access.record()).status, node)} ${howOn(access, options, undrain)}`;
@@ -75,7 +75,7 @@ export async function drainCommand(
 const howOn = (access: GroupAccess, { node, wait }: DrainOptions, undrain: string): string =>
   wait === true
     ? `The request stays, so it moves as soon as it can. To take it back, run: ${undrain}`
-    : `To wait for it, run: ${operatorCommand(access, `drain ${node} --wait`)}`;
+    : `To wait for it, run: ${operatorCommand(access, 'drain', node, '--wait')}`;
 
 /** Lets the node take over again. */
 export async function undrainCommand(

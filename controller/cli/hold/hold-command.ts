@@ -95,7 +95,7 @@ export async function releaseCommand(
 const howToRelease = (access: GroupAccess, unit: string): string =>
   access.group.spec.units.find(({ name }) => name === unit)?.hold === true
     ? 'remove "hold: true" from it in spec.units.'
-    : `run: ${operatorCommand(access, `release ${unit}`)}`;
+    : `run: ${operatorCommand(access, 'release', unit)}`;
 
 async function whereItRuns(access: GroupAccess, unit: string): Promise<string> {
   const { nodes = [] } = (await access.record()).status;

@@ -94,11 +94,11 @@ export async function awaitProtection({ terminal }: Session, access: GroupAccess
     return isProtected(status);
   });
   if (!isDone) {
-    const message = `${metadata.name} is installed, but not protected yet. To follow it, run: ${operatorCommand(access, 'status --watch')}`;
+    const message = `${metadata.name} is installed, but not protected yet. To follow it, run: ${operatorCommand(access, 'status', '--watch')}`;
     return { code: ExitCode.timeout, text: message, document: { outcome: 'timeout', message } };
   }
   const { currentPrimary: primary } = (await access.record()).status;
   const standby = spec.nodes.find(({ name }) => name !== primary)?.name;
-  const text = `${metadata.name} is protected, and ${primary} is primary. To try it, run: ${operatorCommand(access, `switchover ${standby}`)}`;
+  const text = `${metadata.name} is protected, and ${primary} is primary. To try it, run: ${operatorCommand(access, 'switchover', standby ?? 'NODE')}`;
   return { code: ExitCode.done, text, document: { outcome: 'done', primary } };
 }

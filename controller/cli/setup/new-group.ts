@@ -3,7 +3,8 @@ import { formatProblem, parseFailoverGroup } from '../../../crd/parse.ts';
 import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
 import { lanLines } from '../../../reconcilers/adopt/lan-settings.ts';
 import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
@@ -52,7 +53,10 @@ export async function newGroup(
   const terms = await surveyTerms(logins, flags);
   const hosts = await survey(terms);
   terminal.out(`${hosts.map(whatIsThere).join('\n')}\n`);
-  const again = (more: string): string => ['understudy setup', ...argumentsOf(terms, flags), more].join(' ');
+  const { identity, port, passwordFrom } = flags;
+  const given = optionsOf({ name: flags.name, identity, port, 'password-from': passwordFrom });
+  const again = (...more: string[]): string =>
+    operatorCommand({}, 'setup', ...given, ...terms.places, ...more);
   const found = obstaclesOf(hosts, again).filter(({ subject }) => !fixedBySetup.includes(subject));
   // A paused controller does not compete with Sentinel.
   const accepted = flags.paused === true ? [...warnings, 'other-agent'] : warnings;
@@ -75,14 +79,6 @@ export async function newGroup(
   // With a controller on each node, the lease has to outlast an election.
   const text = groupDraft(name, hosts) + (databaseOf(flags) === undefined ? lanLines : '');
   return drafted(name, text, terms, await serviceGroups(flags));
-}
-
-function argumentsOf({ places }: SurveyTerms, { name, identity, port, passwordFrom }: SetupFlags): string[] {
-  const options = Object.entries({ name, identity, port, 'password-from': passwordFrom });
-  return [
-    ...options.flatMap(([option, value]) => (value === undefined ? [] : [`--${option}`, String(value)])),
-    ...places,
-  ].map(shellWord);
 }
 
 async function drafted(

@@ -1,11 +1,10 @@
-import { shellQuote } from '../../../reconcilers/facts/shell-word.ts';
+import { shellCommand, shellQuote } from '../../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { loginInput, type RedisAccess } from './lease-order.ts';
 import { NodeScript } from './node-script.ts';
 import { remoteText } from './remote-text.ts';
 import { failureOf, scriptReply } from './script-reply.ts';
 import { isPlainPath } from './script-words.ts';
-import { shellCommand } from './shell-quote.ts';
 import { openSession } from './transport/open-session.ts';
 import { publicKeyOf } from './transport/private-key.ts';
 import type { SshLogin, SshTarget } from './transport/ssh-login.ts';

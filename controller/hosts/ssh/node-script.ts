@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { shellQuote } from '../../../reconcilers/facts/shell-word.ts';
+import { shellCommand, shellQuote } from '../../../reconcilers/facts/shell-word.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { assembleScript } from './assemble-script.ts';
-import { shellCommand } from './shell-quote.ts';
 
 /**
  * How the script gets to run on a host: sent along each time, or installed there as the one command that our

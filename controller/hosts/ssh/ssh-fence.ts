@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { shellCommand } from '../../../reconcilers/facts/shell-word.ts';
 import type { FencePort } from '../../ports/fence.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { lastLine, remoteText } from './remote-text.ts';
-import { shellCommand } from './shell-quote.ts';
 import { SshConnection } from './transport/ssh-connection.ts';
 import type { SshLogin, Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';

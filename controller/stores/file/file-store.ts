@@ -8,7 +8,7 @@ import { FolderWatch } from './folder-watch.ts';
 import { GroupFile } from './group-file.ts';
 import { groupFilesIn } from './group-text.ts';
 import { type ManagedGroup, openGroups } from './managed-group.ts';
-import { optionsForFile } from './options-for-file.ts';
+import { optionsAmong, optionsForFile, serviceFolder } from './options-for-file.ts';
 import type { StateDirs } from './state-dir.ts';
 import { statusFileOf } from './status-file.ts';
 
@@ -86,12 +86,15 @@ export class FileStore implements StorePort {
     if (owner === undefined) return undefined;
     const { group, record, source } = owner;
     const problem = this.#problemOf(source);
+    // The reader's directory and environment are unknown, so only the service's own folder goes without saying.
+    const inFolder =
+      this.#path === serviceFolder ? optionsAmong(this.#files.size + this.#shadowed.length, key) : undefined;
     return {
       key,
       group,
       status: record.value.status,
       version: record.version,
-      commandOptions: optionsForFile(source.file),
+      commandOptions: optionsForFile(source.file, serviceFolder, inFolder),
       ...(problem === undefined ? {} : { problem }),
       ...(this.#skipped.length === 0 ? {} : { skippedFiles: this.#skipped }),
     };

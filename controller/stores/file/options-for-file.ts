@@ -1,6 +1,38 @@
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 
-/** How a command that is pasted into a shell names the group of a file. */
-export function optionsForFile(file: string): string {
-  return `--file ${shellWord(file)}`;
+const localFile = './failovergroup.yaml';
+/** Where the controller runs as a service, its groups are here (docs/two-hosts.md). */
+export const serviceFolder = '/var/lib/understudy-controller';
+/** With this file, the database replaces the service's folder of groups, for the service and the commands alike. */
+export const serviceDatabaseFile = '/etc/understudy/store-url';
+
+/** The file to use when --file is not given. Whoever is woken at night should not have to know it. */
+export function defaultFile(env: NodeJS.ProcessEnv): string {
+  if (env.UNDERSTUDY_FILE !== undefined && env.UNDERSTUDY_FILE !== '') return env.UNDERSTUDY_FILE;
+  return !existsSync(localFile) && existsSync(serviceFolder) ? serviceFolder : localFile;
 }
+
+/** The file or folder that a bare command opens in this shell. Empty if it opens a database. */
+export function defaultPath(): string {
+  const path = resolve(defaultFile(process.env));
+  const isReplaced = path === serviceFolder && existsSync(serviceDatabaseFile);
+  return process.env.UNDERSTUDY_DATABASE_FROM || isReplaced ? '' : path;
+}
+
+/**
+ * The arguments that select the group of a file, for a reader whose bare command opens `opened`. `inFolder` selects it
+ * within its folder; without that, only the file itself does.
+ */
+export function optionsForFile(
+  file: string,
+  opened: string = defaultPath(),
+  inFolder?: readonly string[],
+): readonly string[] {
+  if (file === opened) return [];
+  return (dirname(file) === opened ? inFolder : undefined) ?? ['--file', file];
+}
+
+/** Selects a group among `count` documents. */
+export const optionsAmong = (count: number, name: string): readonly string[] =>
+  count > 1 ? ['--group', name] : [];

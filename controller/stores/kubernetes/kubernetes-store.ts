@@ -2,6 +2,7 @@ import PQueue from 'p-queue';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../ports/store.ts';
 import { ApiFault } from './api-fault.ts';
 import { finalizer, type GroupObject, groupsPath, readGroupObject, withSpec } from './group-object.ts';
@@ -126,7 +127,7 @@ export class KubernetesStore implements StorePort {
     const [namespace, name] = key.split('/');
     return {
       key,
-      commandOptions: `--namespace ${namespace} --group ${name}`,
+      commandOptions: optionsOf({ namespace, group: name }),
       group: { ...good, metadata: { ...good.metadata, generation } },
       status: this.#pruned.whole(key, status),
       version,

@@ -3,8 +3,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { type ParsedGroup, parseFailoverGroup } from '../../../crd/parse.ts';
 import { readStatus } from '../../../crd/read-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
-import { serviceDatabaseFile } from '../../secrets/secret-path.ts';
+import { optionsAmong, serviceDatabaseFile } from '../file/options-for-file.ts';
 import { applyOverlay, overlaySchema } from '../file/request-overlay.ts';
 import type { Row } from './table.ts';
 
@@ -72,11 +71,13 @@ export function readGroupRows(
   return { spec, parsed, status, inForce: valid.ok ? { group: valid.group, document } : undefined };
 }
 
-/** The options that select a group in a printed command; undefined if it needs none. */
-export function optionsForDatabase(file: string, name: string, names: readonly string[]): string | undefined {
-  const options = [
-    ...(file === serviceDatabaseFile ? [] : [`--database-from ${shellWord(file)}`]),
-    ...(names.length > 1 ? [`--group ${name}`] : []),
-  ];
-  return options.length === 0 ? undefined : options.join(' ');
-}
+/** The arguments that select a group, for a reader whose bare command opens the database of the file `opened`. */
+export const optionsForDatabase = (
+  file: string,
+  name: string,
+  names: readonly string[],
+  opened: string = serviceDatabaseFile,
+): readonly string[] => [
+  ...(file === opened ? [] : ['--database-from', file]),
+  ...optionsAmong(names.length, name),
+];

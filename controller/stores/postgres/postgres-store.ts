@@ -63,7 +63,7 @@ export class PostgresStore implements StorePort {
     return {
       ...{ key, group: rows.inForce.group, status: rows.status, version: String(status?.revision ?? 0) },
       ...(rows.parsed.ok ? {} : { problem: problemOf(rows.parsed) }),
-      ...(commandOptions === undefined ? {} : { commandOptions }),
+      commandOptions,
     };
   }
 

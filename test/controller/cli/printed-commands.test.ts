@@ -59,12 +59,15 @@ test('every command in the golden files and transcripts is one that the program 
   assertUsable(commands);
 });
 
-/** The source, with each `understudy(target, ...args)` written as one string. */
+/** The source, with the arguments of each command written as one string. */
 const sourceOf = (file: string): string =>
-  readFileSync(file, 'utf8').replaceAll(/\bunderstudy\([\w.]+, ('[^()]+)\)/g, (_call, list: string) => {
-    const args = list.split(', ').map((arg) => (arg.startsWith("'") ? arg.slice(1, -1) : 'ct101'));
-    return `operatorCommand(target, '${args.join(' ')}')`;
-  });
+  readFileSync(file, 'utf8').replaceAll(
+    /\b(?:(?:understudy|operatorCommand)\((?:[\w.]+|\{\})|storeCommand\(\w+, [\w.?]+), ('[^()]+)\)/g,
+    (_call, list: string) => {
+      const args = list.split(', ').map((arg) => (arg.startsWith("'") ? arg.slice(1, -1) : 'ct101'));
+      return `operatorCommand(target, '${args.join(' ')}')`;
+    },
+  );
 
 /** How the group is named after a command: by nothing, by its file, or in a cluster (controller/stores/kubernetes/kubernetes-store.ts). */
 const targets = ['', ' --file /etc/fg.yaml', ' --namespace prod --group quantshift'];
@@ -91,7 +94,6 @@ test('every command that the command line and the scripts on the nodes print is 
   const commands = files.flatMap((file) => {
     const text = sourceOf(file)
       .replaceAll(/^\s*(?:\/?\*|\/\/|#).*$/gm, '')
-      .replaceAll(/storeCommand\(\w+, [\w.?]+,/g, 'operatorCommand(target,')
       .replaceAll(/operatorCommand\(\s*\w+(?:\.\w+)?,\s*(['`])(.+?)\1,?\s*\)/g, '"understudy $2"');
     return [...text.matchAll(printed)].map(
       ([, words = '']) =>

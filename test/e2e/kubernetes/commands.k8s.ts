@@ -69,7 +69,9 @@ test('node install, as messages print it in a cluster, takes the group and its k
   }));
   const spec = { nodes, ssh: { privateKeyFrom: from('key'), knownHostsFrom: from('known-hosts') } };
   await group.patch(group.path, { spec });
-  const command = printed(installNode({ commandOptions: `--namespace ${namespace} --group pair` }, 'a'));
+  const command = printed(
+    installNode({ commandOptions: ['--namespace', namespace, '--group', 'pair'] }, 'a'),
+  );
   const words = command.split(' ').slice(1);
   const { code, out, err } = await runCommand([...words, '--kubeconfig', server.kubeconfig]);
   assert.equal(code, 0, err);

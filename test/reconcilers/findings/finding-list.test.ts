@@ -7,7 +7,6 @@ import { printed } from '../../../reconcilers/facts/advice.ts';
 import { withMemory } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts } from '../../../reconcilers/facts/group-facts.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
-import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
@@ -171,7 +170,7 @@ for (const options of [
 ])
   test(`a shell reads a printed remedy as its argument list, with ${options[0]}`, () => {
     const group = groupOf({ spec: { paused: true } });
-    const [finding] = judged({ ...group, commandOptions: commandLine(options) }).findings;
+    const [finding] = judged({ ...group, commandOptions: options }).findings;
     const remedy = { on: 'the controller', args: ['understudy', 'resume', ...options] };
     assert.deepEqual(finding?.remedies, [remedy]);
     assert.ok(finding?.message.endsWith(printed(remedy)));

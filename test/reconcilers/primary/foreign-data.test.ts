@@ -42,7 +42,7 @@ function refusal(situation: Situation): ReturnType<typeof whyNotTakeOver> {
 }
 
 test('data that does not descend from the lost primary’s is accepted by the command that the message ends with', () => {
-  const finding = refusal(foreign({ commandOptions: '--file /x.yaml' }));
+  const finding = refusal(foreign({ commandOptions: ['--file', '/x.yaml'] }));
   assert.equal(finding?.reason, 'CandidateHistoryUnknown');
   assert.match(finding?.message ?? '', /: understudy accept-data-of ct101 --file \/x\.yaml$/);
   const overrides = { acceptDataOf: { node: 'ct101', epoch: 7 } };

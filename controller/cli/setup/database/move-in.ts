@@ -1,4 +1,5 @@
 import { rename } from 'node:fs/promises';
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { DatabaseView, withTable } from '../../../access/database/database-view.ts';
 import { checkPortable, checkServersFree } from '../../../access/database/document-checks.ts';
 import { forgetState } from '../../../access/file/forget-state.ts';
@@ -24,7 +25,7 @@ export async function checkMoveIn(
   if (other !== undefined)
     throw new UnderstudyError(
       'NotSupported',
-      `The service also manages ${other.file}, and it uses either files or a database. Nothing was changed. Remove that group first, and set it up again afterwards: understudy teardown --group ${other.group.metadata.name}`,
+      `The service also manages ${other.file}, and it uses either files or a database. Nothing was changed. Remove that group first, and set it up again afterwards: ${operatorCommand({}, 'teardown', '--group', other.group.metadata.name)}`,
     );
   await withTable(database, (table) => table.checkCreatable());
   checkServersFree(await withTable(database, rowsIfAny), [group]);
@@ -34,7 +35,7 @@ export async function checkMoveIn(
   if (leader !== undefined && view.group(group.metadata.name) !== undefined)
     throw new UnderstudyError(
       'BadUsage',
-      `The database already has a group ${group.metadata.name}, led by ${leader}. Nothing was changed. To update it from this file, run: understudy apply -f ${file}`,
+      `The database already has a group ${group.metadata.name}, led by ${leader}. Nothing was changed. To update it from this file, run: ${operatorCommand({}, 'apply', '--file', file)}`,
     );
 }
 

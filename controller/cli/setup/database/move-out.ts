@@ -3,7 +3,7 @@ import { DatabaseView, withTable } from '../../../access/database/database-view.
 import { forgetState } from '../../../access/file/forget-state.ts';
 import { withGroup } from '../../../access/open-group.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { serviceDatabaseFile } from '../../../secrets/secret-path.ts';
+import { serviceDatabaseFile } from '../../../stores/file/options-for-file.ts';
 import { statusFileOf, writeStatusFile } from '../../../stores/file/status-file.ts';
 import { deleteGroup } from '../../../stores/postgres/stored-groups.ts';
 import { type Change, thisMachine } from '../changes.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { withTable } from '../../../access/database/database-view.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { serviceDatabaseFile } from '../../../secrets/secret-path.ts';
+import { serviceDatabaseFile } from '../../../stores/file/options-for-file.ts';
 import { Database } from '../../../stores/postgres/database.ts';
 import { readGroupRows } from '../../../stores/postgres/group-rows.ts';
 import { membersIn } from '../../../stores/postgres/roster.ts';

@@ -1,3 +1,4 @@
+import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { usesDatabase } from '../../../access/database/choose-database.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { AdminLogin } from '../admin-logins.ts';
@@ -94,7 +95,7 @@ async function inDatabase({ found, machines, others, flags }: Context, database:
   if (isMoving && usesDatabase())
     throw new UnderstudyError(
       'BadUsage',
-      `This machine uses a database, so it ignores ${file}. Delete that file after you have run: understudy apply -f ${file}`,
+      `This machine uses a database, so it ignores ${file}. Delete that file after you have run: ${operatorCommand({}, 'apply', '--file', file)}`,
     );
   if (found.database === undefined) await checkMoveIn(found, database, others);
   const after = { file, group, database };

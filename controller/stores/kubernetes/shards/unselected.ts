@@ -1,3 +1,4 @@
+import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
 import { groupsPath, readGroupObject } from '../group-object.ts';
@@ -10,8 +11,8 @@ const attempts = 3;
 
 /** Ends `Ready` on a released group that no shard has taken. Conditional, so it never overwrites a new holder. Rejects with ApiFault. */
 export async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
-  const [namespace, name] = key.split('/');
-  const message = `No running shard selects this group, so there is no failover. Check its labels: kubectl -n ${namespace} get failovergroup ${name} --show-labels`;
+  const [namespace = '', name = ''] = key.split('/');
+  const message = `No running shard selects this group, so there is no failover. Check its labels: ${commandLine(['kubectl', '-n', namespace, 'get', 'failovergroup', name, '--show-labels'])}`;
   await retryOnConflict(attempts, async () => {
     // The controller may list groups, but not get one.
     const { items } = await access.call<{ readonly items: readonly KubeObject[] }>({

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { shellCommand } from '../../../../controller/hosts/ssh/shell-quote.ts';
+import { shellCommand } from '../../../../reconcilers/facts/shell-word.ts';
 
 test('a shell gives back every word as it was', () => {
   const word = fc.string({ unit: 'binary' }).map((text) => text.replaceAll('\0', ''));
