@@ -1,3 +1,4 @@
+import type { z } from 'zod';
 import { annotationFaults } from './annotations.ts';
 import { type Explanation, explainIssue, maskPath } from './explain-issue.ts';
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
@@ -6,7 +7,6 @@ import { mapStrings, maskText, maskValue } from './mask.ts';
 import { listAt, valueAt } from './partial-check.ts';
 import { formatPath, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
-import { withNumbersUnquoted } from './yaml/quoted-numbers.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
 export { formatProblem } from './problem.ts';
@@ -119,4 +119,19 @@ function parseValue(
       ...(suggestion === undefined ? {} : { suggestion }),
     }));
   return { ok: false, problems: sortProblems(problems) };
+}
+
+/** Reads `port: "6379"`, as templates write it, as a number wherever the schema wants one. */
+function withNumbersUnquoted(document: unknown, schema: z.ZodType): unknown {
+  let copy: unknown;
+  for (const issue of schema.safeParse(document).error?.issues ?? []) {
+    if (issue.code !== 'invalid_type' || !['number', 'int'].includes(issue.expected)) continue;
+    const value = valueAt(document, ...issue.path);
+    // A leading zero may mean octal.
+    if (typeof value !== 'string' || !/^-?(0|[1-9]\d*)(\.\d+)?$/.test(value)) continue;
+    // Aliases share objects, which this copy separates.
+    copy ??= JSON.parse(JSON.stringify(document));
+    Reflect.set(valueAt(copy, ...issue.path.slice(0, -1)) as object, issue.path.at(-1) ?? '', Number(value));
+  }
+  return copy ?? document;
 }

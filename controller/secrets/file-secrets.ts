@@ -2,11 +2,10 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../ports/secrets.ts';
-import { KeptPassword } from './kept-password.ts';
 import type { SecretSurroundings } from './resolve-secret.ts';
 import { resolveSecret, withoutNewline } from './resolve-secret.ts';
 import { decodeSecret } from './saved-secret.ts';
-import { SecretHistory } from './secret-history.ts';
+import { KeptPassword, SecretHistory } from './secret-history.ts';
 import { readablePath } from './secret-path.ts';
 import { connectionSecrets } from './secret-sources.ts';
 

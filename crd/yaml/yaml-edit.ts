@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isScalar, LineCounter, type Pair, Scalar, type YAMLMap } from 'yaml';
 import { valueAt } from '../partial-check.ts';
-import { EditError } from './edit-error.ts';
 import { exceededExpansion, exceededLimit } from './limits.ts';
 import { groupPath, yamlDocuments } from './yaml-source.ts';
 
@@ -185,4 +184,19 @@ export function setYamlValue(text: string, path: readonly string[], value: Value
     'Unsupported',
     `${path.join('.')} cannot be changed without changing something else: edit it by hand`,
   );
+}
+
+type EditErrorCode =
+  /** The text is not one valid YAML map. */
+  | 'Unreadable'
+  /** The value cannot be changed without changing others, for example because it is behind a shared anchor. */
+  | 'Unsupported';
+
+export class EditError extends Error {
+  readonly code: EditErrorCode;
+  constructor(code: EditErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.name = 'EditError';
+    this.code = code;
+  }
 }

@@ -12,11 +12,12 @@ import type {
 } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { clusterAdvice } from '../../render/controller-advice.ts';
+import { ApiFault } from '../../stores/kubernetes/api-fault.ts';
 import { readGroupObject, withSpec } from '../../stores/kubernetes/group-object.ts';
+import type { ApiCall } from '../../stores/kubernetes/kube-access.ts';
 import { KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
 import { retryOnConflict } from '../../stores/kubernetes/retry-on-conflict.ts';
 import { SecretReader } from '../../stores/kubernetes/secret-reader.ts';
-import { called } from './api-call.ts';
 import { revertingTool } from './gitops-tools.ts';
 import { mayHaveLeader } from './leader-probe.ts';
 
@@ -181,4 +182,14 @@ function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSourc
     location: `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`,
     write: (value) => patch(api, path, { data: { [secret.key]: Buffer.from(value).toString('base64') } }),
   };
+}
+
+/** An API call on behalf of an operator. Rejects with UnderstudyError, whose cause is the ApiFault. */
+async function called<T = KubeObject>(api: KubeAccess, call: ApiCall): Promise<T> {
+  try {
+    return await api.call<T>(call);
+  } catch (cause) {
+    if (cause instanceof ApiFault) throw new UnderstudyError('EditFailed', `${cause.message}.`, { cause });
+    throw cause;
+  }
 }
