@@ -28,12 +28,12 @@ const inText: readonly RegExp[] = [
 /** For one whole value, such as a field or an argument. These would match too much in running text. */
 const inValue: readonly RegExp[] = [
   // URL credentials, and user:password@host. A unit name may look like the latter.
-  /^([^:]*:\/\/?[^\s:/]*:|[\w.-]*:(?!\/))(.+)(?=@(?!\S*\.(?:service|timer)\b))/gs,
+  /^([^:]*:\/\/?[^\s:/]*:|[\w./-]*:(?!\/))(.+)(?=@(?!\S*\.(?:service|timer)\b))/gs,
   // YAML has cut the URL at a comma or a comment.
   /^([\w+.-]+:\/\/[^\s:/[]*:)((?!\d+\b)[^@]+)$/g,
   new RegExp(`(${passwordKey})((?!['"]).+?)(?=[\\s;&]+\\w+ ?=|$)`, 'gis'),
   // Any webhook: its path holds a token.
-  /^(https?:\/\/[^/]+\/)((?=.*(?:\w{16}|[a-z]\d+[a-z]|[\da-f]{8}-)).+)/gi,
+  /(https?:\/\/?[^\s/]+\/)((?=\S{0,256}(?:\w{16}|[a-z]\d+[a-z]|[\da-f]{8}-)).+)/gi,
 ];
 
 const replaced = (text: string, patterns: readonly RegExp[]): string =>

@@ -1,4 +1,4 @@
-import { masked } from '../ports/secret.ts';
+import { Masker } from '../ports/secret.ts';
 import { terminalOutput } from '../ports/terminal-text.ts';
 import type { Paint } from '../render/paint.ts';
 import { paintFor } from '../render/paint.ts';
@@ -12,6 +12,7 @@ export interface Terminal {
   raw(stream: 'stdout' | 'stderr', text: string): void;
   /** Resolves when all that was written is out, or nobody takes it any more. */
   drain(): Promise<void>;
+  readonly masker: Masker;
   readonly isClosed: boolean;
   readonly columns: number;
   readonly rows: number;
@@ -30,6 +31,7 @@ const defaultRows = 24;
 
 export async function processTerminal(): Promise<Terminal> {
   const { stdout, stderr, stdin, env } = process;
+  const masker = new Masker();
   let isClosed = false;
   stdout.on('error', () => {
     isClosed = true;
@@ -37,10 +39,10 @@ export async function processTerminal(): Promise<Terminal> {
   stderr.on('error', () => undefined);
   return {
     out: (text, isData = false) => {
-      if (!isClosed) stdout.write(terminalOutput(isData ? text : masked(text), stdout.isTTY === true));
+      if (!isClosed) stdout.write(terminalOutput(isData ? text : masker.mask(text), stdout.isTTY === true));
     },
     err: (text) => {
-      stderr.write(terminalOutput(masked(text), stderr.isTTY === true));
+      stderr.write(terminalOutput(masker.mask(text), stderr.isTTY === true));
     },
     raw: (stream, text) => {
       process[stream].write(text);
@@ -48,6 +50,7 @@ export async function processTerminal(): Promise<Terminal> {
     drain: async () => {
       await Promise.all([drained(stdout), drained(stderr)]);
     },
+    masker,
     get isClosed() {
       return isClosed;
     },

@@ -2,6 +2,7 @@ import type { FailoverGroup, FailoverGroupSpec, SecretSource } from '../../crd/f
 import type { ParsedGroup } from '../../crd/parse.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Advice } from '../../reconcilers/reasons.ts';
+import type { Masker } from './secret.ts';
 import type { SecretsPort } from './secrets.ts';
 
 /** The options that select a group. Only controller/access interprets them. */
@@ -15,6 +16,8 @@ export interface GroupChoice {
   readonly databaseFrom?: string | undefined;
   readonly namespace?: string | undefined;
   readonly kubeconfig?: string | undefined;
+  /** Learns of the secrets that the command reads. */
+  readonly masker?: Masker | undefined;
 }
 
 /** What the controller wrote last. */

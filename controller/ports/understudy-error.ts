@@ -1,4 +1,4 @@
-import { masked } from './secret.ts';
+import { maskText } from '../../crd/mask.ts';
 
 /** Every way in which this program itself can fail. Failed actions on nodes are outcomes, not errors. */
 export type UnderstudyErrorCode =
@@ -28,7 +28,7 @@ export class UnderstudyError extends Error {
   readonly code: UnderstudyErrorCode;
 
   constructor(code: UnderstudyErrorCode, message: string, options?: ErrorOptions) {
-    super(masked(message), options);
+    super(maskText(message), options);
     this.name = 'UnderstudyError';
     this.code = code;
   }

@@ -35,6 +35,7 @@ export class FileSecrets implements SecretsPort {
 
   async read(source: SecretSource, place: SecretPlace): Promise<SecretValue> {
     const current = await resolveSecret(source, place, this.#surroundings);
+    this.#surroundings.masker?.add(current);
     if (source.file === undefined) return { current };
     const file = resolve(this.#surroundings.folder, source.file);
     const kept =

@@ -2,9 +2,10 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { SecretSource } from '../../crd/failover-group.ts';
+import { maskValue } from '../../crd/mask.ts';
 import { commandLine } from '../../reconcilers/facts/shell-word.ts';
 import { codeOf } from '../ports/error-code.ts';
-import { Secret } from '../ports/secret.ts';
+import { type Masker, Secret } from '../ports/secret.ts';
 import type { SecretPlace } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { decodeSecret, SavedSecret, withoutBom } from './saved-secret.ts';
@@ -19,6 +20,8 @@ export interface SecretSurroundings {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** For commands: while a service is stopped, its systemd credentials are read from the files that they are copied from. */
   readonly unitText?: UnitText;
+  /** Learns of each secret that `FileSecrets` reads. */
+  readonly masker?: Masker | undefined;
 }
 
 /** Reads a secret; one trailing newline of a file is cut off. Throws UnderstudyError. */
@@ -56,7 +59,7 @@ async function fromFile(
     text = decodeSecret(await readFile(readablePath(file, env)));
   } catch (cause) {
     const code = codeOf(cause);
-    const message = `${place.field}: ${file} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
+    const message = `${place.field}: ${maskValue(file)} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
     throw new UnderstudyError('SecretUnavailable', message, { cause });
   }
   return usable(withoutNewline(text), file, place);

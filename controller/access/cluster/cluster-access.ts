@@ -36,7 +36,7 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
     ...stored(api, choice, found),
     ...inForce(found),
     isRemote: true,
-    secrets: new SecretReader(api),
+    secrets: new SecretReader(api, choice.masker),
     read: async () => groupOf(await get()),
     watch: (onChange) => watchObject(api, { collection, name }, onChange),
     editSpec: async (edit) => {

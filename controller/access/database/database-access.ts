@@ -36,7 +36,7 @@ const noGroup = 'The database has no group. To store one, run: understudy apply 
 export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
   const view = await DatabaseView.open(choice.databaseFrom, choice.stateDir);
   try {
-    return accessTo(view, chosenName(view, choice));
+    return accessTo(view, choice);
   } catch (cause) {
     view.close();
     throw cause;
@@ -121,10 +121,11 @@ function stored(
   };
 }
 
-function accessTo(view: DatabaseView, name: string): GroupAccess {
+function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
+  const name = chosenName(view, choice);
   const rows = rowsOf(view, name);
   const group = rows.inForce?.group ?? groupOf(rows);
-  const secrets = new FileSecrets({ folder: '/', env: process.env });
+  const secrets = new FileSecrets({ folder: '/', env: process.env, masker: choice.masker });
   const current = async (): Promise<GroupRows> => view.refresh().then(() => rowsOf(view, name));
   const change = async (edit: (value: SpecValue, document: string) => SpecValue): Promise<boolean> => {
     if (view.fault !== undefined) throw view.fault;

@@ -28,7 +28,7 @@ import { writableFile } from './writable-file.ts';
 /** A group in a YAML file. Throws UnderstudyError. */
 export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   const { path, file, folder, group } = await readGroup(choice);
-  const secrets = new FileSecrets({ folder, env: process.env, unitText });
+  const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
   return {
     group,
     location: file,

@@ -1,5 +1,5 @@
 import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
-import { Secret } from '../../ports/secret.ts';
+import { type Masker, Secret } from '../../ports/secret.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { usable } from '../../secrets/resolve-secret.ts';
@@ -23,6 +23,7 @@ const firstListMs = 5_000;
  */
 export class KubernetesSecrets implements SecretsPort {
   readonly #access: KubeAccess;
+  readonly #masker: Masker | undefined;
   readonly #onFault: ((fault: ApiFault) => void) | undefined;
   readonly #namespaces = new Map<string, { readonly reflector: Reflector; readonly listed: Promise<void> }>();
   /** By namespace/name/key. */
@@ -30,8 +31,9 @@ export class KubernetesSecrets implements SecretsPort {
   #passwords: PasswordStore | undefined;
   #listener: () => void = () => undefined;
 
-  constructor(access: KubeAccess, onFault?: (fault: ApiFault) => void) {
+  constructor(access: KubeAccess, onFault?: (fault: ApiFault) => void, masker?: Masker) {
     this.#access = access;
+    this.#masker = masker;
     this.#onFault = onFault;
   }
 
@@ -51,6 +53,7 @@ export class KubernetesSecrets implements SecretsPort {
     if (value === undefined) throw unavailable(`${place} has no key "${secret.key}". Add it.`);
     const origin = `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`;
     const read = history.valueFor(new SavedSecret(usable(value, origin, at)));
+    this.#masker?.add(read.current);
     if (at.isPassword !== true || this.#passwords === undefined) return read;
     const seen = [read.current, ...history.former.former].map((password) => password.reveal());
     const [, ...former] = await this.#passwords.remember(`${namespace}/${secret.name}/${secret.key}`, seen);

@@ -1,4 +1,5 @@
 import type { SecretSource } from '../../../crd/failover-group.ts';
+import type { Masker } from '../../ports/secret.ts';
 import type { SecretPlace, SecretValue } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { usable } from '../../secrets/resolve-secret.ts';
@@ -10,8 +11,10 @@ import { valueIn } from './kubernetes-secrets.ts';
 /** Reads each secret once, for a command. The user who runs it needs only the right to get those Secrets. */
 export class SecretReader {
   readonly #access: Pick<KubeAccess, 'call'>;
+  readonly #masker: Masker | undefined;
 
-  constructor(access: Pick<KubeAccess, 'call'>) {
+  constructor(access: Pick<KubeAccess, 'call'>, masker?: Masker) {
+    this.#masker = masker;
     this.#access = access;
   }
 
@@ -32,6 +35,8 @@ export class SecretReader {
     const value = valueIn(object, key);
     if (value === undefined)
       throw new UnderstudyError('SecretUnavailable', `${field}: there is no ${place}. Add it.`);
-    return { current: new SavedSecret(usable(value, place, at)) };
+    const current = new SavedSecret(usable(value, place, at));
+    this.#masker?.add(current);
+    return { current };
   }
 }

@@ -7,6 +7,7 @@ import { openGroup } from '../../../controller/access/open-group.ts';
 import { runProgram } from '../../../controller/cli/program.ts';
 import { untilTrue } from '../../../controller/operations/follow-status.ts';
 import type { GroupAccess, SpecEdit } from '../../../controller/ports/group-access.ts';
+import { Masker } from '../../../controller/ports/secret.ts';
 import { paintFor } from '../../../controller/render/paint.ts';
 import type { Status } from '../../../crd/status.ts';
 import { Bots, botUnit } from '../../e2e/kubernetes/bots.ts';
@@ -45,6 +46,7 @@ export async function jsonOf(args: readonly string[], codes: readonly number[] =
       err += text;
     },
     raw: () => assert.fail('escape sequences were written to a pipe'),
+    masker: new Masker(),
     drain: async () => undefined,
     isClosed: false,
     isInteractive: false,

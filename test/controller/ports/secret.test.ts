@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { format, inspect } from 'node:util';
-import { Secret } from '../../../controller/ports/secret.ts';
+import { Masker, Secret } from '../../../controller/ports/secret.ts';
 
 test('a secret shows itself only when it is asked to', () => {
   const secret = new Secret('hunter2');
@@ -18,4 +18,24 @@ test('a secret shows itself only when it is asked to', () => {
 test('a secret is taken out of a text that somebody else wrote', () => {
   assert.equal(new Secret('a.b').redact('AUTH a.b axb a.b'), 'AUTH [redacted] axb [redacted]');
   assert.equal(new Secret('').redact('text'), 'text');
+});
+
+test('a secret that was read is masked wherever it turns up, and so is the password in it', () => {
+  const masker = new Masker();
+  masker.add(new Secret('postgres://bot:kP4%2Fwm"x@localhost/bots\n'));
+  assert.equal(masker.mask('role kP4/wm"x, or "kP4%2Fwm"x"'), 'role [redacted], or "[redacted]"');
+});
+
+test('a password that is short or a common word leaves ordinary text alone', () => {
+  const masker = new Masker();
+  for (const password of ['a', '6379', 'redis', 'primary', 'redis-server', '127.0.0.1'])
+    masker.add(new Secret(password));
+  const text = 'a is primary: redis-server listens on 127.0.0.1:6379';
+  assert.equal(masker.mask(text), text);
+});
+
+test('a JSON line stays valid, and a mask never reaches from one string into the next', () => {
+  const line = (detail: string): string =>
+    `${JSON.stringify({ detail, url: 'http://host:x', unit: 'bot@eu.service' })}\n`;
+  assert.equal(new Masker().mask(line('password="x y"')), line('password=[redacted]'));
 });

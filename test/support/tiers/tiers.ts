@@ -23,7 +23,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test', 'controller/{execute,heartbeats,leadership,loop,ports,redis,secrets,stores,telemetry,time}/**'],
   ['test', 'controller/serve/{clients,sentinel}/**'],
   ['test', 'properties/{convergence,steady-state,switchover}'],
-  ['test', 'controller/cli/{action-text,edit-group-file,move-verdict,rendering,wrap}'],
+  ['test', 'controller/cli/{action-text,edit-group-file,move-verdict,pasted-commands,rendering,wrap}'],
   ['test', 'deploy/launcher'],
   ['test', 'checkers/{excuses,mutation,restarts}/**'],
   ['test', '{docs/reference,support/tiers}/**'],
