@@ -1,6 +1,7 @@
 import type { GroupAccess, GroupChoice, Listing } from '../ports/group-access.ts';
 import { databaseFileOf } from './database/choose-database.ts';
-import { listFiles, openFileGroup } from './file/file-access.ts';
+import { openFileGroup } from './file/file-access.ts';
+import { listFiles } from './file/file-listing.ts';
 
 /** Only this file chooses an adapter. The caller closes the result. Throws UnderstudyError. */
 export async function openGroup(choice: GroupChoice): Promise<GroupAccess> {

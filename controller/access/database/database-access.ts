@@ -27,7 +27,7 @@ import { databaseFileOf } from './choose-database.ts';
 import { DatabaseView } from './database-view.ts';
 import { sharedSecret } from './shared-secret.ts';
 
-type DatabaseChoice = Pick<GroupChoice, 'group' | 'stateDir'> & { readonly databaseFrom: string };
+type DatabaseChoice = Pick<GroupChoice, 'masker' | 'group' | 'stateDir'> & { readonly databaseFrom: string };
 
 const pollMs = 100;
 const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';

@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../crd/failover-group.ts';
 import { formatProblem } from '../../../crd/parse.ts';
 import { databaseFileOf } from '../../access/database/choose-database.ts';
-import { listFiles } from '../../access/file/file-access.ts';
+import { listFiles } from '../../access/file/file-listing.ts';
 import { listDocuments, withGroup } from '../../access/open-group.ts';
 import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-config.ts';
 import type { GroupChoice, ListedDocument } from '../../ports/group-access.ts';
