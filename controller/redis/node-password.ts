@@ -110,10 +110,6 @@ export class NodePassword {
       ? [...remove, ['config', 'SET', 'requirepass', this.#current.reveal()]]
       : remove;
   }
-
-  redact(text: string): string {
-    return [this.#current, ...this.#former].reduce((told, secret) => secret.redact(told), text);
-  }
 }
 
 /** ACL GETUSER gives names and values in turn; `passwords` are SHA-256 hashes in hex. */

@@ -191,13 +191,13 @@ export class RedisNode implements RedisNodePort {
   async acceptPassword(): Promise<Outcome> {
     const password = this.#password;
     if (password === undefined) return noPassword;
-    const outcome = await this.#changePassword(password, password.acceptCommands());
+    const outcome = await this.#changePassword(password.acceptCommands());
     if (outcome.kind !== 'done') return outcome;
     const opened = await this.#claim.connected(new Deadline(this.#commandTimeoutMs));
     if (opened.kind !== 'ready' || !opened.connection.isFormer) return outcome;
     const login = await this.#change(password.loginCommand());
     if (login.kind === 'done') opened.connection.isFormer = false;
-    return redacted(login, password);
+    return login;
   }
 
   async retirePassword(): Promise<Outcome> {
@@ -205,8 +205,8 @@ export class RedisNode implements RedisNodePort {
     if (password === undefined) return noPassword;
     const opened = await this.#pipeline();
     const found = opened.kind === 'done' ? await opened.value([password.inventory]) : opened;
-    if (found.kind !== 'done') return redacted(found, password);
-    return this.#changePassword(password, password.retireCommands(found.value[0]));
+    if (found.kind !== 'done') return found;
+    return this.#changePassword(password.retireCommands(found.value[0]));
   }
 
   async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {
@@ -214,7 +214,7 @@ export class RedisNode implements RedisNodePort {
     if (password === undefined) return noPassword;
     const found = await this.#send([['config', 'GET', 'aclfile']]);
     if (found.kind !== 'done') return found;
-    const outcome = await this.#changePassword(password, password.hashCommands(hash, isAccepted));
+    const outcome = await this.#changePassword(password.hashCommands(hash, isAccepted));
     return outcome.kind === 'done'
       ? { ...outcome, detail: { aclFile: list(found.value[0])[1] ?? '' } }
       : outcome;
@@ -256,11 +256,11 @@ export class RedisNode implements RedisNodePort {
   }
 
   /** Changes the password and saves it with ACL SAVE. Without an ACL file, CONFIG REWRITE saves the users instead. */
-  async #changePassword(password: NodePassword, commands: readonly Command[]): Promise<Outcome> {
+  async #changePassword(commands: readonly Command[]): Promise<Outcome> {
     if (commands.length === 0) return { kind: 'done' };
     const changed = await this.#change(...commands);
-    if (changed.kind !== 'done') return redacted(changed, password);
-    return redacted(await this.#guard.save('aclSaves'), password);
+    if (changed.kind !== 'done') return changed;
+    return this.#guard.save('aclSaves');
   }
 
   async #pipeline(): Promise<Reply<Pipeline>> {
@@ -306,9 +306,3 @@ export class RedisNode implements RedisNodePort {
 }
 
 const noPassword = refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no password to set.');
-
-/** The refusal of a server, without the secrets. */
-function redacted(outcome: Outcome | Reply<unknown>, password: NodePassword): Outcome {
-  if (outcome.kind === 'done') return { kind: 'done' };
-  return { ...outcome, message: password.redact(outcome.message) };
-}

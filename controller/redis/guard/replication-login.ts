@@ -25,8 +25,4 @@ export class ReplicationLogin {
     const isOurs = masteruser === this.#username || isGuardUser(masteruser);
     return masterauth === this.#password.reveal() && isOurs ? 'right' : 'wrong';
   }
-
-  redact(text: string): string {
-    return this.#password.redact(text);
-  }
 }

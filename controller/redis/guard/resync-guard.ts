@@ -83,9 +83,7 @@ export class ResyncGuard {
     return this.#with(async ({ isOn }, run) => {
       const settings = Object.entries({ ...login.settings(), masteruser: this.#user(isOn) });
       const outcome = outcomeOf(await run(settings.map((setting): Command => ['config', 'SET', ...setting])));
-      return outcome.kind === 'done'
-        ? outcome
-        : { ...outcome, message: `masterauth: ${login.redact(outcome.message)}` };
+      return outcome.kind === 'done' ? outcome : { ...outcome, message: `masterauth: ${outcome.message}` };
     });
   }
 
