@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
-import { defaultFile } from '../access/file/group-document.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { defaultFile } from '../stores/file/options-for-file.ts';
 import { describeFault } from '../telemetry/event-log.ts';
 import { addAdoptCommand } from './adopt/adopt-flags.ts';
 import { addAnswerCommands } from './answer/answer-flags.ts';
@@ -75,6 +75,7 @@ If the file is applied from Git, edit spec.primary in Git instead of running swi
 
 /** Runs one command line and resolves with its exit code. All output goes to the terminal. */
 export async function runProgram(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
+  terminal.masker.addArguments(words);
   let code: ExitCode = ExitCode.done;
   const program = describeProgram(terminal, (ended) => {
     code = ended;
@@ -140,6 +141,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
       databaseFrom:
         databaseFrom ?? (file === undefined ? process.env.UNDERSTUDY_DATABASE_FROM || undefined : undefined),
       group,
+      masker: terminal.masker,
       stateDir: stateDir ?? (process.env.UNDERSTUDY_STATE_DIR || undefined),
     };
   };

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ControllerEvent } from '../loop/controller.ts';
+import type { Masker } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Directory } from '../serve/clients/directory.ts';
 import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
@@ -22,6 +23,7 @@ export interface HttpOptions {
 interface HttpTerms {
   readonly whyNotReady: () => string | undefined;
   readonly metrics: Metrics;
+  readonly masker: Masker;
   readonly find: FindDocument;
   readonly directory: Directory;
   /** Hears of a certificate that browsers will refuse. */
@@ -51,6 +53,7 @@ export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<
   const sessions = httpTokenFrom === undefined ? undefined : new Sessions(() => tokenIn(httpTokenFrom));
   const page = new PageServer({
     feed,
+    masker: terms.masker,
     isSecure: httpCertFrom !== undefined,
     ...(sessions === undefined || requests === undefined
       ? {}

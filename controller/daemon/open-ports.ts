@@ -75,6 +75,7 @@ async function httpFor({ http, httpTokenFrom, httpCertFrom, httpHost }: PortOpti
     {
       ...terms,
       metrics,
+      masker: terms.log.masker,
       warn: certificateLog(terms.log),
       requests: (feed) => pageRequests(feed, terms.choiceOf),
     },

@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
+import { operatorCommand } from '../../reconcilers/facts/operator-command.ts';
+import { optionsOf } from '../../reconcilers/facts/shell-word.ts';
 import { logElection } from '../leadership/election-log.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { performTask } from '../operations/tasks/perform-task.ts';
@@ -96,6 +98,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     {
       metrics,
       directory,
+      masker: log.masker,
       warn: certificateLog(log),
       whyNotReady: () => whyNotReady(store.staleMs),
       find: documentIn(store),
@@ -153,8 +156,8 @@ async function sentinelFor(
   if (sentinel === undefined) return undefined;
   const { sentinelSide } = await import('./sentinel-side.ts');
   const failover = async ({ key }: ListedGroup): Promise<void> => {
-    const [namespace, name] = key.split('/');
-    const message = `In a cluster this is decided by kubectl: understudy switchover NODE --namespace ${namespace} --group ${name}`;
+    const [namespace, group] = key.split('/');
+    const message = `In a cluster this is decided by kubectl: ${operatorCommand({}, 'switchover', 'NODE', ...optionsOf({ namespace, group }))}`;
     throw new UnderstudyError('NotSupported', message);
   };
   const side = sentinelSide({ ...options, sentinel }, { directory, failover, warn: certificateLog(log) });

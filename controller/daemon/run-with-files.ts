@@ -47,7 +47,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     },
   });
   const events = new EventLog(log, randomBytes(4).toString('hex'));
-  const surroundings = { folder, env: process.env };
+  const surroundings = { folder, env: process.env, masker: log.masker };
   // systemd names a folder of the service's own, in memory, that outlives its restarts.
   const secrets = new FileSecrets(surroundings, process.env.RUNTIME_DIRECTORY);
   const ending = new AbortController();
@@ -63,6 +63,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   const clock = monotonicClock();
   const alarm = new StoreAlarm({ store, secrets, clock, probe: () => whyNotWritable(dirs.current) });
   const controller = new Controller({
+    masker: log.masker,
     store,
     secrets,
     readHeartbeat: heartbeats.read,

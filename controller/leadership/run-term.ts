@@ -26,6 +26,7 @@ export async function runTerm(term: Term, { log, onEnd, ...options }: TermOption
   const clock = monotonicClock();
   const controller = new Controller({
     ...options,
+    masker: log.masker,
     findingSources: [({ group }) => passwordFindings(group, secrets), ...findingSources],
     readHeartbeat: heartbeats.read,
     connect: guarded(connect, term),

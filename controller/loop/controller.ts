@@ -11,6 +11,7 @@ import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { isFromPass, unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
 import { decideOrSkip } from '../../reconcilers/rest/skip-pass.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
+import type { Masker } from '../ports/secret.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import type { PerformTask } from '../ports/task.ts';
 import type { Timers } from '../ports/timers.ts';
@@ -32,6 +33,7 @@ import type { SnapshotNews } from './watches/snapshot-watch.ts';
 import { WorkQueue } from './work-queue.ts';
 
 export interface ControllerOptions extends Connecting {
+  readonly masker?: Masker;
   /** Absent: those of this process. */
   readonly timers?: Timers;
   /** Absent: task requests are ignored. */
@@ -210,6 +212,7 @@ export class Controller {
       }),
       problem: problem ?? invalid(stored),
       keepLeases,
+      masker: this.#options.masker,
       decide: (situation: Situation) => {
         const { decision, rest } = decideOrSkip(situation, held.rest);
         held.rest = rest;

@@ -11,7 +11,9 @@ import { reconcile, takeOver } from '../../reconcilers/reconcile.ts';
 import { executeAction } from '../execute/execute-action.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import type { LeaseTerms } from '../ports/host.ts';
+import type { Masker } from '../ports/secret.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
+import { withoutSecrets } from '../secrets/masked-status.ts';
 import type { Observer } from './observe.ts';
 import { overridesOf } from './overrides.ts';
 import { updateStartRecords } from './start-records.ts';
@@ -33,6 +35,8 @@ export interface PassDependencies extends Reach {
   readonly mayAct?: (observation: Observation) => Promise<boolean>;
   /** The function that decides; absent: the planner. The model repeats a pass many times and decides once. */
   readonly decide?: (situation: Situation) => Decision;
+  /** Absent: secrets in status are masked only by their form. */
+  readonly masker?: Masker | undefined;
   /** Called for every step, for logs and tests. */
   readonly tell: (event: PassEvent) => void;
 }
@@ -100,7 +104,8 @@ export async function reconcilePass(
   };
   if (dependencies.mayAct !== undefined && !(await dependencies.mayAct(observation)))
     return { memory, result: 'idle' };
-  const decision = dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
+  const decided = dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
+  const decision = withoutSecrets(decided, stored.status, dependencies.masker);
   const lookedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
   tell({ kind: 'decided', decision, situation });

@@ -1,4 +1,5 @@
 import { write, writeSync } from 'node:fs';
+import { Masker } from '../ports/secret.ts';
 
 /** Lines are dropped beyond this many unread bytes, so that a stalled reader does not stall a failover. */
 const mostUnread = 1_048_576;
@@ -10,6 +11,7 @@ const stalledMs = 100;
  * dropped. pino's own destination then tries for ever when the process ends.
  */
 export class LineSink {
+  readonly masker: Masker = new Masker();
   readonly #fd: number;
   #waiting = '';
   #isWriting = false;
@@ -19,7 +21,7 @@ export class LineSink {
   }
 
   write(line: string): void {
-    if (this.#waiting.length < mostUnread) this.#waiting += line;
+    if (this.#waiting.length < mostUnread) this.#waiting += this.masker.mask(line);
     this.#next();
   }
 

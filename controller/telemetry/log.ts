@@ -1,4 +1,5 @@
 import { type Logger, pino, stdTimeFunctions } from 'pino';
+import type { Masker } from '../ports/secret.ts';
 import { LineSink } from './line-sink.ts';
 
 export const logLevels = ['debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
@@ -26,15 +27,19 @@ export interface Log {
   keeps(level: Exclude<LogLevel, 'silent'>): boolean;
   /** Writes out all lines before it returns. */
   flush(): void;
+  /** Masks every line. Status and the web UI use it too. */
+  readonly masker: Masker;
 }
 
 /** JSON lines on stderr. */
 export function stderrLog(level: LogLevel): Log {
   const stderr = new LineSink(2);
+  stderr.masker.addArguments(process.argv);
   const logger: Logger = pino({ level, base: null, timestamp: stdTimeFunctions.isoTime }, stderr);
   return {
     write: (at, message, fields = {}) => logger[at](fields, message),
     keeps: (at) => logger.isLevelEnabled(at),
     flush: () => stderr.flush(),
+    masker: stderr.masker,
   };
 }

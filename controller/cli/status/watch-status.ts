@@ -32,6 +32,7 @@ export async function watchStatus(terminal: Terminal, choice: GroupChoice): Prom
   try {
     while (!ended.signal.aborted && !terminal.isClosed) {
       last = await source.page(terminal);
+      last.text = terminal.masker.mask(last.text);
       if (terminal.isInteractive) terminal.raw('stdout', frame(last.text, terminal.rows));
       else terminal.out(`${last.text}\n`);
       await delay(everyMs, undefined, { signal: ended.signal }).catch(() => undefined);

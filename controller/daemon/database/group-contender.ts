@@ -55,8 +55,8 @@ const nowhere: Reach = { redis: [], hosts: [] };
 export class GroupContender {
   readonly #key: string;
   readonly #options: ContenderOptions;
-  readonly #secrets = new FileSecrets({ folder: '/', env: process.env }, process.env.RUNTIME_DIRECTORY);
-  readonly #probe = new FollowerProbe(this.#secrets);
+  readonly #secrets: FileSecrets;
+  readonly #probe: FollowerProbe;
   readonly #sightings = new ReplicaSightings();
   readonly #roster: Roster;
   #member: Member = { identity: '', reach: nowhere };
@@ -66,6 +66,9 @@ export class GroupContender {
   constructor(key: string, options: ContenderOptions) {
     this.#key = key;
     this.#options = options;
+    const { env } = process;
+    this.#secrets = new FileSecrets({ folder: '/', env, masker: options.log.masker }, env.RUNTIME_DIRECTORY);
+    this.#probe = new FollowerProbe(this.#secrets);
     this.#roster = new Roster(options.mirror, key);
   }
 

@@ -68,7 +68,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     ({ message }) =>
       `${message} Unless the controller on another machine than ${hostname()} can, there is no failover. Redis and the programs keep running while the standby is up.`,
   );
-  const secrets = new FileSecrets({ folder: '/', env: process.env });
+  const secrets = new FileSecrets({ folder: '/', env: process.env, masker: log.masker });
   const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => outage.problem });
   const watch = new DatabaseWatch(database, log);
   const note = (event: ControllerEvent): void => {

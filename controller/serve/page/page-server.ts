@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname } from 'node:path';
+import type { Masker } from '../../ports/secret.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { GroupFeed } from './group-feed.ts';
@@ -12,6 +13,7 @@ export interface PageTerms {
   /** Absent: the page can only be read. */
   readonly control?: { readonly sessions: Sessions; readonly requests: PageRequests };
   readonly isSecure: boolean;
+  readonly masker: Masker;
 }
 
 /** The page's own files. Nothing comes from elsewhere, so it works without the internet. */
@@ -65,7 +67,9 @@ export class PageServer {
     }
     if (request.method !== 'POST' || !url.pathname.startsWith('/ask/')) return false;
     const { status, body } = await this.#asked(request, response, url.pathname.slice('/ask/'.length));
-    response.writeHead(status, { ...guards, 'content-type': 'application/json' }).end(JSON.stringify(body));
+    response
+      .writeHead(status, { ...guards, 'content-type': 'application/json' })
+      .end(this.#terms.masker.mask(JSON.stringify(body)));
     return true;
   }
 
@@ -86,7 +90,7 @@ export class PageServer {
       const groups = feed.list().slice(0, 100);
       const mode =
         control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
-      response.write(`data: ${JSON.stringify({ view, groups, mode })}\n\n`);
+      response.write(`data: ${this.#terms.masker.mask(JSON.stringify({ view, groups, mode }))}\n\n`);
     };
     const end = feed.listen((key) => {
       if (group === undefined || key === group) timer ??= setTimeout(push, pushMs);

@@ -80,7 +80,7 @@ export class Replica {
     };
     this.store = new KubernetesStore(access, namespace, onFault, selector);
     metrics.mirror('failovergroups', this.store);
-    this.secrets = new KubernetesSecrets(access, note('secrets'));
+    this.secrets = new KubernetesSecrets(access, note('secrets'), terms.log.masker);
     this.#recorder = new EventRecorder(access, {
       component: 'understudy',
       instance: terms.identity,

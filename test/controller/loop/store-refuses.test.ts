@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Controller } from '../../../controller/loop/controller.ts';
+import { Masker } from '../../../controller/ports/secret.ts';
 import { EventLog } from '../../../controller/telemetry/event-log.ts';
 import { awayNode, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
@@ -10,7 +11,12 @@ test('a finalizer that the store does not take is logged once, and not as a faul
   store.put('prod/cache');
   store.claim = async () => ({ kind: 'unknown', reason: 'OutcomeUnknown', message: 'no answer within 2 s' });
   const log = new EventLog(
-    { write: (...line) => void lines.push(line), keeps: () => true, flush: () => undefined },
+    {
+      write: (...line) => void lines.push(line),
+      keeps: () => true,
+      masker: new Masker(),
+      flush: () => undefined,
+    },
     'p',
   );
   const controller = new Controller({

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Masker } from '../../../controller/ports/secret.ts';
 import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
 import type { Look } from '../../../controller/render/look.ts';
 import { EventLog } from '../../../controller/telemetry/event-log.ts';
@@ -18,6 +19,7 @@ function kept(): { lines: Line[]; log: Log } {
   const log: Log = {
     write: (level, message, fields = {}) => void lines.push({ level, message, fields }),
     keeps: () => true,
+    masker: new Masker(),
     flush: () => undefined,
   };
   return { lines, log };

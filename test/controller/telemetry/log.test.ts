@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
 
@@ -39,4 +39,14 @@ test('a process whose log nobody reads any more ends all the same', { timeout },
   await once(child.stderr, 'close');
   child.stdin.write('end');
   assert.deepEqual(await once(child, 'exit'), [7, null]);
+});
+
+test('a line loses the secrets that the log was told of, and those that their form gives away', () => {
+  const script = `
+    import { stderrLog } from '${log}';
+    const log = stderrLog('info');
+    log.masker.add({ reveal: () => 'Zq9-resolved' });
+    log.write('warn', 'refused', { detail: 'Zq9-resolved at redis://:horse@localhost' });`;
+  const { stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
+  assert.equal(JSON.parse(stderr).detail, '[redacted] at redis://:[redacted]@localhost');
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Masker } from '../../../../controller/ports/secret.ts';
 import type {
   ApiCall,
   KubeAccess,
@@ -48,6 +49,7 @@ async function recordsWith(leftMs: number): Promise<readonly unknown[]> {
       if (message === 'acted' && action === 'record') end.abort();
     },
     keeps: () => true,
+    masker: new Masker(),
     flush: () => undefined,
   };
   const terms = { identity: 'one', probeMs: 100, log, metrics: new Metrics() };
@@ -84,7 +86,7 @@ test('a group in a cluster that names a folder on the machine of the controller 
     writes.push(JSON.stringify(body));
     end.abort();
   });
-  const log = { write: () => undefined, keeps: () => true, flush: () => undefined };
+  const log = { write: () => undefined, keeps: () => true, masker: new Masker(), flush: () => undefined };
   const replica = new Replica(cluster, { identity: 'one', probeMs: 100, log, metrics: new Metrics() });
   await replica.mirror();
   await replica.lead({
