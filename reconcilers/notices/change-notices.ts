@@ -64,7 +64,7 @@ function drilled({ drills: known }: Status, { drills }: Status, target: Target):
   const { kind, outcome, message } = last;
   const common = { subject: 'drill', title: `${drillNames[kind]} ${outcomes[outcome]}` };
   if (outcome !== 'Failed') return [{ ...common, kind: 'PrimaryChanged', severity: 'info', text: message }];
-  const next = `The schedule waits until one has passed. To hold one, run: ${operatorCommand(target, 'drill switchover')}`;
+  const next = `The schedule waits until one has passed. To hold one, run: ${operatorCommand(target, 'drill', 'switchover')}`;
   return [{ ...common, kind: 'ActionNeeded', severity: 'warning', text: `${message} ${next}` }];
 }
 
@@ -196,7 +196,7 @@ const kept = (before: Status, after: Status, target: Target): readonly News[] =>
     const common = { kind: 'PrimaryChanged', subject: `epoch-${record.epoch}`, severity: 'info' } as const;
     if (!hasNothingToRestore(snapshot))
       return [{ ...common, title: `The data that only ${node} had is kept`, text }];
-    const dismiss = operatorCommand(target, `dismiss ${shellWord(keptId(snapshot))}`);
+    const dismiss = operatorCommand(target, 'dismiss', keptId(snapshot));
     const title = `A snapshot of ${node} is kept, but has nothing to restore`;
     return [{ ...common, title, text: `${text} To delete it, run: ${dismiss}` }];
   });
@@ -268,5 +268,5 @@ function rolledBack(before: Status, { failedAttempt: attempt }: Status, target: 
 
 const next = ({ to }: FailedAttempt, waits: boolean, target: Target): string =>
   waits
-    ? `The controller does not try again by itself. Fix the cause, then run: ${operatorCommand(target, `switchover ${to}`)}`
+    ? `The controller does not try again by itself. Fix the cause, then run: ${operatorCommand(target, 'switchover', to)}`
     : 'The controller tries again by itself.';

@@ -69,7 +69,7 @@ export async function drillCommand(
   }
   const record = await followed(terminal, access, request);
   if (typeof record === 'string') {
-    const text = `The drill continues without this command. To watch it, run: ${operatorCommand(access, 'status --watch')}`;
+    const text = `The drill continues without this command. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`;
     return printOutcome(terminal, options, { code: ExitCode.timeout, text, document: { outcome: record } });
   }
   const report = reportOf(record, options.targetSeconds);

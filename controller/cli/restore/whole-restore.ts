@@ -2,10 +2,9 @@ import { resolve } from 'node:path';
 import type { RestoreRequest, RestoreResult } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
-import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { operatorCommand, storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { findCopy } from '../../backup/find-copy.ts';
-import { storeCommand } from '../../backup/store-command.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { whyNotNow } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
@@ -68,7 +67,7 @@ async function agreedRequest(
   // A rollback that has lost its supplier may need the backup of today's data.
   if (open?.supplied === true && open.failure !== undefined && open.directory === (to && resolve(to)))
     return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
-  const running = `Another restore is running. To follow it, run: ${operatorCommand(access, 'status --watch')}`;
+  const running = `Another restore is running. To follow it, run: ${operatorCommand(access, 'status', '--watch')}`;
   const obstacle = (await whyNotNow(access)) ?? (open && running);
   if (obstacle !== undefined) throw new UnderstudyError('BadUsage', `No data was restored. ${obstacle}`);
   if (undo !== true && !id)
@@ -96,7 +95,7 @@ async function confirmedBackup(
   const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
-  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore --undo')}`;
+  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
   if (!terminal.isInteractive)
     throw new UnderstudyError('BadUsage', `${plan}\nTo do it without a question, add --yes.`);
   if (!(await confirmed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
@@ -141,7 +140,7 @@ async function outcomeOf(
   }
   return {
     code: ExitCode.done,
-    text: `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${storeCommand(access, status.restores?.undo?.directory, 'restore --undo')}`,
+    text: `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo')}`,
     document: { outcome: 'done', id, primary, before },
   };
 }

@@ -79,7 +79,7 @@ const refused = ({ reason, message }: Refusal): CommandOutcome => ({
 
 const unfinished = (access: GroupAccess, outcome: Unfinished): CommandOutcome => ({
   code: ExitCode.timeout,
-  text: `The rollout continues without this command. To watch it, run: ${operatorCommand(access, 'status --watch')}`,
+  text: `The rollout continues without this command. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
   document: { outcome },
 });
 

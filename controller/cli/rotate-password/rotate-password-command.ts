@@ -96,8 +96,8 @@ async function tell(terminal: Terminal, options: RotateOptions, target: GroupAcc
             'These are connected since before the change, so with the former one. Restart each once it has the new one:',
             ...listOf(former),
           ]),
-      `To look again, run: ${operatorCommand(target, 'rotate-password --show')}`,
-      `To end the former one now, run: ${operatorCommand(target, 'rotate-password --finish')}`,
+      `To look again, run: ${operatorCommand(target, 'rotate-password', '--show')}`,
+      `To end the former one now, run: ${operatorCommand(target, 'rotate-password', '--finish')}`,
     ].join('\n'),
     document: { outcome: 'requested', ...open, former },
   });
@@ -134,7 +134,7 @@ async function finish(
       text: [
         'Refused: these are connected with the former password, and could not connect again:',
         ...listOf(former),
-        `Restart them with the new one first. To lock them out, run: ${operatorCommand(target, 'rotate-password --finish --yes')}`,
+        `Restart them with the new one first. To lock them out, run: ${operatorCommand(target, 'rotate-password', '--finish', '--yes')}`,
       ].join('\n'),
       document: { outcome: 'refused', reason: 'FormerInUse', former },
     });

@@ -79,7 +79,7 @@ async function stillGoing(
     ...((await access.isControllerRunning())
       ? []
       : [`The controller has stopped. ${access.controllerAdvice.start.message}`]),
-    `To watch it, run: ${operatorCommand(access, 'status --watch')}`,
+    `To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
     ...(from === undefined || wanted !== to ? [] : [cancelAdvice(access, from)]),
   ].join('\n');
   return { code: ExitCode.timeout, text, document: { outcome, ...reached } };
@@ -129,7 +129,7 @@ function failureLines(
       return [
         `Rolled back${from === undefined ? '' : `, ${from} is primary again`} (${reason}): ${message}`,
         verdict.retryTime === undefined
-          ? `The controller does not try again by itself. Fix the cause, then run: ${operatorCommand(document, `switchover ${to}`)}`
+          ? `The controller does not try again by itself. Fix the cause, then run: ${operatorCommand(document, 'switchover', to)}`
           : `spec.primary still names ${to}, so the controller tries again at ${formatTime(verdict.retryTime)}.`,
       ];
     case 'refused':
@@ -143,4 +143,4 @@ function failureLines(
 }
 
 const cancelAdvice = (document: GroupDocument, from: string): string =>
-  `To cancel the request, run: ${operatorCommand(document, `switchover ${from}`)}`;
+  `To cancel the request, run: ${operatorCommand(document, 'switchover', from)}`;
