@@ -17,7 +17,7 @@ export async function commandsOf(root: string): Promise<NamedCommand[]> {
   const { runProgram } = await importFrom<ProgramModule>(root, 'controller/cli/program.ts');
   const parse = mock.method(Command.prototype, 'parseAsync', async () => undefined);
   try {
-    await runProgram([], { columns: 100 });
+    await runProgram([], { columns: 100, masker: { addArguments: () => undefined } });
     const program = parse.mock.calls[0]?.this;
     if (!(program instanceof Command)) throw new Error(`${root}: runProgram did not call Commander`);
     return flatten(program.name(), program);
