@@ -1,16 +1,18 @@
+import { Masker } from '../ports/secret.ts';
 import { terminalOutput } from '../ports/terminal-text.ts';
 import type { Paint } from '../render/paint.ts';
 import { paintFor } from '../render/paint.ts';
 
 /** Where a command writes to. Writing never fails: a reader that is gone is told by `isClosed`. */
 export interface Terminal {
-  /** Escapes control characters, as `err` does. */
-  out(text: string): void;
+  /** Escapes control characters and masks secrets, as `err` does. The user's own data is not masked: it must round-trip. */
+  out(text: string, isData?: boolean): void;
   err(text: string): void;
   /** For cursor and screen control: escapes nothing. */
   raw(stream: 'stdout' | 'stderr', text: string): void;
   /** Resolves when all that was written is out, or nobody takes it any more. */
   drain(): Promise<void>;
+  readonly masker: Masker;
   readonly isClosed: boolean;
   readonly columns: number;
   readonly rows: number;
@@ -29,17 +31,18 @@ const defaultRows = 24;
 
 export async function processTerminal(): Promise<Terminal> {
   const { stdout, stderr, stdin, env } = process;
+  const masker = new Masker();
   let isClosed = false;
   stdout.on('error', () => {
     isClosed = true;
   });
   stderr.on('error', () => undefined);
   return {
-    out: (text) => {
-      if (!isClosed) stdout.write(terminalOutput(text, stdout.isTTY === true));
+    out: (text, isData = false) => {
+      if (!isClosed) stdout.write(terminalOutput(isData ? text : masker.mask(text), stdout.isTTY === true));
     },
     err: (text) => {
-      stderr.write(terminalOutput(text, stderr.isTTY === true));
+      stderr.write(terminalOutput(masker.mask(text), stderr.isTTY === true));
     },
     raw: (stream, text) => {
       process[stream].write(text);
@@ -47,6 +50,7 @@ export async function processTerminal(): Promise<Terminal> {
     drain: async () => {
       await Promise.all([drained(stdout), drained(stderr)]);
     },
+    masker,
     get isClosed() {
       return isClosed;
     },

@@ -2,11 +2,10 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../ports/secrets.ts';
-import { KeptPassword } from './kept-password.ts';
 import type { SecretSurroundings } from './resolve-secret.ts';
 import { resolveSecret, withoutNewline } from './resolve-secret.ts';
 import { decodeSecret } from './saved-secret.ts';
-import { SecretHistory } from './secret-history.ts';
+import { KeptPassword, SecretHistory } from './secret-history.ts';
 import { readablePath } from './secret-path.ts';
 import { connectionSecrets } from './secret-sources.ts';
 
@@ -36,6 +35,7 @@ export class FileSecrets implements SecretsPort {
 
   async read(source: SecretSource, place: SecretPlace): Promise<SecretValue> {
     const current = await resolveSecret(source, place, this.#surroundings);
+    this.#surroundings.masker?.add(current);
     if (source.file === undefined) return { current };
     const file = resolve(this.#surroundings.folder, source.file);
     const kept =

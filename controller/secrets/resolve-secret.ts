@@ -2,8 +2,10 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { SecretSource } from '../../crd/failover-group.ts';
+import { maskValue } from '../../crd/mask.ts';
+import { commandLine } from '../../reconcilers/facts/shell-word.ts';
 import { codeOf } from '../ports/error-code.ts';
-import { Secret } from '../ports/secret.ts';
+import { type Masker, Secret } from '../ports/secret.ts';
 import type { SecretPlace } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { decodeSecret, SavedSecret, withoutBom } from './saved-secret.ts';
@@ -18,6 +20,8 @@ export interface SecretSurroundings {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** For commands: while a service is stopped, its systemd credentials are read from the files that they are copied from. */
   readonly unitText?: UnitText;
+  /** Learns of each secret that `FileSecrets` reads. */
+  readonly masker?: Masker | undefined;
 }
 
 /** Reads a secret; one trailing newline of a file is cut off. Throws UnderstudyError. */
@@ -55,7 +59,7 @@ async function fromFile(
     text = decodeSecret(await readFile(readablePath(file, env)));
   } catch (cause) {
     const code = codeOf(cause);
-    const message = `${place.field}: ${file} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
+    const message = `${place.field}: ${maskValue(file)} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
     throw new UnderstudyError('SecretUnavailable', message, { cause });
   }
   return usable(withoutNewline(text), file, place);
@@ -68,16 +72,16 @@ function remedyFor(file: string, code: string, isForPerson: boolean): string {
     return 'Fix its permissions. The service reads secrets from /etc/understudy, which needs: systemctl status understudy-secrets';
   return service === undefined || code !== 'ENOENT'
     ? 'Fix its path or its permissions.'
-    : `It exists only while ${service} runs. To start that, run: systemctl start ${service}`;
+    : `It exists only while ${service} runs. To start that, run: ${commandLine(['systemctl', 'start', service])}`;
 }
 
 function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundings['env']): string {
   const value = env[name];
   if (value !== undefined) return usable(value, `$${name}`, place);
-  throw new UnderstudyError(
-    'SecretUnavailable',
-    `${place.field}: the environment variable ${name} is not set. Set it for this command and for the controller.`,
-  );
+  // A name that is not in upper case may be the secret itself.
+  const shown = /^[A-Z_]+[A-Z\d_]{0,4}$|^[A-Z\d]+_[A-Z\d_]+$/.test(name) ? name : 'that it names';
+  const message = `${place.field}: the environment variable ${shown} is not set. Set it for this command and for the controller.`;
+  throw new UnderstudyError('SecretUnavailable', message);
 }
 
 /** The text, if it can be the secret. Otherwise throws UnderstudyError, and open connections keep the previous secret. */
@@ -88,6 +92,6 @@ export function usable(text: string, origin: string, { field, isPassword = false
   const remedy =
     service === undefined
       ? 'put the secret itself there. Until then the one before stays in use, if there was one.'
-      : `it is a copy. Nothing is changed on the servers until you put the secret itself into the file that LoadCredential= names (systemctl cat ${service}) and run: systemctl restart ${service}`;
+      : `it is a copy. Nothing is changed on the servers until you put the secret itself into the file that LoadCredential= names (${commandLine(['systemctl', 'cat', service])}) and run: ${commandLine(['systemctl', 'restart', service])}`;
   throw new UnderstudyError('SecretUnavailable', `${field}: ${origin} ${why}: ${remedy}`);
 }

@@ -1,5 +1,6 @@
 import { fstatSync } from 'node:fs';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
+import type { Masker } from '../ports/secret.ts';
 import { terminalText } from '../ports/terminal-text.ts';
 import { LineSink } from './line-sink.ts';
 
@@ -33,17 +34,21 @@ export interface Log {
   keeps(level: Level): boolean;
   /** Writes out all lines before it returns. */
   flush(): void;
+  /** Masks every line. Status and the web UI use it too. */
+  readonly masker: Masker;
 }
 
 /** One line for each entry on stderr: JSON, or a sentence. */
 export function stderrLog(level: LogLevel, format: LogFormat = 'json'): Log {
   const stderr = new LineSink(2);
+  stderr.masker.addArguments(process.argv);
   if (format === 'text') return textLog(level, stderr);
   const logger: Logger = pino({ level, base: null, timestamp: stdTimeFunctions.isoTime }, stderr);
   return {
     write: (at, message, fields = {}) => logger[at](fields, message),
     keeps: (at) => logger.isLevelEnabled(at),
     flush: () => stderr.flush(),
+    masker: stderr.masker,
   };
 }
 
@@ -65,5 +70,5 @@ function textLog(least: LogLevel, stderr: LineSink): Log {
     const head = `${message.charAt(0).toUpperCase()}${message.slice(1)}${facts === '' ? '' : ` (${facts})`}`;
     say(level, group, detail === undefined ? `${head}.` : `${head}: ${detail}`);
   };
-  return { write, say, keeps, flush: () => stderr.flush() };
+  return { write, say, keeps, flush: () => stderr.flush(), masker: stderr.masker };
 }

@@ -13,6 +13,7 @@ import type {
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { databaseAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
+import { defaultFile } from '../../stores/file/options-for-file.ts';
 import { applyOverlay, withValue } from '../../stores/file/request-overlay.ts';
 import {
   type GroupRows,
@@ -22,10 +23,11 @@ import {
   type SpecValue,
 } from '../../stores/postgres/group-rows.ts';
 import { changeSpec, validGroup, withDocument } from '../../stores/postgres/stored-groups.ts';
+import { databaseFileOf } from './choose-database.ts';
 import { DatabaseView } from './database-view.ts';
 import { sharedSecret } from './shared-secret.ts';
 
-type DatabaseChoice = Pick<GroupChoice, 'group' | 'stateDir'> & { readonly databaseFrom: string };
+type DatabaseChoice = Pick<GroupChoice, 'masker' | 'group' | 'stateDir'> & { readonly databaseFrom: string };
 
 const pollMs = 100;
 const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';
@@ -34,7 +36,7 @@ const noGroup = 'The database has no group. To store one, run: understudy apply 
 export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
   const view = await DatabaseView.open(choice.databaseFrom, choice.stateDir);
   try {
-    return accessTo(view, chosenName(view, choice));
+    return accessTo(view, choice);
   } catch (cause) {
     view.close();
     throw cause;
@@ -87,9 +89,18 @@ function stored(
   refresh: () => Promise<unknown>,
 ): Omit<ListedDocument, 'parsed'> {
   const { fault } = view;
+  const bare = {
+    file: defaultFile(process.env),
+    databaseFrom: process.env.UNDERSTUDY_DATABASE_FROM || undefined,
+  };
   return {
     location: locationOf(name),
-    commandOptions: optionsForDatabase(view.table.database.file, name, groupNamesIn(view.rows)),
+    commandOptions: optionsForDatabase(
+      view.table.database.file,
+      name,
+      groupNamesIn(view.rows),
+      databaseFileOf(bare) ?? '',
+    ),
     controllerAdvice: databaseAdvice(name),
     record: async () => {
       if (fault === undefined) await refresh();
@@ -110,10 +121,11 @@ function stored(
   };
 }
 
-function accessTo(view: DatabaseView, name: string): GroupAccess {
+function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
+  const name = chosenName(view, choice);
   const rows = rowsOf(view, name);
   const group = rows.inForce?.group ?? groupOf(rows);
-  const secrets = new FileSecrets({ folder: '/', env: process.env });
+  const secrets = new FileSecrets({ folder: '/', env: process.env, masker: choice.masker });
   const current = async (): Promise<GroupRows> => view.refresh().then(() => rowsOf(view, name));
   const change = async (edit: (value: SpecValue, document: string) => SpecValue): Promise<boolean> => {
     if (view.fault !== undefined) throw view.fault;

@@ -11,18 +11,18 @@ import { changeRequest } from '../../stores/file/requests.ts';
 import { isLookedAfter } from './controller-probe.ts';
 import { editGroupFile } from './edit-group-file.ts';
 import { isRevertedByGit } from './git-checkout.ts';
-import { readGroup } from './group-document.ts';
+import { optionsHere, readGroup } from './group-document.ts';
 import { readRecordedStatus } from './recorded-status.ts';
 import { writableFile } from './writable-file.ts';
 
 /** A group in a YAML file. Throws UnderstudyError. */
 export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
-  const { path, file, folder, group, commandOptions } = await readGroup(choice);
-  const secrets = new FileSecrets({ folder, env: process.env, unitText });
+  const { path, file, folder, group } = await readGroup(choice);
+  const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
   return {
     group,
     location: file,
-    commandOptions,
+    commandOptions: await optionsHere(file, group.metadata.name),
     controllerAdvice: fileAdvice(path),
     secrets,
     stateDir: () => findStateDir(file, choice.stateDir),

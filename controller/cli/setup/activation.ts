@@ -90,13 +90,13 @@ export async function awaitProtection({ terminal }: Session, access: GroupAccess
     return !isTrue(status, 'Paused') && isTrue(status, 'Ready') && isStandbyReady(spec, status);
   });
   if (!isDone) {
-    const message = `${metadata.name} is installed, but not protected yet. To follow it, run: ${operatorCommand(access, 'status --watch')}`;
+    const message = `${metadata.name} is installed, but not protected yet. To follow it, run: ${operatorCommand(access, 'status', '--watch')}`;
     return { code: ExitCode.timeout, text: message, document: { outcome: 'timeout', message } };
   }
   const { status } = await access.record();
   const { currentPrimary: primary } = status;
   const scope = isTrue(status, 'FailoverReady') ? '' : ' against a crash of Redis only';
   const standby = spec.nodes.find(({ name }) => name !== primary)?.name;
-  const text = `${metadata.name} is protected${scope}, and ${primary} is primary. To try it, run: ${operatorCommand(access, `switchover ${standby}`)}`;
+  const text = `${metadata.name} is protected${scope}, and ${primary} is primary. To try it, run: ${operatorCommand(access, 'switchover', standby ?? 'NODE')}`;
   return { code: ExitCode.done, text, document: { outcome: 'done', primary } };
 }

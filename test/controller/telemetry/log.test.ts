@@ -56,3 +56,13 @@ log.write('warn', 'blocked', { group: 'g', reason: 'Paused', detail: 'one\\n<0>t
   assert.equal(lineWith("dev + ':' + ino"), '<4>g: Blocked (Paused): one\\n<0>two\n');
   assert.match(lineWith("'1:1'"), /^\d{4}-\S+Z warn {2}g: Blocked \(Paused\): one\\n<0>two\n$/);
 });
+
+test('a line loses the secrets that the log was told of, and those that their form gives away', () => {
+  const script = `
+    import { stderrLog } from '${log}';
+    const log = stderrLog('info');
+    log.masker.add({ reveal: () => 'Zq9-resolved' });
+    log.write('warn', 'refused', { detail: 'Zq9-resolved at redis://:horse@localhost' });`;
+  const { stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
+  assert.equal(JSON.parse(stderr).detail, '[redacted] at redis://:[redacted]@localhost');
+});
