@@ -45,11 +45,6 @@ reasons:
     meaning: An internal error.
     remedy: Report it, with the stack trace.
     repaired: { ground: command }
-  NoController:
-    literal: true
-    meaning: No controller manages this file.
-    remedy: Start `understudy run`, or use the running controller's `--file` or `--namespace`.
-    repaired: { ground: command }
   NotBegun:
     literal: true
     meaning: The controller did not respond to the request for a drill or rollout, which was withdrawn.

@@ -20,6 +20,27 @@ reasons:
       partly: retries, and uses the writable one of several database hosts
       left: the store
       ground: reach
+  NoController:
+    severity: critical
+    meaning: No controller manages the group, so there is no failover. Commands report this; it is never in `status.findings`.
+    remedy: Start `understudy run`, or use the running controller's `--file` or `--namespace`.
+    repaired: { ground: reach }
+  ControllerStuck:
+    severity: critical
+    meaning: The controller is frozen, so there is no failover and its record is stale. It has not answered a command for 5 s, or not contacted Redis for 10 s.
+    remedy: Restart it with the command in the message. If it recurs, check its disk and memory.
+    repaired:
+      partly: a standby controller takes over, if there is one
+      left: the frozen controller
+      ground: reach
+  ControllerElsewhere:
+    meaning: A controller manages these Redis servers from another file, so this command cannot see its record.
+    remedy: Run the command on that machine, with that file.
+    repaired: { ground: reach }
+  RecordUnreadable:
+    meaning: This command cannot read the controller's record, so it shows only what one probe can see.
+    remedy: Run it as a user who may read the record, or fix the store named in the message.
+    repaired: { ground: reach }
   FileSkipped:
     meaning: A YAML file in the controller's folder is unreadable, too large or invalid. A group in it has no failover.
     remedy: Fix or remove the file. `understudy validate FILE` lists its problems.
