@@ -2,9 +2,14 @@ import type { GroupAccess, GroupChoice, Listing } from '../ports/group-access.ts
 import { databaseFileOf } from './database/choose-database.ts';
 import { openFileGroup } from './file/file-access.ts';
 import { listFiles } from './file/file-listing.ts';
+import { withFreezeCheck } from './frozen-controller.ts';
 
-/** Only this file chooses an adapter. The caller closes the result. Throws UnderstudyError. */
-export async function openGroup(choice: GroupChoice): Promise<GroupAccess> {
+/** The caller closes the result. Throws UnderstudyError. */
+export const openGroup = (choice: GroupChoice): Promise<GroupAccess> =>
+  openAdapter(choice).then(withFreezeCheck);
+
+/** Only this file chooses an adapter. */
+async function openAdapter(choice: GroupChoice): Promise<GroupAccess> {
   const { namespace } = choice;
   const databaseFrom = namespace === undefined ? databaseFileOf(choice) : undefined;
   if (databaseFrom !== undefined)

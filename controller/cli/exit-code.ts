@@ -14,6 +14,7 @@ const codes: Readonly<Record<UnderstudyErrorCode, ExitCode>> = {
   StoreUnavailable: ExitCode.failed,
   BackupFailed: ExitCode.failed,
   TaskFailed: ExitCode.failed,
+  ControllerStuck: ExitCode.timeout,
   Interrupted: ExitCode.failed,
 };
 

@@ -3,7 +3,7 @@ import { connectGroups } from '../connect-group.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 
-type Source = Pick<GroupAccess, 'group' | 'secrets' | 'hasPeers' | 'stateDir'>;
+type Source = Pick<GroupAccess, 'group' | 'secrets' | 'hasPeers' | 'isRemote' | 'stateDir'>;
 
 interface ConnectOptions {
   readonly status?: Status;
@@ -12,10 +12,11 @@ interface ConnectOptions {
 
 /** Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws UnderstudyError. */
 export async function connectNodes(
-  { group, secrets, hasPeers, stateDir }: Source,
+  { group, secrets, hasPeers, isRemote, stateDir }: Source,
   { status = {}, commandTimeoutMs = 2_000 }: ConnectOptions = {},
 ): Promise<readonly GroupNode[]> {
-  const options = { secrets, commandTimeoutMs, hasPeers, stateDir: await stateDir?.() };
+  // This machine says nothing about where a remote controller runs.
+  const options = { secrets, commandTimeoutMs, hasPeers: hasPeers ?? isRemote, stateDir: await stateDir?.() };
   return connectGroups({ ...options, connectionPrefix: 'understudy-look' })(group, status);
 }
 

@@ -3,12 +3,12 @@ import type { GroupAccess } from '../ports/group-access.ts';
 
 /** Whether a controller is running, or likely to be back soon. */
 export const expectsController = async (access: GroupAccess): Promise<boolean> =>
-  access.isRemote === true || access.isControllerRunning();
+  (await access.isControllerRunning()) || (access.isRemote === true && !access.controllerAdvice.isStuck);
 
-const absence = (access: GroupAccess): string =>
-  `${access.controllerAdvice.absent}. The next one that starts acts on it.`;
+const absence = ({ controllerAdvice: { absent, start, isStuck } }: GroupAccess): string =>
+  `${absent}. The next one that starts acts on it.${isStuck ? ` ${start.message}\n` : ''}`;
 
-/** After a wait in vain: the controller that was expected back is still away. */
+/** After a wait that timed out: the controller that was expected back is still away. */
 export const stillAbsent = async (access: GroupAccess): Promise<string | undefined> =>
   (await access.isControllerRunning()) ? undefined : absence(access);
 
@@ -21,8 +21,10 @@ export async function nobodyActs(access: GroupAccess): Promise<string | undefine
 
 /** Why a command that needs an active controller throughout cannot start. */
 export async function whyNotNow(access: GroupAccess): Promise<string | undefined> {
-  if (!(await access.isControllerRunning()))
-    return `${access.controllerAdvice.absent}, and this needs one. Start it, then run this again.`;
+  const isRunning = await access.isControllerRunning();
+  const { absent, start, isStuck } = access.controllerAdvice;
+  if (!isRunning)
+    return `${absent}, and this needs ${isStuck ? `it. ${start.message}` : 'one. Start it, then run this again.'}`;
   if (!access.group.spec.paused) return undefined;
   return `The group is paused. Run this again after: ${operatorCommand(access, 'resume')}`;
 }

@@ -38,8 +38,10 @@ export interface ControllerAdvice {
   readonly absent: string;
   /** How to start it. Ends with a command. */
   readonly start: Advice;
-  /** How to restart one that is stuck. Absent where a lease expires instead. */
-  readonly restart?: Advice;
+  /** How to restart one that is stuck. */
+  readonly restart: Advice;
+  /** `isControllerRunning` has found the controller frozen; `absent` and `start` are about that. */
+  readonly isStuck?: true;
 }
 
 export interface WritableSecret {
@@ -90,6 +92,8 @@ export interface GroupAccess {
   writableSecret(source: SecretSource): Promise<WritableSecret>;
   /** False only if it is known that no controller would act on a request. */
   isControllerRunning(): Promise<boolean>;
+  /** Whether the controller holds its lock but does not answer. Absent where it has a lease, which expires. */
+  readonly isUnresponsive?: () => Promise<boolean>;
   /** The tool whose next sync would undo this edit, such as "Argo CD". Ask before making the edit. */
   revertedBy(edit: SpecEdit): Promise<string | undefined>;
   close(): void;
@@ -99,7 +103,7 @@ export interface GroupAccess {
 export interface ListedDocument
   extends Pick<
     GroupAccess,
-    'location' | 'commandOptions' | 'controllerAdvice' | 'record' | 'isControllerRunning'
+    'location' | 'commandOptions' | 'controllerAdvice' | 'record' | 'isControllerRunning' | 'isUnresponsive'
   > {
   readonly parsed: ParsedGroup;
 }

@@ -18,6 +18,8 @@ export type UnderstudyErrorCode =
   | 'BackupFailed'
   /** The controller accepted a task, but gave no result. */
   | 'TaskFailed'
+  /** The controller froze while a command waited for it. */
+  | 'ControllerStuck'
   /** The person ended the command before its end. */
   | 'Interrupted';
 

@@ -3,21 +3,29 @@ import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import type { ControllerAdvice } from '../ports/group-access.ts';
 import { optionsForFile } from '../stores/file/options-for-file.ts';
 
+const restartService = say`To restart it, run: ${runOn(theController, 'systemctl', 'restart', 'understudy')}`;
+
 /** The service comes first, because it outlives the operator's session. */
 export const fileAdvice = (path: string): ControllerAdvice => ({
   absent: 'No controller is running on this machine',
   start: say`To start it, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}\nIf it is not set up as a service, run: ${understudy({ commandOptions: optionsForFile(path) }, 'run')}`,
-  restart: say`To restart it, run: ${runOn(theController, 'systemctl', 'restart', 'understudy')}`,
+  restart: restartService,
 });
 
 const listPods = ['get', 'pods', '--all-namespaces', '--selector', 'app.kubernetes.io/name=understudy'];
 
-export const clusterAdvice = (kubeconfig?: string): ControllerAdvice => ({
-  absent: 'No controller in this cluster manages this group',
-  start: say`With shards, its labels must match a selector. To see the controllers, run: ${runOn(theController, 'kubectl', ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]), ...listPods)}`,
-});
+export function clusterAdvice(kubeconfig?: string): ControllerAdvice {
+  const config = kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig];
+  const pods = say`To see the controllers, run: ${runOn(theController, 'kubectl', ...config, ...listPods)}`;
+  return {
+    absent: 'No controller in this cluster manages this group',
+    start: say`With shards, its labels must match a selector. ${pods}`,
+    restart: say`Delete the leader's pod. ${pods}`,
+  };
+}
 
 export const databaseAdvice = (group: string): ControllerAdvice => ({
   absent: 'No controller leads this group',
   start: say`A leader needs the database. Check it, and on each node: ${runOn(theController, 'journalctl', '-n', '20', '-u', 'understudy')}\nIf a node is down too and you cannot wait, power that node off, then run on the other: ${runOn(theController, '/usr/local/lib/understudy/understudy-node', 'take-over', group)}`,
+  restart: say`Log in to the leader's machine. ${restartService}`,
 });

@@ -8,7 +8,7 @@ import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { unitText } from '../../secrets/service-credentials.ts';
 import { findStateDir } from '../../stores/file/find-state.ts';
 import { changeRequest } from '../../stores/file/requests.ts';
-import { isLookedAfter } from './controller-probe.ts';
+import { isLookedAfter, isUnresponsive } from './controller-probe.ts';
 import { editGroupFile } from './edit-group-file.ts';
 import { isRevertedByGit } from './git-checkout.ts';
 import { readGroup } from './group-document.ts';
@@ -35,6 +35,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
     },
     writableSecret: (source) => writableFile(source, folder),
     isControllerRunning: () => isLookedAfter(file),
+    isUnresponsive: () => isUnresponsive(file),
     revertedBy: async (edit) => ((await isRevertedByGit(file, edit)) ? 'Git' : undefined),
     close: () => secrets.close(),
   };

@@ -4,6 +4,7 @@ import { readStatus } from '../../../crd/read-status.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import type { RecordedStatus } from '../../ports/group-access.ts';
 import { recordFileOf } from '../../stores/file/find-state.ts';
+import { hashOf } from '../../stores/file/group-record.ts';
 
 /** The record of a group's file; an empty one when no controller has written any. Never rejects. */
 export async function readRecordedStatus(
@@ -21,8 +22,10 @@ export async function readRecordedStatus(
     return code === 'ENOENT' ? nothing : { ...nothing, problem: `${statusFile} cannot be read (${code}).` };
   }
   try {
-    const record = JSON.parse(text) as { generation?: unknown; status?: unknown };
-    const generation = typeof record.generation === 'number' ? record.generation : 0;
+    const record = JSON.parse(text) as { generation?: unknown; specHash?: unknown; status?: unknown };
+    // The controller counts a generation only when it has read the edit.
+    const isEdited = group !== undefined && hashOf(group.spec) !== record.specHash;
+    const generation = (typeof record.generation === 'number' ? record.generation : 0) + Number(isEdited);
     const read = readStatus(record.status);
     if (read !== undefined) return { generation, status: read.status };
   } catch {

@@ -50,6 +50,7 @@ async function awaitRead(access: GroupAccess, paused: boolean, seconds: number):
 
 function noController(access: GroupAccess, paused: boolean): CommandOutcome {
   const guard = paused ? ' To turn the resync guard off, start a controller and stop it again.' : '';
-  const text = `${access.location} now says paused: ${paused}. ${access.controllerAdvice.absent}. The next one that starts reads it.${guard}`;
+  const { absent, start, isStuck } = access.controllerAdvice;
+  const text = `${access.location} now says paused: ${paused}. ${absent}. The next one that starts reads it.${isStuck ? ` ${start.message}` : guard}`;
   return { code: ExitCode.done, text, document: { outcome: 'noController', paused } };
 }

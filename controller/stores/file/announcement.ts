@@ -2,8 +2,12 @@ import { createHash } from 'node:crypto';
 import { realpathSync, statSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
+import { codeOf } from '../../ports/error-code.ts';
+import { expiredSeconds } from '../../ports/presence.ts';
 
 const replyMs = 1_000;
+/** No path has this character. */
+const silent = '\0';
 
 /** The path with its folder's links resolved. Synchronous, like the check of the locks in that folder: it runs twice a second. */
 function realPathOf(path: string): string {
@@ -54,12 +58,17 @@ export class Announcement {
   }
 }
 
-async function ask(path: string, event: 'connect' | 'data'): Promise<string | undefined> {
+/** What a controller sends first. `silent`: the kernel has accepted the connection, and the controller has not. */
+async function ask(path: string, event: 'connect' | 'data', ms = replyMs): Promise<string | undefined> {
   for (const address of addressesOf(path)) {
-    const socket = connect(address).setTimeout(replyMs);
+    const socket = connect(address).setTimeout(ms);
     const reply = await new Promise<string | undefined>((done) => {
       socket.once(event, (data?: Buffer) => done(data?.toString() ?? ''));
-      for (const failure of ['error', 'close', 'timeout']) socket.on(failure, () => done(undefined));
+      socket.on('close', () => done(undefined));
+      // EAGAIN: the queue of unaccepted connections is full.
+      socket.on('error', (error) => done(codeOf(error) === 'EAGAIN' ? silent : undefined));
+      // If this process was the slow one, the reply is read first.
+      socket.on('timeout', () => setImmediate(done, silent));
     });
     socket.destroy();
     if (reply !== undefined) return reply;
@@ -72,6 +81,12 @@ export async function isControllerRunning(path: string): Promise<boolean> {
   return (await ask(path, 'connect')) !== undefined;
 }
 
-export function announcedStateDir(path: string): Promise<string | undefined> {
-  return ask(path, 'data');
+/** Whether that controller's event loop stands still. */
+export async function isControllerSilent(path: string): Promise<boolean> {
+  return (await ask(path, 'data', expiredSeconds * 1000)) === silent;
+}
+
+export async function announcedStateDir(path: string): Promise<string | undefined> {
+  const reply = await ask(path, 'data');
+  return reply === silent ? undefined : reply;
 }
