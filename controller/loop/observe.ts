@@ -52,6 +52,11 @@ export class Observer {
     return absences.length === 0 ? seen : { ...seen, absences };
   }
 
+  /** Makes the next look a complete one. */
+  forget(): void {
+    this.#count = 0;
+  }
+
   #absentUntil(): number {
     return this.#clock.absences?.().at(-1)?.to ?? Number.NEGATIVE_INFINITY;
   }

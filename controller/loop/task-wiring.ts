@@ -21,8 +21,22 @@ export function taskRunnerFor(
     onEnd,
     onFault: (key, cause) => tell({ kind: 'fault', key, cause }),
     perform: (task, { key, group, status, commandOptions }, control) => {
+      // Doctor shows the record, so a complete pass runs beside it.
+      if (task.kind === 'doctor') {
+        groups.get(key)?.observer.forget();
+        onEnd(key);
+      }
+      const latestStatus = () => store.get(key)?.status;
       const work = (): Promise<unknown> =>
-        performTask(task, { group, status, commandOptions, secrets, runBy: 'controller', ...control });
+        performTask(task, {
+          group,
+          status,
+          latestStatus,
+          commandOptions,
+          secrets,
+          runBy: 'controller',
+          ...control,
+        });
       const backups = task.kind === 'backup' ? groups.get(key)?.backups : undefined;
       return backups?.manual(work as () => Promise<BackupResult>) ?? work();
     },

@@ -8,6 +8,8 @@ import type { SecretsPort } from './secrets.ts';
 export interface TaskContext {
   readonly group: FailoverGroup;
   readonly status: Status;
+  /** In the controller: the record as it is now, not as it was when the task began. */
+  latestStatus?(): Status | undefined;
   readonly commandOptions?: string | undefined;
   readonly secrets: Pick<SecretsPort, 'read'>;
   readonly runBy: 'controller' | 'command';
