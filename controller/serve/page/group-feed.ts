@@ -1,6 +1,7 @@
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
+import { isReady } from '../../render/conditions.ts';
 import type { GroupDocument, Look } from '../../render/look.ts';
 import { describeFault } from '../../telemetry/event-log.ts';
 import { LagHistory } from './lag-history.ts';
@@ -110,7 +111,7 @@ export class GroupFeed {
         const ready = status?.conditions?.find(({ type }) => type === 'Ready');
         return {
           key,
-          isReady: fault === undefined && ready?.status === 'True',
+          isReady: fault === undefined && isReady(status ?? {}),
           message: fault?.message ?? ready?.message ?? '',
         };
       })
@@ -121,7 +122,8 @@ export class GroupFeed {
     const document = this.#find(key);
     if (document === undefined) return;
     const recorded = situation.status;
-    this.#keep(key, { document, controllerRunning: true, controllers: [], recorded, situation, decision });
+    const own = { controllerRunning: true, controllers: [], isOwnPass: true };
+    this.#keep(key, { ...own, document, recorded, situation, decision });
   }
 
   #keep(key: string, look: Look): void {

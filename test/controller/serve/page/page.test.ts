@@ -37,7 +37,7 @@ async function served(
   options: StageOptions = { unit: true },
   spoil?: (stage: GroupStage) => Promise<void>,
 ): Promise<Served> {
-  const stage = await GroupStage.start(options);
+  const stage = await GroupStage.start({ spec: '  acknowledge: [{reason: NoPersistence}]\n', ...options });
   t.after(() => stage.stop());
   await spoil?.(stage);
   const port = await freePort();
@@ -138,7 +138,7 @@ test('two primaries, in a group that is paused', async (t) => {
   const { stage, url } = await served(t);
   await stage.command('pause');
   await (await stage.pair.replica.admin()).call('REPLICAOF', 'NO', 'ONE');
-  await assertShown(url, 'two-primaries-paused', /Two primaries/);
+  await assertShown(url, 'two-primaries-paused', /b is a second primary/);
 });
 
 test('after a failover: how it went, and how to move back', async (t) => {
