@@ -1,25 +1,27 @@
+import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
-import type { NodeObservation, Observation } from '../../reconcilers/facts/observation.ts';
+import { emptyMemory, type Memory, withNodeMemory } from '../../reconcilers/facts/memory.ts';
+import { addressOf, type NodeObservation, type Observation } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
 import { recordedRival } from '../../reconcilers/report/other-controller.ts';
+import { adviceIfStuck } from '../access/frozen-controller.ts';
 import { Observer } from '../loop/observe.ts';
 import { overridesOf } from '../loop/overrides.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import type { ControllerConnection } from '../ports/presence.ts';
+import { type ControllerConnection, isLive } from '../ports/presence.ts';
 import type { Look } from '../render/look.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
 import { closeNodes, connectNodes } from './connect-nodes.ts';
-import { addressesOf, adviceIfStuck } from './controller-connections.ts';
-import { recalled } from './recalled-memory.ts';
 
 export type LookSource = Pick<
   GroupAccess,
   | 'group'
   | 'specProblem'
   | 'hasPeers'
+  | 'isRemote'
   | 'stateDir'
   | 'location'
   | 'commandOptions'
@@ -111,10 +113,11 @@ export class Looker {
       observer.observe(this.#nodes),
     ]);
     const connections = await this.#connections(observation);
-    const controllers = addressesOf(connections, observation);
-    const stuck = isRunning ? adviceIfStuck(this.#access.controllerAdvice, connections.flat()) : undefined;
-    const controllerRunning = isRunning && stuck === undefined;
-    const controllerAdvice = stuck ?? this.#access.controllerAdvice;
+    const known = this.#access.controllerAdvice;
+    const signs = { isRunning, connections: connections.flat() };
+    const controllerAdvice = known.isStuck ? known : (adviceIfStuck(known, signs) ?? known);
+    const controllerRunning = isRunning && !controllerAdvice.isStuck;
+    const controllers = controllerAdvice.isStuck ? [] : addressesOf(connections, observation);
     const now = this.#clock.now();
     const invalid =
       specProblem === undefined ? undefined : { reason: Reason.SpecInvalid, message: specProblem };
@@ -159,6 +162,45 @@ export class Looker {
   close(): void {
     closeNodes(this.#nodes);
   }
+}
+
+/** The live controllers' addresses, from the node that most are connected to: each keeps a connection to every node. */
+export function addressesOf(
+  byNode: readonly ControllerConnection[][],
+  { nodes }: Observation,
+): readonly string[] {
+  const lists = byNode.map((connections) => connections.filter(isLive).map(({ address }) => address));
+  const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
+  // One controller has a connection for each node, and two nodes may have led it to one server.
+  const isDoubled = nodes.some(({ redis }) => redis.state === 'unusable' && redis.sameServerAs !== undefined);
+  return isDoubled ? longest.slice(0, 1) : longest;
+}
+
+/**
+ * The part of the controller's memory that its record and this look show: since when the primary has been unavailable, and
+ * until when each replica that was in sync heard it.
+ */
+export function recalled(
+  status: Status,
+  { observation, now }: Pick<Situation, 'observation' | 'now'>,
+): Memory {
+  let memory = sinceDown(status);
+  for (const { name, redis } of observation.nodes) {
+    const wasInSync = status.nodes?.find((node) => node.name === name)?.inSync === true;
+    if (!wasInSync || redis.state !== 'answers' || redis.role !== 'replica') continue;
+    if (redis.linkDownSeconds === undefined) continue;
+    const heard = { of: addressOf(redis), at: now - redis.linkDownSeconds * 1000 };
+    memory = withNodeMemory(memory, name, { heard });
+  }
+  return memory;
+}
+
+function sinceDown({ currentPrimary, conditions }: Status): Memory {
+  const available = conditions?.find((condition) => condition.type === 'PrimaryAvailable');
+  if (currentPrimary === undefined || available === undefined || available.status === 'True')
+    return emptyMemory;
+  const since = Date.parse(available.lastTransitionTime);
+  return withNodeMemory(emptyMemory, currentPrimary, { redisDownSince: since, hostSilentSince: since });
 }
 
 /** One look with connections of its own. */

@@ -1,6 +1,6 @@
 import { failbackAnnotation } from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
-import { say } from '../../reconcilers/facts/advice.ts';
+import { joined, say } from '../../reconcilers/facts/advice.ts';
 import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { redisTrouble } from '../../reconcilers/facts/why-silent.ts';
@@ -8,8 +8,8 @@ import type { Finding } from '../../reconcilers/reasons.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
+import { controllerFindings } from '../render/conditions.ts';
 import type { GroupDocument, Look } from '../render/look.ts';
-import { notByThisFile } from '../render/status-text.ts';
 
 /** The reason why a request would not be carried out now. */
 export interface RequestRefusal {
@@ -62,7 +62,7 @@ export function isPrimaryAlready({ recorded, decision }: Look, node: string): bo
 /** The reason why the request would not be carried out now, by the same planner that would carry it out; or nothing. */
 export function whyRefused(look: Look, request: MoveRequest): RequestRefusal | undefined {
   if (!look.controllerRunning && look.controllers.length > 0)
-    return { reason: 'NoController', message: notByThisFile(look.controllers) };
+    return { reason: 'NoController', message: joined(controllerFindings(look)).message };
   if (look.situation.problem?.reason === Reason.OtherController) return look.situation.problem;
   const inactive = whyInactive(look.document, look.controllerRunning);
   if (inactive !== undefined) return inactive;

@@ -5,9 +5,7 @@ import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { HostPort, RehearsalQuestion, Rehearsed } from '../ports/host.ts';
 import { withNodes } from './connect-nodes.ts';
-import { untilTrue } from './follow-status.ts';
 
-const clearSeconds = 10;
 const commandTimeoutMs = 500;
 const askAgainMs = 500;
 
@@ -38,20 +36,7 @@ export async function rehearseStandbys(access: GroupAccess, seconds: number): Pr
     const model = primary === undefined ? undefined : await filesOn(primary.name, primary.host, asked);
     return { results, model };
   };
-  const rehearsal = await withNodes(access, run, { status, commandTimeoutMs });
-  await untilCleared(access, rehearsal);
-  return rehearsal;
-}
-
-/** A recorded failure blocks a switchover until the controller has seen that the check passes. */
-async function untilCleared(access: GroupAccess, { results }: Rehearsal): Promise<void> {
-  const passed = results
-    .filter(({ checks }) => checks.length > 0 && checks.every(({ state }) => state === 'passed'))
-    .map(({ node }) => node);
-  if (passed.length === 0 || !(await access.isControllerRunning())) return;
-  await untilTrue(access, clearSeconds, ({ nodes = [] }) =>
-    nodes.every(({ name, failedChecks = [] }) => !passed.includes(name) || failedChecks.length === 0),
-  );
+  return withNodes(access, run, { status, commandTimeoutMs });
 }
 
 async function rehearse(

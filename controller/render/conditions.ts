@@ -1,55 +1,96 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Condition } from '../../crd/status.ts';
-import { joined } from '../../reconcilers/facts/advice.ts';
-import { recordedFindings, withProbed } from '../../reconcilers/findings/current.ts';
-import type { ConditionType } from '../../reconcilers/reasons.ts';
-import { type Advice, Reason } from '../../reconcilers/reasons.ts';
-import type { Look } from './look.ts';
+import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
+import type { Status } from '../../crd/status.ts';
+import { joined, runOn, say, theController } from '../../reconcilers/facts/advice.ts';
+import { conditionOf, isTrue } from '../../reconcilers/facts/condition-of.ts';
+import { currentStatus, recordedFindings } from '../../reconcilers/findings/current.ts';
+import { inOrder, reported } from '../../reconcilers/findings/reported.ts';
+import { type Advice, type ConditionType, Reason } from '../../reconcilers/reasons.ts';
+import type { RecordedStatus } from '../ports/group-access.ts';
+import type { LastRecord, Look } from './look.ts';
 
-/**
- * The conditions as just seen from here. Where the running controller recorded the same status, its reason and message
- * are shown: it remembers more than one look can see.
- */
-export function conditionsOf({ decision, recorded, controllerRunning }: Look): readonly Condition[] {
-  const seen = decision.status.conditions ?? [];
-  if (!controllerRunning) return seen;
-  return seen.map((condition) => {
-    const known = recorded.conditions?.find(({ type }) => type === condition.type);
-    return known !== undefined && (known.status === condition.status || isRemembered(known))
-      ? known
-      : condition;
+/** What is wrong with a group. Headline, exit codes, `status`, `doctor`, `rehearse` and the web UI show only this. */
+export interface Account extends Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> {
+  readonly findings: readonly ReportedFinding[];
+  /** Those of `findings` that no controller can record, because they are about the controller or its record. */
+  readonly unrecorded: readonly ReportedFinding[];
+}
+
+export function accountOf(look: Look): Account {
+  const { recorded, decision, situation, controllerRunning, isOwnPass } = look;
+  const isRecordNeeded = controllerRunning && isOwnPass !== true;
+  const status = isRecordNeeded ? currentStatus(recorded, decision.status, situation.now) : decision.status;
+  const unrecorded = [...controllerFindings(look), ...storeFindings(look.recordProblem, look.leaderProblem)];
+  // A command's decision may open a change of primary that nobody carries out.
+  return { ...account(status, unrecorded, situation.now), transition: recorded.transition };
+}
+
+/** The same without a probe. */
+export const recordedAccount = (record: LastRecord, now: number): Account =>
+  account(record.status, record.controllerRunning ? [] : [absence(record.controllerAdvice)], now);
+
+export const findingsOf = (look: Look): readonly ReportedFinding[] => accountOf(look).findings;
+
+function account(status: Status, unrecorded: readonly ReportedFinding[], now: number): Account {
+  const conditions = (status.conditions ?? []).map((condition) => {
+    const cause = unrecorded.find((one) => one.condition === condition.type);
+    return cause === undefined || condition.status !== 'True'
+      ? condition
+      : { ...condition, status: 'False' as const, reason: cause.reason, message: cause.message };
   });
+  const findings = inOrder([...unrecorded, ...recordedFindings(status, now)]);
+  return { currentPrimary: status.currentPrimary, conditions, findings, unrecorded };
 }
 
-/** One probe cannot see these: only the controller reads heartbeats, follows counters and knows what keeps it from working. */
-const isRemembered = ({ type, reason }: Condition): boolean =>
-  type === 'ProgramsAlive' ||
-  reason === Reason.ProgramOutdated ||
-  (type === 'Ready' && fromMemory.includes(reason));
+/** The exit code of `status`. Warnings do not change it. */
+export const isReady = ({ conditions, findings = [] }: Partial<Account> | Status): boolean =>
+  isTrue({ conditions }, 'Ready') && findings.every(({ severity }) => severity !== 'critical');
 
-const fromMemory: readonly string[] = [
-  Reason.ProgramHung,
-  Reason.RunsElsewhere,
-  Reason.OutOfMemory,
-  Reason.WritesPaused,
-  Reason.PrimaryRefusesWrites,
-  Reason.Unconnected,
-  Reason.ShardHandover,
-  Reason.NoShard,
+/** Why a condition is not True: its finding, or its own message where that sums up several. */
+export function causeOf(account: Account, type: ConditionType): ReportedFinding | Advice | undefined {
+  const condition = conditionOf(account, type);
+  if (condition === undefined || condition.status === 'True') return undefined;
+  const cause = account.findings.find(({ reason }) => reason === condition.reason);
+  return cause ?? { message: condition.message, remedies: joined(account.findings).remedies };
+}
+
+const noFailover = (reason: Reason, advice: Advice, severity: Severity = 'critical'): ReportedFinding =>
+  reported({}, { reason, severity, condition: 'FailoverReady', ...advice });
+
+const absence = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): ReportedFinding =>
+  noFailover(
+    isStuck === true ? Reason.ControllerStuck : Reason.NoController,
+    say`${absent}, so there is no failover. ${start}`,
+  );
+
+/** No controller would act on this document, or several would. */
+export function controllerFindings(look: Look): ReportedFinding[] {
+  const { controllerRunning, controllers, document, situation } = look;
+  if (controllers.length > 1) {
+    const advice = say`Several controllers manage this group, from ${controllers.join(' and ')}. They work against each other. Keep one, and stop the others with: ${runOn(theController, 'systemctl', 'stop', 'understudy')}`;
+    return [noFailover(Reason.OtherController, advice)];
+  }
+  if (controllerRunning) return [];
+  if (controllers.length === 1 && look.recordProblem !== undefined) {
+    const advice = say`A controller is connected, but its record cannot be read from here, so a failover may not be possible.`;
+    return [noFailover(Reason.NoController, advice)];
+  }
+  if (controllers.length === 1) {
+    const message = `This group is managed by the controller at ${controllers[0]}, which uses another file. Run commands on that machine, with that file.`;
+    return [reported({}, { reason: Reason.ControllerElsewhere, condition: 'Ready', message })];
+  }
+  const { absent, start, isStuck } = document.controllerAdvice;
+  // A controller on another machine is seen by its connections to Redis.
+  if (isStuck === true || situation.observation.nodes.some(({ redis }) => redis.state === 'answers'))
+    return [absence(document.controllerAdvice)];
+  const advice = say`${absent}. One may run elsewhere, but no Redis answers, so this command cannot tell. ${start}`;
+  return [noFailover(Reason.NoController, advice)];
+}
+
+/** The record cannot be read, or the leader cannot keep its lease. */
+export const storeFindings = (
+  problem: RecordedStatus['problem'],
+  leaderProblem: RecordedStatus['leaderProblem'],
+): ReportedFinding[] => [
+  ...(leaderProblem === undefined ? [] : [noFailover(Reason.StoreUnavailable, say`${leaderProblem}`)]),
+  ...(problem === undefined ? [] : [noFailover(Reason.RecordUnreadable, say`${problem}`, 'warning')]),
 ];
-
-/** With the commands that its message may name. */
-export function conditionOf(look: Look, type: ConditionType): (Condition & Advice) | undefined {
-  const condition = conditionsOf(look).find((one) => one.type === type);
-  return condition && { ...condition, remedies: joined(findingsOf(look)).remedies };
-}
-
-export function findingsOf({
-  decision,
-  recorded,
-  controllerRunning,
-  situation,
-}: Look): readonly ReportedFinding[] {
-  const { findings: probed = [] } = decision.status;
-  return controllerRunning ? withProbed(recordedFindings(recorded, situation.now), probed) : probed;
-}

@@ -1,13 +1,11 @@
+import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { type WorstDowntime, worstDowntime } from '../../reconcilers/fencing/worst-downtime.ts';
-import { conditionsOf } from './conditions.ts';
+import { accountOf } from './conditions.ts';
 import type { Look } from './look.ts';
 
 /** Only while a failover would succeed: otherwise there is no bound. */
 export function downtimeOf(look: Look): WorstDowntime | undefined {
-  const isReady = conditionsOf(look).some(
-    ({ type, status }) => type === 'FailoverReady' && status === 'True',
-  );
-  return isReady && look.controllerRunning
+  return look.controllerRunning && isTrue(accountOf(look), 'FailoverReady')
     ? worstDowntime(look.document.group.spec, look.recorded)
     : undefined;
 }

@@ -23,4 +23,12 @@ export interface Look {
   readonly situation: Situation;
   /** The planner's decision. A command makes it with no more memory than the record gives. */
   readonly decision: Decision;
+  /** The decision is the controller's own, so it is at least as new as the record. */
+  readonly isOwnPass?: boolean;
+}
+
+/** The recorded status of a group whose nodes cannot be probed from here. */
+export interface LastRecord extends Omit<GroupDocument, 'group'> {
+  readonly controllerRunning: boolean;
+  readonly status: Status;
 }

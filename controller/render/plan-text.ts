@@ -4,10 +4,9 @@ import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import type { Advice, Finding } from '../../reconcilers/reasons.ts';
 import { formatSeconds } from '../../reconcilers/report/quantities.ts';
 import { actionText } from './action-text.ts';
-import { severalControllers } from './headline.ts';
+import { controllerFindings } from './conditions.ts';
 import type { Look } from './look.ts';
 import type { Page } from './status-text.ts';
-import { notByThisFile } from './status-text.ts';
 import { wrap } from './wrap.ts';
 
 const indent = '  ';
@@ -25,13 +24,14 @@ export function planText(look: Look, page: Page): string {
           `${verdict.change.kind} from ${verdict.change.from} to ${verdict.change.to} (${verdict.change.cause}).`,
         ];
   const blocked = [verdict.blocked, plan.blocked, plan.unitsBlocked].filter((one) => one !== undefined);
+  const distinct = [...new Map(blocked.map((one) => [one.reason, one])).values()];
   const lines = [
     name,
     ...[...analysis, ...what].flatMap((text) => wrap(text, page.columns)),
     '',
     ...(actions.length === 0 ? ['No planned actions.'] : ['Planned actions:']),
     ...actions.flatMap((action, index) => numbered(index + 1, actionText(action), page.columns)),
-    ...blockedLines(distinct(blocked), page),
+    ...blockedLines(distinct, page),
     ...(verdict.decidesInMs === undefined
       ? []
       : [`This may change in ${formatSeconds(verdict.decidesInMs / 1000)}.`]),
@@ -52,32 +52,15 @@ function advice({ situation, decision }: Look): string[] {
   ];
 }
 
-function whyNothingHappens({
-  controllerRunning,
-  controllers,
-  situation,
-  document,
-}: Look): (Advice | string)[] {
-  const resume = understudy(situation, 'resume');
-  const paused = situation.spec.paused
-    ? [say`The group is paused, so nothing will happen. To resume it, run: ${resume}`]
-    : [];
-  if (controllers.length > 1) return [severalControllers(controllers), ...paused];
-  if (controllerRunning) return paused;
-  const nobody = say`No controller is running, so nothing will happen. ${document.controllerAdvice.start}`;
-  return [controllers.length === 0 ? nobody : notByThisFile(controllers), ...paused];
+function whyNothingHappens(look: Look): Advice[] {
+  const paused = say`The group is paused, so nothing will happen. To resume it, run: ${understudy(look.situation, 'resume')}`;
+  return [...controllerFindings(look), ...(look.situation.spec.paused ? [paused] : [])];
 }
 
 /** A list item: its number, and the lines of its text indented beside it. */
 function numbered(number: number, text: string, columns: number): string[] {
   const [first = '', ...rest] = wrap(text, columns, ' '.repeat(5));
   return [`${`  ${number}.`.padEnd(5)}${first.trimStart()}`, ...rest];
-}
-
-function distinct(findings: readonly Finding[]): Finding[] {
-  return findings.filter(
-    (one, index) => findings.findIndex(({ message }) => message === one.message) === index,
-  );
 }
 
 function blockedLines(findings: readonly Finding[], { columns, paint }: Page): string[] {

@@ -1,10 +1,11 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Condition, Status } from '../../crd/status.ts';
-import type { Situation } from '../../reconcilers/facts/situation.ts';
-import { conditionsOf, findingsOf } from './conditions.ts';
+import type { NodeStatus, Status } from '../../crd/status.ts';
+import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
+import { type Account, accountOf, recordedAccount } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
-import { type Headline, headlinesOf } from './headline.ts';
-import type { Look } from './look.ts';
+import { headlines } from './headline.ts';
+import type { LastRecord, Look } from './look.ts';
 import { nodeTable } from './node-table.ts';
 import type { Paint } from './paint.ts';
 import { changeSections, programSections, type Section } from './sections.ts';
@@ -17,60 +18,83 @@ export interface Page {
 
 const indent = '  ';
 
+const colours = { good: 'green', warn: 'yellow', bad: 'red' } as const;
+
 /** The status page, the most important first. Pure: the look decides the text. */
 export function statusText(look: Look, page: Page): string {
-  const { group } = look.document;
-  const epoch = look.recorded.epoch === undefined ? '' : `, epoch ${look.recorded.epoch}`;
+  const { document, recorded, situation } = look;
+  const { columns, paint } = page;
+  const epoch = recorded.epoch === undefined ? '' : `, epoch ${recorded.epoch}`;
   const leader = look.leader === undefined ? '' : `, leader ${look.leader}`;
-  const title = `${page.paint.bold(group.metadata.name)}${page.paint.dim(`  ${look.document.location}${epoch}${leader}`)}`;
-  const programs = programSections(look.recorded);
-  const headlines = headlinesOf(look);
-  const findings = findingsOf(look).filter(({ reason }) => !headlines.some((one) => one.reason === reason));
-  const blocks = [
-    [title, ...headlineLines(headlines, look, page)],
-    nodeTable(look, page.paint),
-    downtimeText(look).flatMap((text) => wrap(text, page.columns).map((line) => page.paint.dim(line))),
+  const title = `${paint.bold(document.group.metadata.name)}${paint.dim(`  ${document.location}${epoch}${leader}`)}`;
+  const account = accountOf(look);
+  const top = headlines(account, situation.spec, situation.now);
+  const findings = account.findings.filter((one) => !top.some(({ text }) => text === one));
+  return paragraphs([
+    [
+      title,
+      ...top.flatMap(({ level, text }) => wrap(text, columns).map((line) => paint[colours[level]](line))),
+    ],
+    nodeTable(look, paint),
+    downtimeText(look).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
     findingLines(findings, page),
-    conditionLines(conditionsOf(look), page),
-    ...programs.map((section) => sectionLines(section, page)),
-    changeLines(look.recorded, look.situation, page),
-  ];
-  return `${blocks
+    conditionLines(account, page),
+    ...programSections(recorded).map((section) => sectionLines([section], page)),
+    sectionLines(changeSections(withSnapshotsOnce(recorded, account), situation), page),
+  ]);
+}
+
+/** The same for a group whose nodes cannot be probed from here. `now` in ms. */
+export function recordText(record: LastRecord, now: number, page: Page): string {
+  const { location, commandOptions, controllerRunning, status } = record;
+  const { epoch, currentPrimary, nodes = [] } = status;
+  const account = recordedAccount(record, now);
+  const situation = { now, ...(commandOptions === undefined ? {} : { commandOptions }) };
+  return paragraphs([
+    [
+      `${page.paint.bold(location)}${page.paint.dim(epoch === undefined ? '' : `  epoch ${epoch}`)}`,
+      ...wrap(sourceOf(record), page.columns).map(controllerRunning ? page.paint.yellow : page.paint.red),
+      currentPrimary === undefined ? 'No primary is recorded.' : `Recorded primary: ${currentPrimary}.`,
+    ],
+    nodes.map(nodeLine),
+    findingLines(account.findings, page),
+    conditionLines(account, page),
+    sectionLines(changeSections(withSnapshotsOnce(status, account), situation), page),
+  ]);
+}
+
+const paragraphs = (blocks: readonly (readonly string[])[]): string =>
+  `${blocks
     .filter((block) => block.length > 0)
     .map((block) => block.join('\n'))
     .join('\n\n')}\n`;
+
+function sourceOf({ controllerRunning, controllerAdvice, status }: LastRecord): string {
+  if (!controllerRunning)
+    return `${controllerAdvice.absent}. This command cannot probe the nodes either: the reason is below. This is what the last controller recorded, and may be out of date.`;
+  return status.conditions?.some(({ reason }) => reason === Reason.SpecInvalid)
+    ? 'The file has a mistake: see below. The running controller goes on with its last valid text, and this is what it recorded.'
+    : 'This command cannot probe the nodes: the reason is below. This is what the running controller recorded.';
 }
 
-function headlineLines(headlines: readonly Headline[], look: Look, page: Page): string[] {
-  const lines = headlines.flatMap((headline) =>
-    wrap(headline.text, page.columns).map((line) => coloured(headline, line, page.paint)),
-  );
-  const also = [
-    ...controllerWarnings(look),
-    ...(look.recordProblem === undefined ? [] : [look.recordProblem]),
-  ];
-  return [
-    ...lines,
-    ...also.flatMap((text) => wrap(text, page.columns)).map((line) => page.paint.yellow(line)),
-  ];
+function nodeLine({ name, role, reachable, reason, linkStatus, units = [] }: NodeStatus): string {
+  const redis = reachable ? role : `Redis ${reason ?? 'unknown'}`;
+  const link = linkStatus === undefined ? [] : [`link ${linkStatus}`];
+  return [`${name}: ${redis}`, ...link, ...units.map((unit) => `${unit.name} ${unit.state}`)].join(', ');
 }
 
-function coloured({ level }: Headline, line: string, paint: Paint): string {
-  const colour = level === 'good' ? paint.green : level === 'warn' ? paint.yellow : paint.red;
-  return colour(line);
+/** A preserved snapshot is shown in its finding, or else in the list of snapshots. */
+function withSnapshotsOnce(recorded: Status, { findings }: Account): Status {
+  const named = findings.flatMap(({ remedies = [] }) => remedies.flatMap(({ args }) => args));
+  const { lastTransition, preserved = [] } = recorded;
+  return {
+    ...recorded,
+    preserved: preserved.filter((snapshot) => !named.includes(keptId(snapshot))),
+    lastTransition: lastTransition && { ...lastTransition, preserved: undefined },
+  };
 }
 
-/** The warning when the controller is elsewhere. */
-function controllerWarnings({ controllerRunning, controllers, recordProblem }: Look): string[] {
-  const isElsewhere = !controllerRunning && controllers.length === 1 && recordProblem === undefined;
-  return isElsewhere ? [`${notByThisFile(controllers)} Run commands on that machine, with that file.`] : [];
-}
-
-/** The warning when --file names a copy, or the controller runs on another machine. */
-export const notByThisFile = (controllers: readonly string[]): string =>
-  `This group is managed by the controller at ${controllers.join(' and ')}, which uses another file.`;
-
-export const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: Page): string[] =>
+const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: Page): string[] =>
   findings.flatMap((finding) => {
     const { reason, subject, severity, acknowledged } = finding;
     const label = acknowledged === true ? 'acknowledged' : severity;
@@ -82,24 +106,17 @@ export const findingLines = (findings: readonly ReportedFinding[], { columns, pa
   });
 
 /** The conditions that are not met, grouped by reason. The findings have the messages. */
-export function conditionLines(all: readonly Condition[], { paint }: Page): string[] {
-  const unmet = all.filter(({ type, status }) => status !== 'True' && type !== 'Paused');
-  const lines = unmet.map(({ status, reason }) => {
-    const types = unmet
-      .filter((one) => one.status === status && one.reason === reason)
-      .map(({ type }) => type);
-    return paint.dim(`${status === 'Unknown' ? 'Unknown' : 'Not'} ${types.join(', ')}: ${reason}`);
+function conditionLines({ conditions = [] }: Account, { paint }: Page): string[] {
+  const unmet = conditions.filter(({ type, status }) => status !== 'True' && type !== 'Paused');
+  const groups = Map.groupBy(unmet, ({ status, reason }) => `${status} ${reason}`);
+  return [...groups.values()].map((all) => {
+    const types = all.map(({ type }) => type).join(', ');
+    return paint.dim(`${all[0]?.status === 'Unknown' ? 'Unknown' : 'Not'} ${types}: ${all[0]?.reason}`);
   });
-  return [...new Set(lines)];
 }
 
-export const changeLines = (
-  recorded: Status,
-  situation: Pick<Situation, 'now' | 'commandOptions'>,
-  page: Page,
-): string[] => changeSections(recorded, situation).flatMap((section) => sectionLines(section, page));
-
-const sectionLines = ({ title, lines }: Section, { columns, paint }: Page): string[] => [
-  paint.dim(title),
-  ...lines.flatMap((line) => wrap(line, columns, indent)),
-];
+const sectionLines = (sections: readonly Section[], { columns, paint }: Page): string[] =>
+  sections.flatMap(({ title, lines }) => [
+    paint.dim(title),
+    ...lines.flatMap((line) => wrap(line, columns, indent)),
+  ]);

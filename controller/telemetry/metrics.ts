@@ -5,8 +5,7 @@ import type { Status } from '../../crd/status.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { ChangeFigures } from './change-figures.ts';
-import { addFindingFigures } from './finding-figures.ts';
-import { addGroupFigures, type Known } from './group-figures.ts';
+import { addFindingFigures, addGroupFigures, type Known } from './group-figures.ts';
 import { LagClock } from './lag-clock.ts';
 
 /** The mirror of a collection, as far as its metrics need it. */

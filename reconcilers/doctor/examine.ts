@@ -1,16 +1,15 @@
-import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { withProbed } from '../findings/current.ts';
+import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
+import { printed } from '../facts/advice.ts';
 import { noPersistence } from '../findings/redis-limits.ts';
-import { isAcknowledged, isSameFinding, wholeGroup } from '../findings/reported.ts';
+import { isAcknowledged, wholeGroup } from '../findings/reported.ts';
 import { rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { Reason } from '../reasons.ts';
-import { groupAilments } from './group-checks.ts';
-import { machineAilments } from './machine-checks.ts';
-import { type Ailment, fixedBy, type Patient } from './patient.ts';
-import { redisAilments } from './redis-checks.ts';
+import { groupFindings } from './group-checks.ts';
+import { machineFindings } from './machine-checks.ts';
+import type { Ailment, DoctorFinding, Patient } from './patient.ts';
+import { redisFindings } from './redis-checks.ts';
 
-/** Each finding, and each result of doctor's own checks, is in one of the first three lists. */
+/** Each finding, doctor's own included, is in one of the first three lists. */
 export interface Examination {
   /** What needs fixing, the most urgent first. */
   readonly ailments: readonly Ailment[];
@@ -20,116 +19,95 @@ export interface Examination {
   readonly findings: readonly ReportedFinding[];
 }
 
-/** One probe decides these. It is newer than the record, so a fix shows immediately. */
-const decidedByProbe: readonly string[] = [
-  Reason.Paused,
-  Reason.UnitHeld,
-  Reason.NodeDrained,
-  Reason.UnitEnabledAtBoot,
-  Reason.CommandDenied,
-  Reason.HostUnusable,
-  Reason.CandidatePriorityZero,
-  Reason.CandidateUnitMissing,
-  Reason.CandidateUnreachable,
-  Reason.UnitNotSetUp,
-  Reason.AddressNotServed,
-  Reason.ResyncGuardUnavailable,
-  Reason.NoPersistence,
-  Reason.SettingsDiffer,
-];
+type Listed = ReportedFinding & Pick<DoctorFinding, 'on'>;
 
-/** Subjects and urgencies that programs know from `doctor --json`. */
-const released: Readonly<Record<string, Pick<Ailment, 'subject' | 'urgency'>>> = {
+const noController = { subject: 'no-controller', reason: 'no-controller' };
+
+/** Names and urgencies that programs know from `doctor --json`. */
+const released: Readonly<Record<string, Partial<Ailment>>> = {
   [Reason.UnitHeld]: { subject: 'held', urgency: 3 },
   [Reason.NodeDrained]: { subject: 'drained', urgency: 2 },
   [Reason.NoPersistence]: { subject: 'save', urgency: 2 },
-  [Reason.OtherController]: { subject: Reason.OtherController, urgency: 1 },
+  [Reason.OtherController]: { urgency: 1 },
+  [Reason.NoController]: noController,
+  [Reason.ControllerStuck]: noController,
 };
 
-/** Own checks that describe the same fault as a finding about that node, and are shown instead. */
-const describes: Readonly<Record<string, Reason>> = {
+/** Own checks that see the same fault as a finding about that node, but know its remedy. They are shown instead. */
+const sameFault: Readonly<Record<string, Reason>> = {
   program: Reason.UnitsNotRunning,
   'replica-priority': Reason.CandidatePriorityZero,
   'config-rewrite': Reason.ConfigFileNotWritten,
 };
 
-function currentFindings({ group, recorded }: Patient): readonly ReportedFinding[] {
-  const { findings: probed = [] } = group.status;
-  if (recorded === undefined) return probed;
-  // Only the controller compares files.
-  const files = group.spec.units.flatMap(({ sameFiles = [] }) => sameFiles);
-  const isFixed = (one: ReportedFinding): boolean =>
-    decidedByProbe.includes(one.reason) &&
-    !files.some((path) => one.subject.endsWith(path)) &&
-    !probed.some((other) => isSameFinding(one, other));
-  return withProbed(
-    recorded.filter((one) => !isFixed(one)),
-    probed,
+const urgencies: Readonly<Record<Severity, Ailment['urgency']>> = { critical: 1, warning: 2, info: 3 };
+const reasonOf = ({ reason }: Listed): string => sameFault[reason] ?? reason;
+
+function asAilment(finding: Listed): Ailment {
+  const { reason, severity, subject, condition, message, remedies, on } = finding;
+  const urgency = condition === 'FailoverReady' ? 1 : urgencies[severity];
+  const [first] = remedies ?? [];
+  const fix = first ? { on: first.on, command: printed(first), remedies } : on && { on };
+  const names = { subject: reason, reason: reasonOf(finding), about: subject };
+  return { ...names, urgency, ...released[reason], message, ...fix };
+}
+
+/** Sorts the findings of the group, and doctor's own, into the lists. */
+export function examination(findings: readonly ReportedFinding[], own: readonly Listed[] = []): Examination {
+  const others = findings.filter(
+    ({ reason, subject }) => !own.some((one) => reasonOf(one) === reason && one.subject === subject),
   );
+  // Expected states need no fixing, unless they keep a program stopped or prevent a failover.
+  const notes = others.filter(
+    ({ severity, reason, condition }) =>
+      severity === 'info' && condition !== 'FailoverReady' && released[reason] === undefined,
+  );
+  const lists = Object.groupBy([...others, ...own], (one) =>
+    one.acknowledged === true ? 'acknowledged' : notes.includes(one) ? 'notes' : 'ailments',
+  );
+  return {
+    ailments: (lists.ailments ?? []).map(asAilment).sort((one, other) => one.urgency - other.urgency),
+    notes: (lists.notes ?? []).map(asAilment),
+    acknowledged: (lists.acknowledged ?? []).map(asAilment),
+    findings,
+  };
 }
 
 /** Doctor has read the config files, and knows where CONFIG REWRITE must not be advised. */
 function withSafeRemedy(finding: ReportedFinding, { group, nodes }: Patient): ReportedFinding {
   const node = nodes.find(({ facts }) => facts.name === finding.subject);
-  if (
-    finding.reason !== Reason.NoPersistence ||
-    node?.config === undefined ||
-    rewriteHazard(node.config) === undefined
-  )
-    return finding;
+  if (finding.reason !== Reason.NoPersistence || !node?.config || !rewriteHazard(node.config)) return finding;
   const { message, remedies = [] } = noPersistence(group, node.facts, true) ?? finding;
   return { ...finding, message, remedies: [...remedies] };
 }
 
-function asAilment({ reason, severity, subject, condition, message, remedies }: ReportedFinding): Ailment {
-  const urgency =
-    severity === 'critical' || condition === 'FailoverReady' ? 1 : severity === 'warning' ? 2 : 3;
-  const fix = remedies?.[0] && { ...fixedBy(remedies[0]), remedies };
-  return { subject: reason, urgency, ...released[reason], reason, about: subject, message, ...fix };
-}
+/** Adds the end of each stopped program's log to the finding that names them. */
+const withLogs = (findings: readonly ReportedFinding[], { nodes }: Patient): DoctorFinding[] =>
+  nodes.flatMap(({ facts: { name }, logs }) => {
+    const found = findings.find(
+      ({ reason, subject }) => reason === Reason.UnitsNotRunning && subject === name,
+    );
+    const tails = Object.entries(logs)
+      .filter(([, lines]) => lines.length > 0)
+      .map(([unit, lines]) => [`The log of ${unit} ends with:`, ...lines].join('\n  '));
+    if (found === undefined || Object.keys(logs).length === 0) return [];
+    return { ...found, reason: 'program', message: [found.message, ...tails].join('\n') };
+  });
 
-/** Expected states need no fixing, unless they keep a program stopped or prevent a failover. */
-const isNote = ({ severity, reason, condition }: ReportedFinding): boolean =>
-  severity === 'info' && condition !== 'FailoverReady' && released[reason] === undefined;
-
-/** Sorts findings, and the results of doctor's own checks, into the lists. */
-export function examination(
-  spec: GroupFacts['spec'],
+/** `findings`: those of the group, as status shows them. `more`: the results of checks that need I/O. */
+export function examine(
+  patient: Patient,
   findings: readonly ReportedFinding[],
-  checked: readonly Ailment[],
+  more: readonly DoctorFinding[] = [],
 ): Examination {
-  const own = checked.map((one) => ({
-    reason: describes[one.subject] ?? one.subject,
-    about: wholeGroup,
-    ...one,
-  }));
-  const accepted = own.filter(
-    ({ reason, about, urgency }) => urgency > 1 && isAcknowledged(spec, { reason, subject: about }),
+  const checks = [groupFindings, machineFindings, redisFindings];
+  const own = [...withLogs(findings, patient), ...checks.flatMap((check) => check(patient)), ...more].map(
+    (one) => {
+      const finding = { subject: wholeGroup, ...one };
+      const acknowledged = isAcknowledged(patient.group.spec, { ...finding, reason: reasonOf(finding) });
+      return { ...finding, acknowledged };
+    },
   );
-  const listed = findings.filter(
-    ({ reason, subject }) => !own.some((one) => one.reason === reason && one.about === subject),
-  );
-  const open = listed.filter(({ acknowledged }) => acknowledged !== true);
-  const ailments = [
-    ...open.filter((one) => !isNote(one)).map(asAilment),
-    ...own.filter((one) => !accepted.includes(one)),
-  ];
-  return {
-    ailments: ailments.sort((one, other) => one.urgency - other.urgency),
-    notes: open.filter(isNote).map(asAilment),
-    acknowledged: [...listed.filter((one) => !open.includes(one)).map(asAilment), ...accepted],
-    findings,
-  };
-}
-
-/** `more`: results of checks that the controller layer makes. */
-export function examine(patient: Patient, more: readonly Ailment[] = []): Examination {
-  const findings = currentFindings(patient).map((finding) => withSafeRemedy(finding, patient));
-  const checked = [
-    ...groupAilments(patient),
-    ...machineAilments(patient),
-    ...redisAilments(patient),
-    ...more,
-  ];
-  return examination(patient.group.spec, findings, checked);
+  const safe = findings.map((finding) => withSafeRemedy(finding, patient));
+  return examination(safe, own);
 }

@@ -1,55 +1,77 @@
 import { runOn, theController } from '../facts/advice.ts';
-import { unitLog } from '../facts/programs/unit-log.ts';
+import type { UnitView } from '../facts/observation.ts';
+import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { type Ailment, fixedBy, type Patient } from './patient.ts';
-import { timerAilments } from './timer-checks.ts';
+import type { DoctorFinding, Patient } from './patient.ts';
 
-export const groupAilments = (patient: Patient): Ailment[] => [
-  ...(patient.hasController ? [] : [withoutController(patient)]),
-  ...programAilments(patient),
-  ...timerAilments(patient),
-  ...refusedAilments(patient),
+export const groupFindings = (patient: Patient): DoctorFinding[] => [
+  ...timerFindings(patient),
+  ...refusedFindings(patient),
   ...patient.openSecrets.map(
-    (file): Ailment => ({
-      subject: 'open-secret',
-      about: file,
-      urgency: 2,
+    (file): DoctorFinding => ({
+      reason: 'open-secret',
+      subject: file,
+      severity: 'warning',
       message: `Every user of the controller's machine can read the secret in ${file}.`,
-      ...fixedBy(runOn(theController, 'chmod', '600', file)),
+      remedies: [runOn(theController, 'chmod', '600', file)],
     }),
   ),
 ];
 
-const withoutController = ({ forController }: Patient): Ailment => ({
-  subject: 'no-controller',
-  urgency: 1,
-  message: 'No controller manages the group, so there is no failover.',
-  ...(forController && fixedBy(forController)),
-});
-
-const refusedAilments = ({ group, refusedLogins }: Patient): Ailment[] =>
+const refusedFindings = ({ group, refusedLogins }: Patient): DoctorFinding[] =>
   group.nodes.flatMap((node) => {
-    const here = refusedLogins.filter((login) => login.node === node.name).map(({ who }) => who);
-    if (here.length === 0) return [];
-    const ailment: Ailment = {
-      subject: 'refused-login',
-      about: node.name,
-      urgency: 2,
-      message: `Redis on ${node.name} refused the password of ${[...new Set(here)].join(', ')}: it may be a previous one. Give these programs the current one. The command clears the log of refusals.`,
-      ...fixedBy(redisCommand(group.spec, node, ['ACL', 'LOG', 'RESET'])),
+    const who = new Set(refusedLogins.filter((login) => login.node === node.name).map((login) => login.who));
+    if (who.size === 0) return [];
+    return {
+      reason: 'refused-login',
+      subject: node.name,
+      severity: 'warning',
+      message: `Redis on ${node.name} refused the password of ${[...who].join(', ')}: it may be a previous one. Give these programs the current one. The command clears the log of refusals.`,
+      remedies: [redisCommand(group.spec, node, ['ACL', 'LOG', 'RESET'])],
     };
-    return [ailment];
   });
 
-/** Programs that do not run on the primary, with the end of their logs. */
-function programAilments({ nodes, primary }: Patient): Ailment[] {
-  const at = nodes.find(({ facts }) => facts.name === primary);
-  if (at === undefined) return [];
-  return Object.entries(at.logs).map(([unit, lines]) => {
-    const log =
-      lines.length === 0 ? '' : ` Its log ends with:\n${lines.map((line) => `  ${line}`).join('\n')}`;
-    const [remedy] = unitLog(at.facts, unit).remedies ?? [];
-    const message = `${unit} does not run on ${at.facts.name}.${log}`;
-    return { subject: 'program', about: at.facts.name, urgency: 1, message, ...(remedy && fixedBy(remedy)) };
-  });
+/** A timer's job on one node. */
+interface Job extends NonNullable<UnitView['job']> {
+  readonly timer: UnitView;
+  readonly node: string;
 }
+
+type JobCheck = (job: Job, patient: Pick<Patient, 'group'>) => DoctorFinding | false | undefined;
+
+const failed: JobCheck = ({ name, failedWith, timer, node }) =>
+  failedWith !== undefined &&
+  timer.state === 'running' && {
+    reason: 'job-failed',
+    severity: 'warning',
+    message: `The last run of ${name} on ${node} failed (${failedWith}). ${timer.name} starts it again when it is next due. The command shows its log.`,
+    remedies: [runOn(node, 'journalctl', '-u', name)],
+  };
+
+const atBoot: JobCheck = ({ name, enabledAtBoot, timer, node }) =>
+  enabledAtBoot && {
+    reason: 'job-at-boot',
+    severity: 'warning',
+    message: `${name} is enabled at boot on ${node}, but only ${timer.name} on the primary's node should start it.`,
+    remedies: [runOn(node, 'systemctl', 'disable', name)],
+  };
+
+const unguarded: JobCheck = ({ name, isUnguarded, timer, node }, { group }) =>
+  isUnguarded === true &&
+  timer.notSetUp !== true && {
+    reason: 'job-unguarded',
+    severity: 'warning',
+    message: `${name}, the job of ${timer.name}, has no guard on ${node}, so it can be started there while another node is primary.`,
+    remedies: [installNode(group, node)],
+  };
+
+export const timerFindings = ({ group }: Pick<Patient, 'group'>): DoctorFinding[] =>
+  group.nodes.flatMap(({ name: node, host }) =>
+    (host.state === 'answers' ? host.units : []).flatMap((timer) => {
+      const { job } = timer;
+      if (job === undefined) return [];
+      return [failed, atBoot, unguarded]
+        .flatMap((check) => check({ ...job, timer, node }, { group }) || [])
+        .map((finding) => ({ ...finding, subject: `${node}/${job.name}` }));
+    }),
+  );

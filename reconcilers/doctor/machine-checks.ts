@@ -1,84 +1,73 @@
 import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import type { Ailment, ExaminedNode, Patient } from './patient.ts';
-import { fixedBy } from './patient.ts';
+import type { DoctorFinding, ExaminedNode, Patient } from './patient.ts';
 
-type MachineCheck = (node: ExaminedNode, patient: Patient) => Ailment | undefined;
+type MachineCheck = (node: ExaminedNode, patient: Patient) => DoctorFinding | false | undefined;
 
 /** How far (s) two clocks may differ: the logs of both are read side by side. */
 const clockSeconds = 5;
 const fullDisk = 0.1;
 
 const overcommit: MachineCheck = ({ facts: { name }, machine }) =>
-  machine?.overcommitMemory !== '0'
-    ? undefined
-    : {
-        subject: 'overcommit-memory',
-        urgency: 2,
-        message: `The kernel of ${name} may refuse Redis the memory for a snapshot (vm.overcommit_memory 0): then nothing is saved, and no replica gets a copy. If ${name} is a container, run the command on the host below it.`,
-        ...fixedBy(
-          runOn(
-            name,
-            'sh',
-            '-c',
-            'sysctl -w vm.overcommit_memory=1 && echo vm.overcommit_memory=1 >/etc/sysctl.d/redis.conf',
-          ),
-        ),
-      };
+  machine?.overcommitMemory === '0' && {
+    reason: 'overcommit-memory',
+    severity: 'warning',
+    message: `The kernel of ${name} may refuse Redis the memory for a snapshot (vm.overcommit_memory 0): then nothing is saved, and no replica gets a copy. If ${name} is a container, run the command on the host below it.`,
+    remedies: [
+      runOn(
+        name,
+        'sh',
+        '-c',
+        'sysctl -w vm.overcommit_memory=1 && echo vm.overcommit_memory=1 >/etc/sysctl.d/redis.conf',
+      ),
+    ],
+  };
 
 const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
-  machine?.hugePages?.includes('[always]') !== true
-    ? undefined
-    : {
-        subject: 'huge-pages',
-        urgency: 3,
-        message: `The kernel of ${name} uses huge pages for everything: Redis takes more memory, and stands still at times while it saves. If ${name} is a container, run the command on the host below it.`,
-        ...fixedBy(runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')),
-      };
+  machine?.hugePages?.includes('[always]') && {
+    reason: 'huge-pages',
+    severity: 'info',
+    message: `The kernel of ${name} uses huge pages for everything: Redis takes more memory, and stands still at times while it saves. If ${name} is a container, run the command on the host below it.`,
+    remedies: [runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')],
+  };
 
 const clock: MachineCheck = ({ facts: { name }, machine }) => {
   const ahead = machine?.clockAheadSeconds ?? 0;
   if (Math.abs(ahead) <= clockSeconds) return undefined;
   return {
-    subject: 'clock',
-    urgency: 3,
+    reason: 'clock',
+    severity: 'info',
     message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong.`,
-    ...fixedBy(runOn(name, 'timedatectl', 'set-ntp', 'true')),
+    remedies: [runOn(name, 'timedatectl', 'set-ntp', 'true')],
   };
 };
 
 const disk: MachineCheck = ({ facts: { name }, machine }) =>
-  machine?.freeDisk === undefined || machine.freeDisk >= fullDisk
-    ? undefined
-    : {
-        subject: 'disk',
-        urgency: 2,
-        message: `The disk under Redis's data on ${name} is almost full: soon Redis cannot save, and then refuses writes. The command shows what takes the room.`,
-        ...fixedBy(runOn(name, 'sh', '-c', 'du -xhd2 / 2>/dev/null | sort -h | tail -n 20')),
-      };
+  (machine?.freeDisk ?? 1) < fullDisk && {
+    reason: 'disk',
+    severity: 'warning',
+    message: `The disk under Redis's data on ${name} is almost full: soon Redis cannot save, and then refuses writes. The command shows what takes the room.`,
+    remedies: [runOn(name, 'sh', '-c', 'du -xhd2 / 2>/dev/null | sort -h | tail -n 20')],
+  };
 
 const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
-  machine?.isScriptCurrent === undefined ||
-  machine.handover === 'active' ||
-  group.spec.switchover.shutdownHoldSeconds === 0
-    ? undefined
-    : {
-        subject: 'handover-unit',
-        urgency: 2,
-        message: `Redis on ${name} does not wait for another primary before it stops: a reboot of ${name} could cost writes.`,
-        ...fixedBy(installNode(group, name)),
-      };
+  machine?.isScriptCurrent !== undefined &&
+  machine.handover !== 'active' &&
+  group.spec.switchover.shutdownHoldSeconds > 0 && {
+    reason: 'handover-unit',
+    severity: 'warning',
+    message: `Redis on ${name} does not wait for another primary before it stops: a reboot of ${name} could cost writes.`,
+    remedies: [installNode(group, name)],
+  };
 
 const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
-  machine?.isScriptCurrent !== false
-    ? undefined
-    : {
-        subject: 'script',
-        urgency: 3,
-        message: `The script of Understudy on ${name} is of another version than the controller. An old script lacks the checks and fixes made since.`,
-        ...fixedBy(installNode(group, name)),
-      };
+  machine?.isScriptCurrent === false && {
+    reason: 'script',
+    severity: 'info',
+    message: `The script of Understudy on ${name} is of another version than the controller. An old script lacks the checks and fixes made since.`,
+    remedies: [installNode(group, name)],
+  };
 
 /** A host that does not answer at all has a finding of its own. */
 const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { group }) => {
@@ -87,15 +76,15 @@ const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { grou
   // That is how a script refuses a command that it does not have.
   if (examFailure.reason !== 'InvalidArgument')
     return {
-      subject: 'not-examined',
-      urgency: 3,
+      reason: 'not-examined',
+      severity: 'info',
       message: `${name} could not be examined, so ${skipped}: ${examFailure.message}`,
     };
   return {
-    subject: 'script',
-    urgency: 2,
+    reason: 'script',
+    severity: 'warning',
     message: `The script of Understudy on ${name} is older than the controller, so ${skipped}.`,
-    ...fixedBy(installNode(group, name)),
+    remedies: [installNode(group, name)],
   };
 };
 
@@ -103,10 +92,10 @@ const outdated: MachineCheck = ({ facts: { name }, machine }) => {
   const { installed, candidate } = machine?.package ?? {};
   if (installed === undefined || installed === candidate || candidate === '(none)') return undefined;
   return {
-    subject: 'update',
-    urgency: 3,
+    reason: 'update',
+    severity: 'info',
     message: `An update of Redis waits for ${name} (${candidate}), maybe one that closes a hole. Upgrade the standby first.`,
-    ...fixedBy(runOn(name, 'apt-get', 'install', '--only-upgrade', '-y', 'redis-server')),
+    remedies: [runOn(name, 'apt-get', 'install', '--only-upgrade', '-y', 'redis-server')],
   };
 };
 
@@ -116,10 +105,10 @@ const reach: MachineCheck = ({ facts, machine }, patient) => {
   const at = patient.nodes.find((node) => node.facts.name === other)?.facts;
   const host = at?.spec?.redis.host ?? other;
   return {
-    subject: 'reach',
-    urgency: 1,
+    reason: 'reach',
+    severity: 'critical',
     message: `${facts.name} cannot connect to Redis on ${other}: it could not replicate from there. Let Redis listen on ${host}, and let the firewall of ${other} admit ${facts.name}.`,
-    ...fixedBy(redisCommand(patient.group.spec, at ?? facts, ['CONFIG', 'SET', 'bind', `127.0.0.1 ${host}`])),
+    remedies: [redisCommand(patient.group.spec, at ?? facts, ['CONFIG', 'SET', 'bind', `127.0.0.1 ${host}`])],
   };
 };
 
@@ -128,21 +117,19 @@ const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
   // The controller starts the Redis of a local host itself.
   if (unit === undefined || unit.enabledAtBoot || spec?.local !== undefined) return undefined;
   return {
-    subject: 'redis-at-boot',
-    urgency: 2,
+    reason: 'redis-at-boot',
+    severity: 'warning',
     message: `Redis does not start when ${name} boots: after a reboot there is no standby.`,
-    ...fixedBy(runOn(name, 'systemctl', 'enable', unit.name)),
+    remedies: [runOn(name, 'systemctl', 'enable', unit.name)],
   };
 };
 
 const fence: MachineCheck = ({ facts: { name }, fenceProblem }) =>
-  fenceProblem === undefined
-    ? undefined
-    : {
-        subject: 'fence',
-        urgency: 2,
-        message: `The fence of ${name} does not work, so a dead ${name} could not be proved off: ${fenceProblem}`,
-      };
+  fenceProblem !== undefined && {
+    reason: 'fence',
+    severity: 'warning',
+    message: `The fence of ${name} does not work, so a dead ${name} could not be proved off: ${fenceProblem}`,
+  };
 
 const checks: readonly MachineCheck[] = [
   reach,
@@ -158,7 +145,9 @@ const checks: readonly MachineCheck[] = [
   outdated,
 ];
 
-export const machineAilments = (patient: Patient): Ailment[] =>
+export const machineFindings = (patient: Patient): DoctorFinding[] =>
   patient.nodes.flatMap((node) =>
-    checks.flatMap((check) => check(node, patient) ?? []).map((one) => ({ ...one, about: node.facts.name })),
+    checks
+      .flatMap((check) => check(node, patient) || [])
+      .map((one) => ({ ...one, subject: node.facts.name })),
   );

@@ -1,5 +1,4 @@
 import type { Remedy, ReportedFinding } from '../../crd/finding-status.ts';
-import { printed } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { StartupConfig } from '../plan/settings/config-rewrite.ts';
 
@@ -40,21 +39,21 @@ export interface ExaminedNode {
 /** A group, looked at from every side. */
 export interface Patient {
   readonly group: GroupFacts;
-  readonly primary: string | undefined;
   readonly nodes: readonly ExaminedNode[];
-  /** The running controller's findings. Those of a fresh probe are in `group.status`. */
-  readonly recorded?: readonly ReportedFinding[] | undefined;
-  /** A controller looks after it. */
-  readonly hasController: boolean;
-  /** What to run if none does. */
-  readonly forController?: Remedy | undefined;
   /** Programs whose password a node refused in the last minutes, each with its address. */
   readonly refusedLogins: readonly { readonly node: string; readonly who: string }[];
   /** Files with secrets that others may read. */
   readonly openSecrets: readonly string[];
 }
 
-/** Something that is wrong, and the command that fixes it. */
+/** The result of a check that is too costly for every pass. It needs fixing, whatever its severity. */
+export interface DoctorFinding extends Pick<ReportedFinding, 'reason' | 'severity' | 'message' | 'remedies'> {
+  readonly subject?: string;
+  /** Where to fix it, if no command does. */
+  readonly on?: string;
+}
+
+/** A finding as `doctor` and `adopt` print it. */
 export interface Ailment {
   /** One word, the same for the same fault. */
   readonly subject: string;
@@ -71,9 +70,3 @@ export interface Ailment {
   readonly reason?: string;
   readonly about?: string;
 }
-
-export const fixedBy = (remedy: Remedy): Pick<Ailment, 'on' | 'command' | 'remedies'> => ({
-  on: remedy.on,
-  command: printed(remedy),
-  remedies: [remedy],
-});

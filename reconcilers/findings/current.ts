@@ -1,6 +1,7 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Status } from '../../crd/status.ts';
+import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
+import { isSame } from '../facts/is-same.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import { inOrder } from './reported.ts';
 
@@ -8,22 +9,47 @@ import { inOrder } from './reported.ts';
 export const recordedFindings = ({ findings = [] }: Status, now: number): ReportedFinding[] =>
   findings.filter(({ until }) => until === undefined || Date.parse(until) > now);
 
-/** A command would judge its own machine instead of the controller's. */
-const ofControllerHost: readonly string[] = [Reason.ControllerBesidePrimary, Reason.ControllerBesideStandby];
-
 /**
- * The running controller's list, plus what a newer probe adds. Without the controller's memory, a probe may give the same
- * fault another reason.
+ * The running controller's record, as a command shows it. A single probe has no memory and may have another view of the
+ * network, so it counts only while the record is behind, and then only for the worse.
  */
-export function withProbed(
-  recorded: readonly ReportedFinding[],
-  probed: readonly ReportedFinding[],
-): ReportedFinding[] {
-  const isKnown = ({ reason, subject, condition, severity }: ReportedFinding): boolean =>
-    ofControllerHost.includes(reason) ||
-    (severity === 'critical' &&
-      recorded.some((one) => one.condition === condition && one.subject === subject));
-  return inOrder([...recorded, ...probed.filter((one) => !isKnown(one))]);
+export function currentStatus(recorded: Status, probed: Status, now: number): Status {
+  if (recorded.conditions === undefined) return probed;
+  const findings = recordedFindings(recorded, now);
+  if (!isBehind(recorded, probed)) return { ...recorded, findings };
+  const isWorse = (seen: Condition): boolean =>
+    !isWell(seen) && (recorded.conditions ?? []).every((known) => known.type !== seen.type || isWell(known));
+  const worse = (probed.conditions ?? []).filter(isWorse);
+  const known = recorded.conditions.map((one) => worse.find(({ type }) => type === one.type) ?? one);
+  return {
+    ...recorded,
+    ...(probed.currentPrimary === undefined ? {} : { currentPrimary: probed.currentPrimary }),
+    conditions: [...new Set([...known, ...worse])],
+    findings: inOrder([...findings, ...(probed.findings ?? [])]),
+  };
+}
+
+const isWell = ({ type, status }: Condition): boolean => (status === 'True') !== (type === 'Paused');
+
+/** The controller has yet to record an edit, a request, or a change on a node that needs no memory to be seen. */
+function isBehind(recorded: Status, probed: Status): boolean {
+  const requests = ({ heldUnits = [], drainedNodes = [] }: Status): string[] =>
+    [...heldUnits, ...drainedNodes].map(({ name }) => name);
+  return (
+    (probed.observedGeneration ?? 0) > (recorded.observedGeneration ?? 0) ||
+    !isSame(requests(recorded), requests(probed)) ||
+    (probed.nodes ?? []).some((node) => hasChanged(recorded, node))
+  );
+}
+
+function hasChanged({ nodes = [] }: Status, seen: NodeStatus): boolean {
+  const known = nodes.find(({ name }) => name === seen.name);
+  if (known?.role !== seen.role || known.linkStatus !== seen.linkStatus) return true;
+  // One probe finds a crash loop in any state.
+  return (known.units ?? []).some(
+    ({ name, state }) =>
+      state !== 'crashLooping' && state !== seen.units?.find((unit) => unit.name === name)?.state,
+  );
 }
 
 type Reasoned = Advice & { readonly reason: string };

@@ -1,8 +1,8 @@
-import { type Ailment, fixedBy } from '../../../reconcilers/doctor/patient.ts';
-import { runOn, theController } from '../../../reconcilers/facts/advice.ts';
+import { type Examination, examination } from '../../../reconcilers/doctor/examine.ts';
 import { withGroup } from '../../access/open-group.ts';
-import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
-import { doctorText } from '../../render/doctor-text.ts';
+import type { GroupChoice } from '../../ports/group-access.ts';
+import { ailmentLines } from '../../render/ailment-lines.ts';
+import { storeFindings } from '../../render/conditions.ts';
 import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { OutputOptions } from '../outcome.ts';
@@ -13,8 +13,13 @@ import type { Terminal } from '../terminal.ts';
 export function doctorCommand(terminal: Terminal, options: GroupChoice & OutputOptions): Promise<Code> {
   return withGroup(options, async (access) => {
     const { result: found, runBy } = await runTask(terminal, access, { kind: 'doctor' });
-    const ailments = await Promise.all(found.ailments.map((ailment) => withElection(access, ailment)));
-    const result = { ...found, ailments };
+    const { problem, leaderProblem } = await access.record();
+    const store = examination(storeFindings(problem, leaderProblem));
+    const result = {
+      ...found,
+      ailments: [...store.ailments, ...found.ailments],
+      findings: [...store.findings, ...found.findings],
+    };
     const { name } = access.group.metadata;
     const ok = result.ailments.length === 0;
     terminal.out(
@@ -26,10 +31,13 @@ export function doctorCommand(terminal: Terminal, options: GroupChoice & OutputO
   });
 }
 
-/** Controllers that elect a leader may be running, and lack only their database. */
-async function withElection(access: GroupAccess, ailment: Ailment): Promise<Ailment> {
-  if (access.hasPeers !== true || ailment.subject !== 'no-controller') return ailment;
-  const { problem = 'A leader needs a database that accepts writes.' } = await access.record();
-  const log = runOn(theController, 'journalctl', '-n', '20', '-u', 'understudy');
-  return { ...ailment, message: `${ailment.message} ${problem}`, ...fixedBy(log) };
+function doctorText(name: string, { ailments, notes, acknowledged }: Examination, page: Terminal): string {
+  const others = Object.entries({ Notes: notes, Acknowledged: acknowledged }).flatMap(([title, list]) =>
+    list.length === 0 ? [] : ['', page.paint.dim(title), ...ailmentLines(list, page)],
+  );
+  const summary =
+    others.length === 0
+      ? `${name} is well: nothing was found that needs fixing.`
+      : `${name} has findings, but none needs action.`;
+  return `${[...(ailments.length === 0 ? [summary] : ailmentLines(ailments, page)), ...others].join('\n')}\n`;
 }

@@ -1,10 +1,12 @@
-import type { Condition } from '../../../crd/status.ts';
+import type { Status } from '../../../crd/status.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { unitLog } from '../../../reconcilers/facts/programs/unit-log.ts';
+import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
+import { untilTrue } from '../../operations/follow-status.ts';
 import { type Rehearsal, type Result, rehearseStandbys } from '../../operations/rehearse.ts';
 import { HiddenNodesError, reliableLook } from '../../operations/reliable-look.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
-import { conditionOf } from '../../render/conditions.ts';
+import { type Account, accountOf, recordedAccount } from '../../render/conditions.ts';
 import type { GroupDocument } from '../../render/look.ts';
 import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -24,18 +26,45 @@ export async function rehearseCommand(
   options: RehearseOptions,
 ): Promise<Code> {
   const rehearsal = await rehearseStandbys(access, options.timeout);
-  return printOutcome(terminal, options, judged(access, await readiness(access, rehearsal), rehearsal));
+  const problems = problemsOf(access, rehearsal);
+  const account = await accountAfter(access, rehearsal, problems.length === 0);
+  return printOutcome(terminal, options, rehearsalOutcome(access, account, rehearsal));
 }
 
-/** If the checks ran and only this command's probe failed, the controller's record says whether a failover would succeed. */
-async function readiness(access: GroupAccess, { results }: Rehearsal): Promise<Condition | undefined> {
-  try {
-    return conditionOf(await reliableLook(access), 'FailoverReady');
-  } catch (error) {
+/** How long (s) the controller gets to notice a fix, such as a check that passes now. */
+const catchUpSeconds = 10;
+
+/** If the checks ran and only this command's probe failed, the controller's record is enough. */
+async function accountAfter(
+  access: GroupAccess,
+  { results }: Rehearsal,
+  hasPassed: boolean,
+): Promise<Account> {
+  const look = await reliableLook(access).catch((error: unknown) => {
     if (!(error instanceof HiddenNodesError) || results.some(({ problem }) => problem !== undefined))
       throw error;
-    return (await access.record()).status.conditions?.find(({ type }) => type === 'FailoverReady');
-  }
+  });
+  const probed = look?.decision.status ?? {};
+  const mayBeFixed = hasPassed && obstaclesIn(probed, true).length === 0;
+  if (mayBeFixed && look?.controllerRunning !== false)
+    await untilTrue(access, catchUpSeconds, (status) => obstaclesIn(status, false).length === 0);
+  const { status } = await access.record();
+  if (look !== undefined) return accountOf({ ...look, recorded: status });
+  return recordedAccount({ ...access, controllerRunning: true, status }, Date.now());
+}
+
+/** What keeps a failover from succeeding. The checks have just been run, so their absence is no obstacle. */
+function obstaclesIn(account: Partial<Account> | Status, skipsFailedChecks: boolean): readonly Advice[] {
+  const { findings = [], conditions = [] } = account;
+  const own = findings.filter(({ condition }) => condition === 'FailoverReady');
+  // Its cause may be listed under another condition.
+  const unmet = conditions.filter(
+    ({ type, status, reason }) =>
+      type === 'FailoverReady' && status !== 'True' && own.every((one) => one.reason !== reason),
+  );
+  return [...unmet, ...own].filter(
+    ({ reason }) => reason !== Reason.CheckNotRun && !(skipsFailedChecks && reason === Reason.CheckFailed),
+  );
 }
 
 /** What a standby has otherwise than the primary. */
@@ -46,11 +75,7 @@ function differencesTo(model: Result | undefined, { node, files = {} }: Result):
     .map((path) => `${node}: ${path} is not what ${model?.node} has. Deploy the same version to both.`);
 }
 
-function judged(
-  document: GroupDocument,
-  ready: Condition | undefined,
-  { results, model }: Rehearsal,
-): CommandOutcome {
+function problemsOf(document: GroupDocument, { results, model }: Rehearsal): string[] {
   const problems = results.flatMap(({ node, checks, problem }) => [
     ...(problem === undefined ? [] : [`${node}: ${problem}`]),
     ...checks
@@ -61,11 +86,17 @@ function judged(
         return `${node}: ${unit} ${state === 'missing' ? 'is not installed' : 'failed'}.${words} ${unitLog({ spec }, unit).message}`;
       }),
   ]);
-  problems.push(...results.flatMap((result) => differencesTo(model, result)));
-  // What the controller recorded of an earlier run of the same checks is out of date.
-  const isOther =
-    ready?.status !== 'True' && ready?.reason !== 'CheckFailed' && ready?.reason !== 'CheckNotRun';
-  if (isOther) problems.push(ready?.message ?? 'It is not known whether a failover would succeed.');
+  return [...problems, ...results.flatMap((result) => differencesTo(model, result))];
+}
+
+export function rehearsalOutcome(
+  document: GroupDocument,
+  account: Account,
+  rehearsal: Rehearsal,
+): CommandOutcome {
+  const { results } = rehearsal;
+  const own = problemsOf(document, rehearsal);
+  const problems = [...own, ...obstaclesIn(account, own.length > 0).map(({ message }) => message)];
   const checks = results.map(({ node, checks: ended }) => ({ node, checks: ended }));
   if (problems.length === 0) {
     const names = results.map(({ node }) => node).join(', ');

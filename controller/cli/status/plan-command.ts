@@ -1,3 +1,5 @@
+import { withFormerNames } from '../../../crd/former-names.ts';
+import type { Action } from '../../../reconcilers/action.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { reliableLook } from '../../operations/reliable-look.ts';
@@ -7,7 +9,6 @@ import { planText } from '../../render/plan-text.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { OutputOptions } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
-import { actionDocument } from './action-document.ts';
 
 /** Prints what the controller would do now, or after `resume`, and why. Changes nothing. */
 export async function planCommand(
@@ -40,4 +41,34 @@ function planDocument({ document, controllerRunning, situation, decision }: Look
     unitsBlocked: plan.unitsBlocked,
     lookAgainInMs,
   };
+}
+
+/** An action as `plan --json` prints it. Renamed fields also appear under the names that c05b4ec released. */
+export function actionDocument(action: Action, epoch: number): object {
+  switch (action.kind) {
+    case 'record':
+      return { ...action, status: withFormerNames(action.status) };
+    case 'applyConfig':
+      // Names only: the value of a setting may be a secret.
+      return { ...action, epoch, settings: Object.keys(action.settings) };
+    case 'promote':
+      return {
+        ...action,
+        epoch,
+        rescue: action.evenWhileSyncing,
+        unheard: action.onlyIfPrimaryUnreachable,
+        held: action.expectedData,
+      };
+    case 'repoint':
+      return {
+        ...action,
+        epoch,
+        dropClients: action.wasPrimary,
+        heldTo: action.expectedOffset,
+        ahead: action.beforePromotion,
+        resume: action.unpauseFirst,
+      };
+    default:
+      return { ...action, epoch };
+  }
 }

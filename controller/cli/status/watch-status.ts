@@ -5,12 +5,10 @@ import { Looker } from '../../operations/look.ts';
 import { reliableLook } from '../../operations/reliable-look.ts';
 import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
-import { isReady } from '../../render/headline.ts';
-import { statusText } from '../../render/status-text.ts';
 import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
-import { recordReport, recordsText } from './record-report.ts';
+import { lookReport, recordReport } from './status-report.ts';
 
 const everyMs = 1_000;
 // ECMA-48 and xterm: alternate screen, no cursor, no wrapping; home, clear to the end of the line, clear below.
@@ -67,11 +65,10 @@ class LookSource {
       this.#access ??= await openGroup(this.#choice);
       this.#looker ??= await Looker.connect(this.#access);
       const looker = this.#looker;
-      const look = await reliableLook(this.#access, () => looker.look());
-      return { text: statusText(look, terminal), code: isReady(look) ? ExitCode.done : ExitCode.failed };
+      return lookReport(await reliableLook(this.#access, () => looker.look()), terminal);
     } catch (error) {
-      const report = await recordReport(this.#choice, this.#access, error);
-      return { text: `${recordsText(report, terminal)}${report.error.message}\n`, code: report.code };
+      const report = await recordReport(this.#choice, this.#access, error, terminal);
+      return { ...report, text: `${report.text}${report.error?.message}\n` };
     }
   }
 

@@ -2,13 +2,14 @@ import { stat } from 'node:fs/promises';
 import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { type Examination, examination, examine } from '../../../reconcilers/doctor/examine.ts';
-import type { Ailment, ExaminedNode, Patient } from '../../../reconcilers/doctor/patient.ts';
+import type { DoctorFinding, ExaminedNode, Patient } from '../../../reconcilers/doctor/patient.ts';
 import { examinedSettings } from '../../../reconcilers/doctor/redis-checks.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
+import { inStore } from '../../backup/in-store.ts';
 import { startupConfig } from '../../execute/startup-config.ts';
 import { NodeScript } from '../../hosts/ssh/node-script.ts';
 import { checkSecrets, type SecretProblem } from '../../notify/secret-checks.ts';
@@ -16,10 +17,10 @@ import type { ControllerAdvice } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { findingsOf } from '../../render/conditions.ts';
 import { fileAdvice } from '../../render/controller-advice.ts';
 import { Looker } from '../look.ts';
 import { refusedClients } from '../redis-clients.ts';
-import { backupStoreAilments } from './backup-store-check.ts';
 import { machineExam } from './machine-exam.ts';
 
 type Context = Omit<TaskContext, 'say' | 'signal'>;
@@ -31,7 +32,6 @@ export async function examineGroup(
   controllerAdvice: ControllerAdvice = fileAdvice(context.group.metadata.name),
 ): Promise<Examination> {
   const { group: document, status } = context;
-  const recorded = isControllerRunning ? recordedFindings(status, Date.now()) : undefined;
   let all: readonly GroupNode[];
   try {
     all = await context.connect();
@@ -42,7 +42,7 @@ export async function examineGroup(
       {},
       { reason: Reason.Unconnected, severity: 'critical', message: error.message },
     );
-    return examination(document.spec, inOrder([...(recorded ?? []), unconnected]), []);
+    return examination(inOrder([...recordedFindings(status, Date.now()), unconnected]));
   }
   const source = {
     group: document,
@@ -59,34 +59,48 @@ export async function examineGroup(
   const script = (await NodeScript.read()).version;
   const patient: Patient = {
     group,
-    primary,
-    recorded: look.controllerRunning ? recorded : undefined,
     nodes: await Promise.all(all.map((node) => examined(node, group, { primary, script, all }))),
-    hasController: look.controllerRunning || look.controllers.length > 0,
-    forController: look.document.controllerAdvice.start.remedies?.[0],
     // During a rotation, the controller itself may try a password that a node does not accept yet.
     refusedLogins: status.passwordRotation === undefined ? await refusedLogins(all) : [],
     openSecrets: await openSecrets(document),
   };
-  const [secretProblems, storeAilments] = await Promise.all([
+  const [secretProblems, storeFindings] = await Promise.all([
     checkSecrets(document, context.secrets),
-    context.runBy === 'controller' ? backupStoreAilments(document, context.secrets) : [],
+    context.runBy === 'controller' ? backupStoreFindings(document, context.secrets) : [],
   ]);
-  return examine(patient, [...secretProblems.map(secretAilment), ...storeAilments]);
+  // The controller has probed again in the meantime.
+  const findings = findingsOf({ ...look, recorded: context.latestStatus?.() ?? status });
+  return examine(patient, findings, [...secretProblems.map(secretFinding), ...storeFindings]);
 }
 
-const secretSubjects: Readonly<Record<SecretProblem['kind'], string>> = {
+const secretReasons: Readonly<Record<SecretProblem['kind'], string>> = {
   unreadable: 'unreadable-secret',
   mailWithoutTls: 'mail-without-tls',
   postgresUnverified: 'postgres-unverified',
 };
 
-const secretAilment = ({ kind, field, message }: SecretProblem): Ailment => ({
-  subject: secretSubjects[kind],
-  about: field,
-  urgency: 2,
+const secretFinding = ({ kind, field, message }: SecretProblem): DoctorFinding => ({
+  reason: secretReasons[kind],
+  subject: field,
+  severity: 'warning',
   message,
 });
+
+/** Lists the backup store, which tries its address, host key and credentials before a backup needs them. */
+async function backupStoreFindings(
+  group: FailoverGroup,
+  secrets: Context['secrets'],
+): Promise<readonly DoctorFinding[]> {
+  if (group.spec.backup === undefined) return [];
+  try {
+    await inStore({ group, secrets, isProbe: true }, (store) => store.names());
+    return [];
+  } catch (error) {
+    if (!(error instanceof UnderstudyError)) throw error;
+    const message = `The next backup will fail: ${error.message}`;
+    return [{ reason: 'backup-store', subject: 'spec.backup.to', severity: 'warning', message }];
+  }
+}
 
 /** How long (s) a refused login is news. */
 const newsSeconds = 600;

@@ -1,16 +1,21 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { openFileGroup } from '../../../controller/access/file/file-access.ts';
+import { readRecordedStatus } from '../../../controller/access/file/recorded-status.ts';
+import { withFreezeCheck } from '../../../controller/access/frozen-controller.ts';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import { drainCommand } from '../../../controller/cli/drain/drain-command.ts';
 import { processTerminal } from '../../../controller/cli/terminal.ts';
 import { closeNodes, connectNodes } from '../../../controller/operations/connect-nodes.ts';
 import { examineGroup } from '../../../controller/operations/doctor/examine-group.ts';
+import { untilTrue } from '../../../controller/operations/follow-status.ts';
 import { Looker } from '../../../controller/operations/look.ts';
 import type { GroupAccess } from '../../../controller/ports/group-access.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { clusterAdvice } from '../../../controller/render/controller-advice.ts';
-import { headlineText, isReady } from '../../../controller/render/headline.ts';
+import { until } from '../../support/redis/until.ts';
 import { GroupStage } from './group-stage.ts';
+import { verdictOf } from './look-fixture.ts';
 
 let stage: GroupStage;
 
@@ -43,8 +48,8 @@ const lookAfter = (idleSeconds: number) =>
 
 test('status fails while the controller holds its lock but has stopped probing', async () => {
   const look = await lookAfter(48);
-  assert.deepEqual([look.controllerRunning, isReady(look)], [false, false]);
-  assert.match(headlineText(look), /^The controller is stuck.*48 s.*systemctl restart understudy/);
+  assert.deepEqual([look.controllerRunning, verdictOf(look).ready], [false, false]);
+  assert.match(verdictOf(look).headline, /^The controller is stuck.*48 s.*systemctl restart understudy/);
 });
 
 test('a controller that is a few seconds late is not called stuck', async () => {
@@ -63,7 +68,61 @@ test('doctor advises a restart of a stuck controller', async () => {
     } as const;
     return examineGroup({ ...context, connect: async () => nodes }, true, controllerAdvice);
   });
-  assert.match(JSON.stringify(found), /No controller manages the group.*systemctl restart understudy/);
+  assert.match(JSON.stringify(found), /no-controller.*The controller is stuck.*systemctl restart understudy/);
+});
+
+test('an edit of the file is known to be missing from the record until the controller has read it', async () => {
+  await withGroup({ file: stage.file }, async ({ group }) => {
+    const edited = { ...group, spec: { ...group.spec, paused: true } };
+    const { observedGeneration = 0 } = await stage.status();
+    assert.equal((await readRecordedStatus(stage.file, undefined, group)).generation, observedGeneration);
+    assert.equal(
+      (await readRecordedStatus(stage.file, undefined, edited)).generation,
+      observedGeneration + 1,
+    );
+  });
+});
+
+test('no command trusts a stopped controller or waits for it, even while no Redis answers', async (t) => {
+  stage.signalController('SIGSTOP');
+  t.after(() => stage.signalController('SIGCONT'));
+  // These would find the answer that they wait for in the stale record.
+  const lines = [
+    'status',
+    'plan',
+    'doctor',
+    'rehearse',
+    'resume',
+    'undrain b',
+    'switchover b',
+    'rotate-password',
+  ];
+  const ended = Promise.all(lines.map((line) => stage.command(...line.split(' '))));
+  await withGroup({ file: stage.file }, async (access) => {
+    const wait = assert.rejects(
+      untilTrue(access, 600, () => false),
+      { code: 'ControllerStuck' },
+    );
+    const { headline } = verdictOf(await new Looker(access, []).look());
+    assert.match(headline, /^The controller is stuck.*systemctl restart understudy/);
+    await wait;
+  });
+  for (const [at, { out, err }] of (await ended).entries())
+    assert.match(out + err, /The controller is stuck.*systemctl restart understudy/s, lines[at]);
+  assert.deepEqual(
+    (await ended).map(({ code }) => code),
+    [1, 0, 3, 3, 0, 0, 3, 3],
+  );
+
+  await t.test('nor one that holds a lease, whose only sign is its idle connections', async () => {
+    const { isUnresponsive: _lock, ...file } = await openFileGroup({ file: stage.file });
+    t.after(() => file.close());
+    const access = withFreezeCheck({ ...file, controllerAdvice: clusterAdvice() });
+    await until('the freeze to show', async () => !(await access.isControllerRunning()), {
+      timeoutMs: 60_000,
+    });
+    assert.match(access.controllerAdvice.absent, /^The controller is stuck \(no contact with Redis/);
+  });
 });
 
 test('drain says so when no controller in the cluster has taken its request', async () => {

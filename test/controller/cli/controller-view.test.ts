@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { withGroup } from '../../../controller/access/open-group.ts';
-import { recordReport } from '../../../controller/cli/status/record-report.ts';
+import { recordReport } from '../../../controller/cli/status/status-report.ts';
 import { checkMove } from '../../../controller/cli/switchover/move-check.ts';
 import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
 import { Looker } from '../../../controller/operations/look.ts';
 import { reliableLook } from '../../../controller/operations/reliable-look.ts';
+import { plainPaint } from '../../../controller/render/paint.ts';
 import { GroupStage } from './group-stage.ts';
 
 let stage: GroupStage;
@@ -34,9 +35,12 @@ test("status answers with the controller's record then", async (t) => {
   const report = await withGroup(choice, (access) =>
     reliableLook(access).then(
       () => assert.fail('the probe was trusted'),
-      (error: unknown) => recordReport(choice, access, error),
+      (error: unknown) => recordReport(choice, access, error, { columns: 80, paint: plainPaint }),
     ),
   );
   assert.equal(report.code, 0);
-  assert.match(report.error.message, /SSH login to a, b timed out, although the controller is connected/);
+  assert.match(
+    report.error?.message ?? '',
+    /SSH login to a, b timed out, although the controller is connected/,
+  );
 });

@@ -1,6 +1,8 @@
-import { recalled } from '../../../controller/operations/recalled-memory.ts';
+import { lookReport } from '../../../controller/cli/status/status-report.ts';
+import { recalled } from '../../../controller/operations/look.ts';
 import { fileAdvice } from '../../../controller/render/controller-advice.ts';
 import type { Look } from '../../../controller/render/look.ts';
+import { plainPaint } from '../../../controller/render/paint.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -114,4 +116,10 @@ export function lookAt(terms: LookTerms = {}): Look {
     situation,
     decision: reconcile(situation),
   };
+}
+
+/** The headline and `ready` of `status --json`. */
+export function verdictOf(look: Look): { readonly headline: string; readonly ready: unknown } {
+  const { headline, ready } = lookReport(look, { columns: 80, paint: plainPaint }).document;
+  return { headline: String(headline), ready };
 }

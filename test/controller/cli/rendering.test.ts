@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isReady } from '../../../controller/render/headline.ts';
+import { accountOf, isReady } from '../../../controller/render/conditions.ts';
 import { plainPaint } from '../../../controller/render/paint.ts';
 import { planText } from '../../../controller/render/plan-text.ts';
 import { statusText } from '../../../controller/render/status-text.ts';
@@ -30,7 +30,7 @@ for (const [name, look] of Object.entries(looks)) {
 test('only a group that is well and has one controller is ready', () => {
   const ready = Object.keys(looks).filter((name) => {
     const look = looks[name];
-    return look !== undefined && isReady(look);
+    return look !== undefined && isReady(accountOf(look));
   });
   assert.deepEqual(ready, ['healthy', 'paused', 'failed-over', 'put-back']);
 });
@@ -65,4 +65,13 @@ test('status advises a failback once, whether or not the headline is about it', 
     assert.ok(look !== undefined);
     assert.equal(statusText(look, page).match(/understudy failback/g)?.length, 1);
   }
+});
+
+test('status shows a preserved snapshot in one place, with or without a finding', () => {
+  const look = looks['failed-over'];
+  assert.ok(look !== undefined);
+  const places = (text: string) => text.match(/DataPreserved|Preserved snapshots|is kept at/g);
+  assert.deepEqual(places(statusText(look, page)), ['DataPreserved']);
+  const recorded = { ...look.decision.status, findings: [] };
+  assert.deepEqual(places(statusText({ ...look, recorded }, page)), ['Preserved snapshots']);
 });

@@ -9,8 +9,8 @@ let stage: GroupStage;
 before(async () => {
   stage = await GroupStage.start();
   await stage.runController();
-  // Frozen, the controller keeps reporting both nodes as reachable: only the command sees a timeout.
-  stage.signalController('SIGSTOP');
+  // Its record keeps both nodes reachable: only the command sees a timeout.
+  await stage.endController();
 });
 after(() => stage.stop());
 
@@ -30,7 +30,9 @@ async function replicaState(
     process.kill(pid, probes <= timeouts ? 'SIGSTOP' : 'SIGCONT');
     return look.apply(this, options);
   });
-  const { situation } = await withGroup({ file: stage.file }, probe);
+  const { situation } = await withGroup({ file: stage.file }, (access) =>
+    probe({ ...access, isControllerRunning: async () => true }),
+  );
   return situation.observation.nodes[1]?.redis.state;
 }
 

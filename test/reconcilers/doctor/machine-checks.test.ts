@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { machineAilments } from '../../../reconcilers/doctor/machine-checks.ts';
-import type { Ailment, ExaminedNode } from '../../../reconcilers/doctor/patient.ts';
+import { machineFindings } from '../../../reconcilers/doctor/machine-checks.ts';
+import type { DoctorFinding, ExaminedNode } from '../../../reconcilers/doctor/patient.ts';
+import { printed } from '../../../reconcilers/facts/advice.ts';
 import { groupOf } from '../group-of.ts';
 
-function finding(subject: string, exam: Partial<ExaminedNode>): Ailment | undefined {
+function finding(reason: string, exam: Partial<ExaminedNode>): DoctorFinding | undefined {
   const group = groupOf();
   const nodes = group.nodes.map((facts) => ({ facts, machine: undefined, settings: {}, logs: {}, ...exam }));
-  const patient = { group, primary: 'ct100', nodes, hasController: true, refusedLogins: [], openSecrets: [] };
-  return machineAilments(patient).find((ailment) => ailment.subject === subject);
+  const patient = { group, nodes, refusedLogins: [], openSecrets: [] };
+  return machineFindings(patient).find((one) => one.reason === reason);
 }
 
 test('a script too old to examine its machine is reported, with the command that updates it', () => {
@@ -16,12 +17,12 @@ test('a script too old to examine its machine is reported, with the command that
     examFailure: { reason: 'InvalidArgument', message: 'there is no verb examine' },
   });
   assert.match(found?.message ?? '', /on ct100 is older than the controller, so .* were not checked/);
-  assert.match(found?.command ?? '', /node install --node ct100/);
+  assert.match(String(found?.remedies?.map(printed)), /node install --node ct100/);
 });
 
 test('a script of another version is reported, and the current one is not', () => {
   const other = finding('script', { machine: { cutOffFrom: [], isScriptCurrent: false } });
-  assert.match(other?.command ?? '', /node install --node ct100/);
+  assert.match(String(other?.remedies?.map(printed)), /node install --node ct100/);
   assert.equal(finding('script', { machine: { cutOffFrom: [], isScriptCurrent: true } }), undefined);
 });
 

@@ -191,13 +191,12 @@ function doctor(terms: GroupTerms, recorded?: readonly ReportedFinding[]): strin
   const patient = {
     group,
     nodes,
-    recorded,
-    primary: 'ct100',
-    hasController: true,
     refusedLogins: [],
     openSecrets: [],
   };
-  return examine(patient).ailments.map(({ subject, on }) => `${subject} on ${on}`);
+  return examine(patient, recorded ?? group.status.findings).ailments.map(
+    ({ subject, on }) => `${subject} on ${on}`,
+  );
 }
 
 test('doctor names a fault once, with the place of its remedy', () => {
@@ -209,7 +208,11 @@ test('doctor names a fault once, with the place of its remedy', () => {
   assert.deepEqual(doctor({ nodes: { ct101: { ...crashed, host } } }), ['CandidateUnreachable on ct101']);
 });
 
-test('doctor keeps what only the controller knows, and drops what its probe shows to be fixed', () => {
+test('doctor shows the findings of the controller, whatever its own probe finds', () => {
   const recorded = [...wasNear.findings, ...judged(groupOf({ nodes: atBoot })).findings];
-  assert.deepEqual(doctor({}, recorded), ['MaxClientsNear on ct100']);
+  assert.deepEqual(doctor({}, recorded), [
+    'UnitEnabledAtBoot on ct101',
+    'UnitEnabledAtBoot on ct101',
+    'MaxClientsNear on ct100',
+  ]);
 });

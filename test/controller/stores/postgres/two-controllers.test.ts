@@ -146,7 +146,7 @@ test('two controllers share a database', async (t) => {
         assert.match(String(shown.recordProblem), /The database cannot be used/);
         assert.match(
           JSON.stringify((await run('doctor', [3])).ailments),
-          /no failover\. The database cannot be used/,
+          /The database cannot be used.*no failover/,
         );
         assert.equal((await run('pause', [1])).reason, 'StoreUnavailable');
       } finally {

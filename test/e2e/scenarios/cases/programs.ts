@@ -135,8 +135,10 @@ export const brokenStandby: Scenario<ShippedWay> = {
       const resolved = site.expectNotification('ProtectionLost', /^resolved/);
       await site.on(standby, 'touch /opt/quantshift/library');
       await site.bots.untilWaiting(standby);
-      await site.understudy('rehearse');
+      // This clears a failed check. A crash loop ends only when the bots have stayed up for a while.
+      await site.target.understudy('rehearse');
       await resolved();
+      await site.understudy('rehearse');
       await site.settled(primary);
     });
   },

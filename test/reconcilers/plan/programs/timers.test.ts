@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { timerAilments } from '../../../../reconcilers/doctor/timer-checks.ts';
+import { timerFindings } from '../../../../reconcilers/doctor/group-checks.ts';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { programsOf } from '../../../../reconcilers/facts/programs/rolling-out.ts';
@@ -49,7 +49,7 @@ test('doctor reports a failed run on the primary, and a job that could start on 
     { job: { ...failed, enabledAtBoot: true, isUnguarded: true } },
   );
   assert.deepEqual(
-    timerAilments({ group }).map(({ subject, about }) => `${subject} ${about}`),
+    timerFindings({ group }).map(({ reason, subject }) => `${reason} ${subject}`),
     [
       'job-failed ct100/report.service',
       'job-at-boot ct101/report.service',
