@@ -100,10 +100,18 @@ test('a running controller carries out what the commands ask for', async (t) => 
     assert.match(ended.err, /Another controller/);
   });
 
-  await t.test('a controller that does not answer in time: still running', async () => {
-    stage.signalController('SIGSTOP');
+  /** Keeps a standby from catching up, and so a switchover from ending, until the result is called. */
+  const delay = async (from: 'primary' | 'replica', to: 'primary' | 'replica') => {
+    const [source, standby] = await Promise.all([stage.pair[from].admin(), stage.pair[to].admin()]);
+    await standby.call('CLIENT', 'PAUSE', '120000', 'WRITE');
+    await source.incr('delayed');
+    return () => standby.call('CLIENT', 'UNPAUSE');
+  };
+
+  await t.test('a switchover that does not end in time: still running', async () => {
+    const release = await delay('replica', 'primary');
     const ended = await command('switchover', 'a', '--timeout', '0.5', '--json');
-    stage.signalController('SIGCONT');
+    await release();
     assert.equal(ended.code, 4, ended.err);
     assert.equal(documentOf(ended).outcome, 'timeout');
     await stage.untilStatus('the request to be met', (status) => status.lastTransition?.to === 'a');
@@ -113,11 +121,11 @@ test('a running controller carries out what the commands ask for', async (t) => 
   });
 
   await t.test('Ctrl-C ends the command, not the switchover, and it says so', async () => {
-    stage.signalController('SIGSTOP');
+    const release = await delay('primary', 'replica');
     const ended = await runCommand(['--file', stage.file, 'switchover', 'b'], {
       interruptAt: /requested in/,
     });
-    stage.signalController('SIGCONT');
+    await release();
     assert.equal(ended.code, 4, ended.err);
     assert.match(ended.err, /The switchover to b continues without this command/);
     assert.match(ended.err, /To cancel the request, run: understudy switchover a/);
