@@ -37,8 +37,9 @@ async function served(
   options: StageOptions = { unit: true },
   spoil?: (stage: GroupStage) => Promise<void>,
 ): Promise<Served> {
-  const accepted = options.unit === true ? '' : '  acknowledge: [{ reason: FencingMissing }]\n';
-  const stage = await GroupStage.start({ ...options, spec: `${options.spec ?? ''}${accepted}` });
+  const accepted = ['NoPersistence', ...(options.unit === true ? [] : ['FencingMissing'])];
+  const acknowledge = `  acknowledge: ${JSON.stringify(accepted.map((reason) => ({ reason })))}\n`;
+  const stage = await GroupStage.start({ ...options, spec: `${options.spec ?? ''}${acknowledge}` });
   t.after(() => stage.stop());
   await spoil?.(stage);
   const port = await freePort();
@@ -137,7 +138,7 @@ test('two primaries, in a group that is paused', async (t) => {
   const { stage, url } = await served(t);
   await stage.command('pause');
   await (await stage.pair.replica.admin()).call('REPLICAOF', 'NO', 'ONE');
-  await assertShown(url, 'two-primaries-paused', /Two primaries/);
+  await assertShown(url, 'two-primaries-paused', /b is a second primary/);
 });
 
 test('after a failover: how it went, and how to move back', async (t) => {
