@@ -1035,7 +1035,7 @@ spec:
                         minItems: 1
                         maxItems: 4
                       afterSeconds:
-                        description: "How long a failover must have been impossible before ProtectionLost is sent. Default: 60."
+                        description: "How long a warning must last before it is sent. Default: 60."
                         type: integer
                         format: int32
                         minimum: 0
@@ -1202,7 +1202,7 @@ spec:
                           - chatId
                         properties:
                           tokenFrom:
-                            description: Source of the bot token.
+                            description: Source of the bot token, from @BotFather.
                             type: object
                             properties:
                               secret:
@@ -1236,7 +1236,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           chatId:
-                            description: The chat that the bot writes to.
+                            description: The chat that the bot writes to, in quotes.
                             type: string
                             maxLength: 64
                             pattern: ^(-?[0-9]+|@[A-Za-z0-9_]+)$
@@ -1321,7 +1321,7 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                       pagerduty:
-                        description: A service in PagerDuty. An alert is resolved there when its cause is gone.
+                        description: A service in PagerDuty. Alerts resolve automatically. A one-time event, such as a change of primary, is a change event and pages nobody.
                         type: object
                         required:
                           - routingKeyFrom
@@ -1361,13 +1361,13 @@ spec:
                               - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
                                 message: exactly one of secret, file and env must be given
                           server:
-                            description: The Events API server of your region.
+                            description: The Events API server. In the EU, use https://events.eu.pagerduty.com instead.
                             type: string
                             default: https://events.pagerduty.com
                             maxLength: 512
                             pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?$
                       alertmanager:
-                        description: An Alertmanager. An alert is repeated every minute until its cause is gone.
+                        description: An Alertmanager. A problem is repeated every minute until it is resolved, and a one-time event expires after 15 minutes.
                         type: object
                         required:
                           - urlFrom
@@ -1414,7 +1414,7 @@ spec:
                           - to
                         properties:
                           smtpFrom:
-                            description: Source of the SMTP URL, such as smtps://user:password@mail.example.org.
+                            description: "Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: and add ?requireTLS=true."
                             type: object
                             properties:
                               secret:
@@ -1938,6 +1938,24 @@ spec:
                           time:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
+                keyCollapse:
+                  description: The primary has lost most of its keys without a restart or a change of primary
+                  type: object
+                  required:
+                    - time
+                    - keys
+                  properties:
+                    time:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    keys:
+                      description: How many keys the primary had before
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    backup:
+                      description: The newest known backup or preserved snapshot from before
+                      type: string
                 lastRequestedPrimary:
                   description: The last value of spec.primary that was carried out, or overruled by a failover. A different value in spec.primary asks for a switchover
                   type: string
@@ -2617,6 +2635,23 @@ spec:
                         message:
                           description: What was wrong, or how long it took
                           type: string
+                    refused:
+                      description: The latest request, if it was refused
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
+                          type: string
                     lastPassTime:
                       description: When a drill last passed
                       type: string
@@ -2799,6 +2834,15 @@ spec:
                     since:
                       description: When this schedule took effect
                       type: string
+                    open:
+                      description: The backup that is running
+                      type: object
+                      required:
+                        - startTime
+                      properties:
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
                     last:
                       description: The last backup that the controller made
                       type: object
@@ -2992,6 +3036,23 @@ spec:
                         primary:
                           description: The primary at its end
                           type: string
+                    refused:
+                      description: A request that arrived during another restore
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
+                          type: string
                     undo:
                       description: What undoes the last successful restore
                       type: object
@@ -3122,6 +3183,58 @@ spec:
                           text:
                             description: What that means, and what to do
                             type: string
+                          alert:
+                            description: Identifies the firing notification at sinks that keep alerts open
+                            type: object
+                            required:
+                              - time
+                              - revision
+                            properties:
+                              time:
+                                description: Timestamp (RFC 3339, UTC)
+                                type: string
+                              revision:
+                                description: How often the problem was notified before
+                                type: integer
+                                format: int64
+                                minimum: 0
+                          replaces:
+                            description: The notification that it updates
+                            type: object
+                            required:
+                              - kind
+                              - severity
+                            properties:
+                              kind:
+                                description: Kind of notification
+                                type: string
+                                enum:
+                                  - PrimaryChanged
+                                  - ProtectionLost
+                                  - ProgramTrouble
+                                  - ActionNeeded
+                              severity:
+                                description: Severity of the notification
+                                type: string
+                                enum:
+                                  - info
+                                  - warning
+                                  - critical
+                              alert:
+                                description: Identifies the firing notification at sinks that keep alerts open
+                                type: object
+                                required:
+                                  - time
+                                  - revision
+                                properties:
+                                  time:
+                                    description: Timestamp (RFC 3339, UTC)
+                                    type: string
+                                  revision:
+                                    description: How often the problem was notified before
+                                    type: integer
+                                    format: int64
+                                    minimum: 0
                           time:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
@@ -3147,7 +3260,7 @@ spec:
                             description: Identifies the problem
                             type: string
                           reason:
-                            description: Reason of the condition that reports it
+                            description: Reason of the finding that is its cause. Empty once that is gone
                             type: string
                           since:
                             description: Timestamp (RFC 3339, UTC)
@@ -3159,7 +3272,7 @@ spec:
                             description: When it was resolved. If it recurs soon, the durations add up
                             type: string
                           toldReason:
-                            description: Reason given in the last notification
+                            description: The findings in the last notification, the cause first
                             type: string
                           told:
                             description: Sinks that were notified
@@ -3197,6 +3310,21 @@ spec:
                               text:
                                 description: What that means, and what to do
                                 type: string
+                              alert:
+                                description: Identifies the firing notification at sinks that keep alerts open
+                                type: object
+                                required:
+                                  - time
+                                  - revision
+                                properties:
+                                  time:
+                                    description: Timestamp (RFC 3339, UTC)
+                                    type: string
+                                  revision:
+                                    description: How often the problem was notified before
+                                    type: integer
+                                    format: int64
+                                    minimum: 0
                     failing:
                       description: Sinks whose deliveries fail
                       type: array
@@ -3518,6 +3646,40 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                outage:
+                  description: The current or last time in which writes or programs were down
+                  type: object
+                  required:
+                    - cause
+                    - startTime
+                  properties:
+                    cause:
+                      description: The reason with which it began
+                      type: string
+                    startTime:
+                      description: When writes or the first program stopped
+                      type: string
+                    detectionTime:
+                      description: When the controller noticed it
+                      type: string
+                    writesStopTime:
+                      description: When writes stopped, other than for a handover
+                      type: string
+                    writesResumeTime:
+                      description: When a primary accepted writes again
+                      type: string
+                    unitsStartTime:
+                      description: When the last program was started. It may still be loading then
+                      type: string
+                    heartbeatTime:
+                      description: When every affected program with a heartbeat had written one again
+                      type: string
+                    relapsed:
+                      description: A program exited again soon after its start, and is not proven to work
+                      type: boolean
+                    endTime:
+                      description: Absent while the outage lasts
+                      type: string
                 lastTransition:
                   description: The last change of primary that was completed
                   type: object
@@ -3577,6 +3739,40 @@ spec:
                       description: Write downtime
                       type: number
                       minimum: 0
+                    outage:
+                      description: The whole outage of which this change was a part
+                      type: object
+                      required:
+                        - cause
+                        - startTime
+                      properties:
+                        cause:
+                          description: The reason with which it began
+                          type: string
+                        startTime:
+                          description: When writes or the first program stopped
+                          type: string
+                        detectionTime:
+                          description: When the controller noticed it
+                          type: string
+                        writesStopTime:
+                          description: When writes stopped, other than for a handover
+                          type: string
+                        writesResumeTime:
+                          description: When a primary accepted writes again
+                          type: string
+                        unitsStartTime:
+                          description: When the last program was started. It may still be loading then
+                          type: string
+                        heartbeatTime:
+                          description: When every affected program with a heartbeat had written one again
+                          type: string
+                        relapsed:
+                          description: A program exited again soon after its start, and is not proven to work
+                          type: boolean
+                        endTime:
+                          description: Absent while the outage lasts
+                          type: string
                     lastSeen:
                       description: Last observation of the old primary; lost bytes are counted from it
                       type: object
@@ -3755,6 +3951,40 @@ spec:
                         description: Write downtime
                         type: number
                         minimum: 0
+                      outage:
+                        description: The whole outage of which this change was a part
+                        type: object
+                        required:
+                          - cause
+                          - startTime
+                        properties:
+                          cause:
+                            description: The reason with which it began
+                            type: string
+                          startTime:
+                            description: When writes or the first program stopped
+                            type: string
+                          detectionTime:
+                            description: When the controller noticed it
+                            type: string
+                          writesStopTime:
+                            description: When writes stopped, other than for a handover
+                            type: string
+                          writesResumeTime:
+                            description: When a primary accepted writes again
+                            type: string
+                          unitsStartTime:
+                            description: When the last program was started. It may still be loading then
+                            type: string
+                          heartbeatTime:
+                            description: When every affected program with a heartbeat had written one again
+                            type: string
+                          relapsed:
+                            description: A program exited again soon after its start, and is not proven to work
+                            type: boolean
+                          endTime:
+                            description: Absent while the outage lasts
+                            type: string
                       lastSeen:
                         description: Last observation of the old primary; lost bytes are counted from it
                         type: object
@@ -3870,5 +4100,58 @@ spec:
                         minimum: 0
                       preserved:
                         description: Preserved snapshot of the data that only the old primary had, as node:path
+                        type: string
+                events:
+                  description: What was observed, decided and done, oldest first. Bounded in count and size
+                  type: array
+                  items:
+                    description: An event
+                    type: object
+                    required:
+                      - id
+                      - time
+                      - kind
+                      - severity
+                      - reason
+                      - message
+                    properties:
+                      id:
+                        description: Sequence number. An event that repeats gets a new one
+                        type: integer
+                        format: int64
+                        minimum: 1
+                      time:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      kind:
+                        description: "observed: a change in the group. decided: what the controller will do. done: the outcome"
+                        type: string
+                        enum:
+                          - observed
+                          - decided
+                          - done
+                      severity:
+                        description: How serious it is
+                        type: string
+                        enum:
+                          - critical
+                          - warning
+                          - info
+                      reason:
+                        description: One CamelCase word
+                        type: string
+                      subject:
+                        description: "What it is about, as in findings. Absent: the group"
+                        type: string
+                      message:
+                        description: What happened, and why
+                        type: string
+                      count:
+                        description: "How often it has happened since firstTime. Absent: once"
+                        type: integer
+                        format: int64
+                        minimum: 2
+                      firstTime:
+                        description: Timestamp (RFC 3339, UTC)
                         type: string
               x-kubernetes-map-type: atomic

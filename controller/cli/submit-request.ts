@@ -69,7 +69,7 @@ export async function submitAndFollow(
     follow(status, (text) => progress.step(text)),
   ).finally(() => progress.end());
   if (typeof result !== 'string') return result;
-  const text = `The ${kind} continues without this command. To watch it, run: ${operatorCommand(access, 'status --watch')}`;
+  const text = `The ${kind} continues without this command. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`;
   return { code: ExitCode.timeout, text, document: { outcome: result } };
 }
 

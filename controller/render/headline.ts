@@ -5,17 +5,13 @@ import { joined, say } from '../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { type Advice, Reason } from '../../reconcilers/reasons.ts';
 import { formatAge, plural } from '../../reconcilers/report/quantities.ts';
-import { type Account, accountOf, causeOf } from './conditions.ts';
-import type { Look } from './look.ts';
+import { type Account, causeOf } from './conditions.ts';
 
 export interface Headline {
   readonly level: 'good' | 'warn' | 'bad';
   /** The state of the group in a sentence, then the next step if the operator has one. A finding is not listed again. */
   readonly text: Advice;
 }
-
-export const headlinesOf = (look: Look): readonly Headline[] =>
-  headlines(accountOf(look), look.situation.spec, look.situation.now);
 
 /** The state of the group in a sentence or two. Why nothing would be done, whatever its state, comes first. */
 export function headlines(account: Account, spec: FailoverGroupSpec, now: number): readonly Headline[] {

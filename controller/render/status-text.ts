@@ -1,6 +1,5 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { NodeStatus, Status } from '../../crd/status.ts';
-import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
+import type { NodeStatus } from '../../crd/status.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { type Account, accountOf, recordedAccount } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
@@ -40,7 +39,7 @@ export function statusText(look: Look, page: Page): string {
     findingLines(findings, page),
     conditionLines(account, page),
     ...programSections(recorded).map((section) => sectionLines([section], page)),
-    sectionLines(changeSections(withSnapshotsOnce(recorded, account), situation), page),
+    sectionLines(changeSections(recorded, situation), page),
   ]);
 }
 
@@ -59,7 +58,7 @@ export function recordText(record: LastRecord, now: number, page: Page): string 
     nodes.map(nodeLine),
     findingLines(account.findings, page),
     conditionLines(account, page),
-    sectionLines(changeSections(withSnapshotsOnce(status, account), situation), page),
+    sectionLines(changeSections(status, situation), page),
   ]);
 }
 
@@ -81,17 +80,6 @@ function nodeLine({ name, role, reachable, reason, linkStatus, units = [] }: Nod
   const redis = reachable ? role : `Redis ${reason ?? 'unknown'}`;
   const link = linkStatus === undefined ? [] : [`link ${linkStatus}`];
   return [`${name}: ${redis}`, ...link, ...units.map((unit) => `${unit.name} ${unit.state}`)].join(', ');
-}
-
-/** A preserved snapshot is shown in its finding, or else in the list of snapshots. */
-function withSnapshotsOnce(recorded: Status, { findings }: Account): Status {
-  const named = findings.flatMap(({ remedies = [] }) => remedies.flatMap(({ args }) => args));
-  const { lastTransition, preserved = [] } = recorded;
-  return {
-    ...recorded,
-    preserved: preserved.filter((snapshot) => !named.includes(keptId(snapshot))),
-    lastTransition: lastTransition && { ...lastTransition, preserved: undefined },
-  };
 }
 
 const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: Page): string[] =>

@@ -1,8 +1,7 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
-import { say } from '../facts/advice.ts';
 import { isSame } from '../facts/is-same.ts';
-import { type Advice, Reason } from '../reasons.ts';
+import { Reason } from '../reasons.ts';
 import { inOrder } from './reported.ts';
 
 /** The expiry of a past event is not worth a status write, so readers of the record filter. */
@@ -51,11 +50,3 @@ function hasChanged({ nodes = [] }: Status, seen: NodeStatus): boolean {
       state !== 'crashLooping' && state !== seen.units?.find((unit) => unit.name === name)?.state,
   );
 }
-
-type Reasoned = Advice & { readonly reason: string };
-
-/** What is wrong with the primary and why no node takes over, unless the second already says both. */
-export const withCause = (fault: Reasoned, blocked: Reasoned): Advice =>
-  blocked.reason === fault.reason || blocked.reason === Reason.NoEligibleCandidate
-    ? blocked
-    : say`${fault} ${blocked}`;

@@ -124,6 +124,9 @@ reasons:
     meaning: A node is proven to be stopped; the message names the proof.
     repaired:
       see: the reason that caused it
+  OutageEnded:
+    meaning: Writes and programs work again. The message has the whole length of the outage.
+    repaired: notAFault
   LossRecounted:
     meaning: The count of writes lost in the last change was corrected.
     remedy: Check the new figure.

@@ -82,7 +82,7 @@ const why = (cause: string, node: string | undefined): string =>
     : `because ${causeText(cause, node)}`;
 
 /** What moves where, and why: `Failover a → b, because Redis on a had died`. */
-function changeSummary({ kind, from, to, cause }: Move): string {
+export function changeSummary({ kind, from, to, cause }: Move): string {
   const route = from === undefined ? `to ${to}` : `${from} → ${to}`;
   return `${kind} ${route}, ${why(cause, from ?? to)}`;
 }

@@ -18,7 +18,14 @@ import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { watchStopText } from '../transition/watch-stops.ts';
-import { prunedSnapshots } from './change-lines.ts';
+import {
+  changeSummary,
+  describeChange,
+  endedOutage,
+  lossTexts,
+  prunedSnapshots,
+  sentences,
+} from './change-lines.ts';
 import { repairText } from './repairs/repair-text.ts';
 import { actionText } from './timeline/action-text.ts';
 import { isFromPass } from './unconnected.ts';
@@ -66,6 +73,7 @@ export function eventsOf(before: Status, after: Status, context: EventContext = 
     ...prunedSnapshots(before, after).map(({ message }) => done('warning', Reason.SnapshotsDeleted, message)),
     ...requests(before, after),
     ...endedFindings(before, after),
+    ...outageEnd(before, after),
     ...recoveries(before, after).filter(({ reason }) => !echoed.includes(reason)),
   ];
 }
@@ -111,7 +119,7 @@ function starts(before: Status, after: Status): GroupEvent[] {
   const earlier = before.transition;
   if (open === undefined || open.epoch === earlier?.epoch) return [];
   const goesOn = earlier?.to === open.to && earlier.from === open.from;
-  const message = `${open.kind} ${path(open)} ${goesOn ? 'continues' : 'starts'} in epoch ${open.epoch} (${open.cause}).`;
+  const message = `${changeSummary(open)}. It ${goesOn ? 'continues' : 'starts'} in epoch ${open.epoch}.`;
   return [decided(open.kind === 'Failover' ? 'warning' : 'info', started[open.kind], message)];
 }
 
@@ -170,55 +178,27 @@ const completions = (before: Status, after: Status): GroupEvent[] =>
   freshChanges(before, after).map(completion);
 
 function completion(last: TransitionRecord): GroupEvent {
-  if (isOwnRestart(last)) return restartLoss(last);
-  const figures = [...timings(last), ...loss(last)];
-  const details = figures.length === 0 ? '' : `: ${figures.join(', ')}`;
-  const change =
-    last.kind === 'Adoption'
-      ? `${last.to} was promoted by ${last.cause === Reason.Restored ? 'a restore' : 'hand'}${last.from === undefined ? '' : ` instead of ${last.from}`} and is now the recorded primary,`
-      : `${last.kind} ${path(last)} is done`;
-  const message = `${change} in epoch ${last.epoch}${details}.`;
-  const lossless = last.lostBytes === 0 && last.lostBytesExact === true;
-  const warns = (last.kind === 'Failover' && !lossless) || (last.lostBytes ?? 0) > 0;
-  return done(warns ? 'warning' : 'info', completedReasons[last.kind], message);
+  const { summary, severity, downtime, losses } = describeChange(last);
+  if (isOwnRestart(last))
+    return observed(severity, Reason.PrimaryRestartedStale, `${summary}. ${sentences(losses)}`);
+  const figures = sentences([`completed in epoch ${last.epoch}`, ...downtime, ...losses]);
+  return done(severity, completedReasons[last.kind], `${summary}. ${figures}`);
 }
 
-const restartLoss = ({ to, lostBytes, lostKeys }: TransitionRecord): GroupEvent =>
-  observed(
-    'warning',
-    Reason.PrimaryRestartedStale,
-    `${to} restarted with an older copy of its data and lost ${lostKeys === undefined ? '' : `about ${lostKeys} keys, `}at least ${lostBytes ?? 0} bytes of writes. No other node has them.`,
-  );
-
-function timings(record: TransitionRecord): string[] {
-  const parts: readonly (readonly [string, number | undefined])[] = [
-    ['detected in', record.detectSeconds],
-    ['fenced in', record.fenceSeconds],
-    ['promoted in', record.promoteSeconds],
-    ['units moved in', record.unitsSeconds],
-    ['write gap', record.writeGapSeconds],
-  ];
-  return parts.flatMap(([name, seconds]) => (seconds === undefined ? [] : [`${name} ${seconds} s`]));
-}
-
-function loss({ kind, lostBytes, lostBytesExact, preserved, preservedBytes }: TransitionRecord): string[] {
-  if (kind === 'Adoption' && lostBytes === undefined) return [];
-  const figure =
-    lostBytes === undefined
-      ? 'it is not known how much was lost'
-      : `${lostBytesExact === true ? '' : 'about '}${lostBytes} bytes lost${lostBytesExact === true ? '' : ' (an estimate)'}`;
-  if (preserved === undefined) return [figure];
-  return [figure, `the old data is kept at ${preserved} (${preservedBytes ?? 0} bytes)`];
-}
+const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
 
 /** The old primary came back, and its data shows more exactly what was lost. */
 function recounts(before: Status, { lastTransition: last }: Status): GroupEvent[] {
   const known = before.lastTransition;
   if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
-  const now = loss(last).join(', ');
-  if (now === loss(known).join(', ')) return [];
-  const message = `The lost writes of the ${last.kind.toLowerCase()} ${path(last)} in epoch ${last.epoch} were counted again: ${now}.`;
+  if (lossFields.every((field) => last[field] === known[field])) return [];
+  const message = `The lost writes of the ${last.kind.toLowerCase()} ${path(last)} in epoch ${last.epoch} were counted again: ${lossTexts(last).join(', ')}.`;
   return [observed(last.lostBytes === 0 ? 'info' : 'warning', Reason.LossRecounted, message)];
+}
+
+function outageEnd(before: Status, after: Status): GroupEvent[] {
+  const ended = endedOutage(before, after);
+  return ended === undefined ? [] : [observed('info', Reason.OutageEnded, `${ended.title}. ${ended.text}`)];
 }
 
 const watchStops = (before: Status, after: Status): GroupEvent[] =>

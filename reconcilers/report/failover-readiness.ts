@@ -1,7 +1,7 @@
 import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
-import { needsStopProof } from '../facts/condition-of.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
+import { needsStopProof } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';

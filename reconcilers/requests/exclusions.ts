@@ -5,7 +5,9 @@ import type { Situation } from '../facts/situation.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** Only the record counts, so the reconciler, the watches and the commands all get the same answer. */
-export type Recorded = Pick<Situation, 'status' | 'now'> & { readonly commandOptions?: string | undefined };
+export type Recorded = Pick<Situation, 'status' | 'now'> & {
+  readonly commandOptions?: readonly string[] | undefined;
+};
 
 interface Work {
   readonly name: string;

@@ -1,4 +1,5 @@
 import type { Status } from '../../crd/status.ts';
+import { isStandbyReady } from '../facts/condition-of.ts';
 import type { NodeObservation } from '../facts/observation.ts';
 import { isInSync } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
@@ -17,7 +18,7 @@ export function isAtRest(situation: Situation, decision: Decision): boolean {
     Object.keys(overrides).length === 0 &&
     // The age of a heartbeat is an input that grows by itself.
     spec.units.every(({ heartbeat }) => heartbeat === undefined) &&
-    isHealthy(status) &&
+    isHealthy(spec, status) &&
     isIdle({ status, now }) &&
     status.failedAttempt === undefined &&
     // The end of a collapse depends on the key count, which may differ between probes at rest.
@@ -27,9 +28,11 @@ export function isAtRest(situation: Situation, decision: Decision): boolean {
   );
 }
 
-const isHealthy = ({ conditions = [] }: Status): boolean =>
-  conditions.length > 0 &&
-  conditions.every(({ type, status }) => status === (type === 'Paused' ? 'False' : 'True'));
+const isHealthy = (spec: Situation['spec'], { conditions = [], findings }: Status): boolean =>
+  isStandbyReady(spec, { conditions, findings }) &&
+  conditions.every(
+    ({ type, status }) => type === 'FailoverReady' || status === (type === 'Paused' ? 'False' : 'True'),
+  );
 
 /** Whether every value that may differ between two probes at rest is on the healthy side of its limit. */
 export function hasMargins({ spec, status, observation: { nodes } }: Situation): boolean {

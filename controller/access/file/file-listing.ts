@@ -10,7 +10,7 @@ export async function listFiles(choice: GroupChoice): Promise<Listing> {
   const path = resolve(choice.file);
   const { documents } = await readDocuments(path);
   const options = await Promise.all(
-    documents.map(({ file, parsed }, at) =>
+    documents.map(({ file, parsed }) =>
       optionsHere(file, parsed.ok ? parsed.group.metadata.name : undefined),
     ),
   );

@@ -2,10 +2,10 @@ import { resolve } from 'node:path';
 import type { RestoreRequest, RestoreResult } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { findCopy } from '../../backup/find-copy.ts';
-import { storeCommand } from '../../backup/store-command.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { whyNotNow } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
@@ -126,7 +126,7 @@ async function confirmedBackup(
   const copy = await findCopy({ group, secrets, nodes: [], to }, status, id).catch(() => undefined);
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
-  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore --undo')}`;
+  const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
   if (!terminal.isInteractive)
     throw new UnderstudyError('BadUsage', `${plan}\nTo do it without a question, add --yes.`);
   if (!(await confirmed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
@@ -171,7 +171,7 @@ async function outcomeOf(
   }
   return {
     code: ExitCode.done,
-    text: `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${storeCommand(access, status.restores?.undo?.directory, 'restore --undo')}`,
+    text: `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo')}`,
     document: { outcome: 'done', id, primary, before },
   };
 }

@@ -1,5 +1,4 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Status } from '../../../crd/status.ts';
 import { isStandbyReady, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { hasTrait } from '../../../reconcilers/plan/action-order.ts';

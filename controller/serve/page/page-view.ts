@@ -7,8 +7,8 @@ import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
-import { findingsOf } from '../../render/conditions.ts';
-import { type Headline, headlinesOf } from '../../render/headline.ts';
+import { accountOf } from '../../render/conditions.ts';
+import { type Headline, headlines } from '../../render/headline.ts';
 import type { Look } from '../../render/look.ts';
 import { type Cell, cellNames, nodeCells } from '../../render/node-cells.ts';
 import { changeSections, lastChangeLines, programSections, type Section } from '../../render/sections.ts';
@@ -63,7 +63,8 @@ const shownEvents = 30;
 export function pageView(look: Look, key: string, history: LagHistory): PageView {
   const { recorded, situation, decision } = look;
   const { epoch, lastTransition: last, events = [] } = recorded;
-  const headlines = headlinesOf(look);
+  const account = accountOf(look);
+  const top = headlines(account, situation.spec, situation.now);
   const current = decision.verdict.current;
   const sections = [...programSections(recorded), ...changeSections(recorded, situation)];
   return {
@@ -71,11 +72,9 @@ export function pageView(look: Look, key: string, history: LagHistory): PageView
     ...(epoch === undefined ? {} : { epoch }),
     at: situation.now,
     isPaused: situation.spec.paused,
-    headlines: headlines.map(({ level, text }) => ({ level, words: partsOf(text) })),
+    headlines: top.map(({ level, text }) => ({ level, words: partsOf(text) })),
     nodes: situation.observation.nodes.map((node) => nodeCard(look, node, history)),
-    problems: findingsOf(look)
-      .filter(({ reason }) => !headlines.some((one) => one.reason === reason))
-      .map(problem),
+    problems: account.findings.filter((one) => !top.some(({ text }) => text === one)).map(problem),
     ...(last === undefined ? {} : { change: lastChange(last) }),
     events: events.slice(-shownEvents).toReversed().map(eventRow),
     sections: sections.filter(({ title }) => title !== 'Last change').map(inWords),

@@ -86,7 +86,8 @@ test('every command that the reconcilers can print is one that the program takes
 test('every command that the command line and the scripts on the nodes print is one that the program takes', () => {
   const files = [
     ...filesIn('controller'),
-    ...filesIn('reconcilers'),
+    // The YAML files are manual text, whose commands test/docs/reference checks.
+    ...filesIn('reconcilers').filter((file) => file.endsWith('.ts')),
     ...globSync(join(root, 'deploy/node/**/*.sh')),
     join(root, 'deploy/understudy-node'),
     join(root, 'deploy/understudy-node-install'),

@@ -195,10 +195,13 @@ test('a group without hosts is not FailoverReady, is told every way out, and sti
   assert.ok(await group.settle());
   assert.equal(group.condition('FailoverReady')?.reason, 'FencingMissing');
   assert.match(group.condition('FailoverReady')?.message ?? '', /fence.*ssh.*BestEffort.*acknowledge/);
-  assert.equal(whyNoDrill(group, 'switchover'), undefined);
+  assert.equal(whyNoDrill({ spec: group.spec, status: group.status, now: 0 }, 'switchover'), undefined);
   group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
   await group.pass();
-  assert.equal(whyNoDrill(group, 'switchover')?.reason, 'FailoverIsManual');
+  assert.equal(
+    whyNoDrill({ spec: group.spec, status: group.status, now: 0 }, 'switchover')?.reason,
+    'FailoverIsManual',
+  );
 });
 
 test('when the primary is lost and an operator has already promoted a third node, the failover goes there', async () => {
