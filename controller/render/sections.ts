@@ -5,7 +5,7 @@ import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { comparisonText, isPending } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
-import type { Advice } from '../../reconcilers/reasons.ts';
+import { type Advice, Reason } from '../../reconcilers/reasons.ts';
 import {
   attemptLines,
   describeChange,
@@ -78,11 +78,14 @@ export function comparisonNote(snapshot: PreservedSnapshot): string {
 
 /** The snapshots apart from the newest of each node, which has a finding. */
 function snapshotLines(
-  { preserved = [] }: Status,
+  { preserved = [], findings = [] }: Status,
   target: Pick<Situation, 'commandOptions'>,
 ): Section['lines'] {
   const newest = (node: string) => preserved.find((one) => one.node === node && !isPending(one));
-  const others = preserved.filter((snapshot) => snapshot !== newest(snapshot.node));
+  const inFindings = findings
+    .filter(({ reason }) => reason === Reason.DataPreserved)
+    .map(({ subject }) => newest(subject));
+  const others = preserved.filter((snapshot) => !inFindings.includes(snapshot));
   const more = others.length - shownSnapshots;
   return [
     ...others

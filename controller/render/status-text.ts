@@ -39,7 +39,7 @@ export function statusText(look: Look, page: Page): string {
     findingLines(findings, page),
     conditionLines(account, page),
     ...programSections(recorded).map((section) => sectionLines([section], page)),
-    sectionLines(changeSections(recorded, situation), page),
+    sectionLines(changeSections({ ...recorded, findings: [...account.findings] }, situation), page),
   ]);
 }
 

@@ -1,7 +1,6 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { isSame } from '../facts/is-same.ts';
-import { Reason } from '../reasons.ts';
 import { inOrder } from './reported.ts';
 
 /** The expiry of a past event is not worth a status write, so readers of the record filter. */

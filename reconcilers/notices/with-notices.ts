@@ -31,12 +31,10 @@ export function withNotices(
   if (notify.length === 0) return after.notices === undefined ? after : rest;
   const recipients = recipientsOf(notify);
   const target = { spec, ...(commandOptions === undefined ? {} : { commandOptions }) };
-  const news = [...changeNotices(before, after, target), ...failedRestore(before, after)].map(
-    (one): Draft => {
-      const to = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
-      return { ...one, state: 'news', to };
-    },
-  );
+  const news = changeNotices(before, after, target).map((one): Draft => {
+    const to = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
+    return { ...one, state: 'news', to };
+  });
   const statusCommand = operatorCommand(target, 'status');
   const { troubles, drafts } = troublesAfter({ status: after, recipients, now, statusCommand });
   const fresh = [...news, ...drafts].filter(({ to }) => to.length > 0);
@@ -52,14 +50,6 @@ export function withNotices(
     ...(troubles.length === 0 ? {} : { troubles }),
   };
   return { ...rest, notices };
-}
-
-/** A restore that was refused or cancelled is an answer to the operator, and needs no notification. */
-function failedRestore(before: Status, { restores }: Status): Omit<Draft, 'to' | 'state'>[] {
-  const { request, failure } = restores?.last ?? {};
-  if (failure?.kind !== 'Failed' || request === before.restores?.last?.request) return [];
-  const title = 'The restore failed';
-  return [{ kind: 'ActionNeeded', subject: 'restore', severity: 'warning', title, text: failure.message }];
 }
 
 /** Whoever reads that a sink fails also learns how many messages it will never get. */

@@ -178,11 +178,13 @@ const completions = (before: Status, after: Status): GroupEvent[] =>
   freshChanges(before, after).map(completion);
 
 function completion(last: TransitionRecord): GroupEvent {
-  const { summary, severity, downtime, losses } = describeChange(last);
+  const { summary, downtime, losses } = describeChange(last);
   if (isOwnRestart(last))
-    return observed(severity, Reason.PrimaryRestartedStale, `${summary}. ${sentences(losses)}`);
+    return observed('warning', Reason.PrimaryRestartedStale, `${summary}. ${sentences(losses)}`);
   const figures = sentences([`completed in epoch ${last.epoch}`, ...downtime, ...losses]);
-  return done(severity, completedReasons[last.kind], `${summary}. ${figures}`);
+  const isLossless = last.lostBytes === 0 && last.lostBytesExact === true;
+  const warns = (last.kind === 'Failover' && !isLossless) || (last.lostBytes ?? 0) > 0;
+  return done(warns ? 'warning' : 'info', completedReasons[last.kind], `${summary}. ${figures}`);
 }
 
 const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;

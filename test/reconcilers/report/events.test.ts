@@ -126,7 +126,7 @@ test('what was lost is told with how sure it is, and a failover without loss is 
       severity: 'warning',
       reason: 'FailoverCompleted',
       message:
-        'Failover from a to b is done in epoch 2: detected in 5 s, promoted in 0.02 s, about 70 bytes lost (an estimate).',
+        'Failover a → b, because the machine of a was down. Completed in epoch 2. Up to about 70 bytes of writes may be lost (estimate).',
     },
   ]);
   const lossless = { ...record, lostBytes: 0, lostBytesExact: true };
@@ -153,7 +153,7 @@ test('a recount is told once, and the copy with it', () => {
       severity: 'warning',
       reason: 'LossRecounted',
       message:
-        'The lost writes of the failover from a to b in epoch 2 were counted again: 42 bytes lost, the old data is kept at a:/copy (900 bytes).',
+        'The lost writes of the failover from a to b in epoch 2 were counted again: 42 bytes of writes lost, a snapshot of the old primary is kept at a:/copy (900 B).',
     },
     {
       kind: 'done',

@@ -310,7 +310,11 @@ test('what an old primary lost is not counted anew by a promotion of later days,
   group.status = backup;
   group.restart();
   await group.pass();
-  assert.deepEqual(group.status.lastTransition, backup.lastTransition);
+  // The outage goes on, since the programs do not run on b.
+  assert.deepEqual(
+    { ...group.status.lastTransition, outage: undefined },
+    { ...backup.lastTransition, outage: undefined },
+  );
 });
 
 test('a primary that dies while it is idle has lost nothing, unless its replica got a later write or was cut off', () => {

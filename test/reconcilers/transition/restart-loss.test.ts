@@ -36,7 +36,7 @@ test('another node that is taken up as the primary after a power cut is recorded
   assert.ok((last?.lostBytes ?? 0) > 0);
   const told = eventsOf(before, group.status).find(({ reason }) => reason === 'AdoptionCompleted');
   assert.equal(told?.severity, 'warning');
-  assert.match(told?.message ?? '', /bytes lost/);
+  assert.match(told?.message ?? '', /lost \(at least [\d,]+ bytes of writes/);
 });
 
 test('a primary that restarts with an older copy, and nobody to make up for it, is told of once', async () => {
@@ -45,7 +45,7 @@ test('a primary that restarts with an older copy, and nobody to make up for it, 
   assert.deepEqual([last?.cause, last?.to, last?.lostBytesExact], ['PrimaryRestartedStale', 'a', false]);
   assert.ok((last?.lostBytes ?? 0) > 0);
   assert.equal(
-    eventsOf(before, group.status).filter(({ message }) => /at least \d+ bytes of writes/.test(message))
+    eventsOf(before, group.status).filter(({ message }) => /at least [\d,]+ bytes of writes/i.test(message))
       .length,
     1,
   );
@@ -62,7 +62,7 @@ test('a primary that comes back without most of its keys is told of by these: it
   const { lostKeys } = group.status.lastTransition ?? {};
   assert.equal(lostKeys, before.primaryLastSeen?.keys);
   assert.ok(
-    eventsOf(before, group.status).some(({ message }) => message.includes(`about ${lostKeys} keys,`)),
+    eventsOf(before, group.status).some(({ message }) => message.includes(`About ${lostKeys} keys lost`)),
   );
 });
 
