@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { Announcement, announcedStateDir } from '../../../controller/stores/file/announcement.ts';
 import { type Ended, runCommand } from '../../support/controller/controller-process.ts';
 import { GroupStage } from './group-stage.ts';
 
@@ -100,16 +101,22 @@ test('a running controller carries out what the commands ask for', async (t) => 
     assert.match(ended.err, /Another controller/);
   });
 
-  /** Keeps a standby from catching up, and so a switchover from ending, until the result is called. */
-  const delay = async (from: 'primary' | 'replica', to: 'primary' | 'replica') => {
-    const [source, standby] = await Promise.all([stage.pair[from].admin(), stage.pair[to].admin()]);
-    await standby.call('CLIENT', 'PAUSE', '120000', 'WRITE');
-    await source.incr('delayed');
-    return () => standby.call('CLIENT', 'UNPAUSE');
+  /** Replaces the controller by one that is alive but never acts, until the result is called. */
+  const delay = async () => {
+    const stateDir = await announcedStateDir(stage.file);
+    assert.ok(stateDir !== undefined);
+    await stage.endController();
+    const idle = new Announcement();
+    t.after(() => idle.close());
+    await idle.refresh(stage.file, stateDir);
+    return () => {
+      idle.close();
+      return stage.runController();
+    };
   };
 
-  await t.test('a switchover that does not end in time: still running', async () => {
-    const release = await delay('replica', 'primary');
+  await t.test('a controller that does not answer in time: still running', async () => {
+    const release = await delay();
     const ended = await command('switchover', 'a', '--timeout', '0.5', '--json');
     await release();
     assert.equal(ended.code, 4, ended.err);
@@ -121,7 +128,7 @@ test('a running controller carries out what the commands ask for', async (t) => 
   });
 
   await t.test('Ctrl-C ends the command, not the switchover, and it says so', async () => {
-    const release = await delay('primary', 'replica');
+    const release = await delay();
     const ended = await runCommand(['--file', stage.file, 'switchover', 'b'], {
       interruptAt: /requested in/,
     });
