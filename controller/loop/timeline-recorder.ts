@@ -9,11 +9,15 @@ import {
   type EventContext,
   eventsOf,
   findingId,
-  type GroupEvent,
   skipEvent,
   startEvent,
 } from '../../reconcilers/report/events.ts';
-import { foldedInto, timelineLimits, withEvents } from '../../reconcilers/report/timeline/timeline.ts';
+import {
+  foldedInto,
+  type GroupEvent,
+  timelineLimits,
+  withEvents,
+} from '../../reconcilers/report/timeline/timeline.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import type { PassEvent, PassResult } from './reconcile-pass.ts';

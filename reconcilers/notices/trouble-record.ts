@@ -1,11 +1,10 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Trouble } from '../../crd/notice-status.ts';
+import type { Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { wholeGroup } from '../findings/reported.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
-import type { Draft } from './draft.ts';
 import type { Recipient } from './recipients.ts';
 import {
   isAlarming,
@@ -16,6 +15,9 @@ import {
   topicsWith,
   troublesIn,
 } from './troubles.ts';
+
+/** A message before it has a number. */
+export type Draft = Omit<Notice, 'id' | 'time'>;
 
 /** A trouble is resolved once it has been gone for this long (ms). If it returns sooner, it was never over. */
 const calmMs = 30_000;

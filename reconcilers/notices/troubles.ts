@@ -164,7 +164,7 @@ export const topicsWith = (subject: string): readonly Topic[] =>
 
 export const keyOf = ({ reason, subject }: ReportedFinding): string => `${reason}/${subject}`;
 
-/** change-notices.ts reports these when they happen. */
+/** report/occurrences.ts reports these when they happen. */
 const sentAsNews: readonly string[] = [Reason.SwitchoverFailed, Reason.RetryingLater, Reason.DrillFailed];
 
 /** Whether a finding is worth a notification. A pause is expected, but a forgotten one leaves the group unprotected. */

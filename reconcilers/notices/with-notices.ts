@@ -3,10 +3,9 @@ import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
-import { changeNotices } from './change-notices.ts';
-import type { Draft } from './draft.ts';
+import { type News, type Occurrence, occurrencesOf, type Target } from '../report/occurrences.ts';
 import { recipientsOf } from './recipients.ts';
-import { troublesAfter } from './trouble-record.ts';
+import { type Draft, troublesAfter } from './trouble-record.ts';
 
 /** More than this many messages do not wait: the oldest go first. They are in status, which has to stay small. */
 const longestOutbox = 100;
@@ -17,25 +16,17 @@ const longestText = 1_500;
  * Status with the messages that people should get because of it. They are written in the same record as what they report:
  * none is lost when the controller ends, and the next one sends them. `before`: what is on record.
  */
-export function withNotices(
-  {
-    spec,
-    status: before,
-    now,
-    commandOptions,
-  }: Pick<Situation, 'spec' | 'status' | 'now' | 'commandOptions'>,
-  after: Status,
-): Status {
+export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'>, after: Status): Status {
+  const { spec, status: before, now } = situation;
   const { notices: known = { last: 0 }, ...rest } = after;
   const { notify = [] } = spec;
   if (notify.length === 0) return after.notices === undefined ? after : rest;
   const recipients = recipientsOf(notify);
-  const target = { spec, ...(commandOptions === undefined ? {} : { commandOptions }) };
-  const news = changeNotices(before, after, target).map((one): Draft => {
+  const news = changeNotices(before, after, situation).map((one): Draft => {
     const to = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
     return { ...one, state: 'news', to };
   });
-  const statusCommand = operatorCommand(target, 'status');
+  const statusCommand = operatorCommand(situation, 'status');
   const { troubles, drafts } = troublesAfter({ status: after, recipients, now, statusCommand });
   const fresh = [...news, ...drafts].filter(({ to }) => to.length > 0);
   const { outbox: _sent, troubles: _known, failing: _failed, ...kept } = known;
@@ -51,6 +42,12 @@ export function withNotices(
   };
   return { ...rest, notices };
 }
+
+/** What happened between two records of status, as messages to people. */
+export const changeNotices = (before: Status, after: Status, target: Target): readonly News[] =>
+  Object.values<readonly Occurrence[]>(occurrencesOf(before, after))
+    .flatMap((list) => list.flatMap(({ notice }) => notice ?? []))
+    .map(({ advice, ...news }) => (advice ? { ...news, text: `${news.text} ${advice(target)}` } : news));
 
 /** Whoever reads that a sink fails also learns how many messages it will never get. */
 const withDropped = (failing: readonly FailingSink[], dropped: readonly Notice[]): FailingSink[] =>

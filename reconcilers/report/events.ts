@@ -1,41 +1,14 @@
-import type { RecordedEvent } from '../../crd/event-status.ts';
-import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
-import type { Condition, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
+import type { ReportedFinding } from '../../crd/finding-status.ts';
+import type { Condition, Status, TransitionKind } from '../../crd/status.ts';
 import type { Action, Outcome } from '../action.ts';
-import { isSame } from '../facts/is-same.ts';
-import { wholeSecond } from '../facts/iso-time.ts';
-import { freshRepairs } from '../facts/repairs.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
-import {
-  comparisonText,
-  hasNothingToRestore,
-  isPending,
-  settledSnapshots,
-} from '../facts/replication/snapshot-comparisons.ts';
 import { wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
-import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
-import { isOwnRestart } from '../transition/restart-loss.ts';
-import { watchStopText } from '../transition/watch-stops.ts';
-import {
-  changeSummary,
-  describeChange,
-  endedOutage,
-  lossTexts,
-  prunedSnapshots,
-  sentences,
-} from './change-lines.ts';
-import { repairText } from './repairs/repair-text.ts';
+import { changeSummary } from './change-lines.ts';
+import { type Occurrence, occurrencesOf, requestEnded, route } from './occurrences.ts';
 import { actionText } from './timeline/action-text.ts';
+import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts';
 import { isFromPass } from './unconnected.ts';
-
-/** One thing that happened to a group: an entry of its timeline, a line of the log, a Kubernetes Event. */
-export interface GroupEvent
-  extends Pick<RecordedEvent, 'kind' | 'severity' | 'reason' | 'subject' | 'message'> {
-  /** When it happened (ms). Absent: in the pass that records it. */
-  readonly at?: number | undefined;
-}
 
 /** What the controller knows about a write of status, beyond the two records. */
 export interface EventContext {
@@ -45,15 +18,12 @@ export interface EventContext {
   readonly edit?: { readonly at: number; readonly fields: readonly string[] } | undefined;
 }
 
-const eventOf =
-  (kind: GroupEvent['kind']) =>
-  (severity: Severity, reason: string, message: string): GroupEvent => ({ kind, severity, reason, message });
-const [observed, decided, done] = [eventOf('observed'), eventOf('decided'), eventOf('done')];
-
 /** The events between two records of status, causes first. Each fact is reported once. */
 export function eventsOf(before: Status, after: Status, context: EventContext = {}): readonly GroupEvent[] {
-  const completed = completions(before, after);
-  const failed = setbacks(before, after);
+  const occurred = occurrencesOf(before, after);
+  const events = (...lists: readonly Occurrence[][]) => lists.flat().flatMap(({ event }) => event ?? []);
+  const completed = events(occurred.changes);
+  const failed = occurred.rollback.length > 0 ? events(occurred.rollback) : cancellations(before, after);
   const echoed = completed.length + failed.length > 0 ? echoes : [];
   return [
     ...edits(before, after, context),
@@ -65,15 +35,12 @@ export function eventsOf(before: Status, after: Status, context: EventContext = 
     ...failed,
     ...starts(before, after),
     ...takenUp(before, after),
-    ...recounts(before, after),
-    ...watchStops(before, after),
-    ...repairs(before, after),
-    ...copies(before, after),
+    ...events(occurred.recount, occurred.watchStops, occurred.repairs, occurred.snapshots),
     ...redundantCopies(before, after),
-    ...prunedSnapshots(before, after).map(({ message }) => done('warning', Reason.SnapshotsDeleted, message)),
+    ...events(occurred.pruned, occurred.drill, occurred.rollout, occurred.restore),
     ...requests(before, after),
     ...endedFindings(before, after),
-    ...outageEnd(before, after),
+    ...events(occurred.outage),
     ...recoveries(before, after).filter(({ reason }) => !echoed.includes(reason)),
   ];
 }
@@ -123,34 +90,12 @@ function starts(before: Status, after: Status): GroupEvent[] {
   return [decided(open.kind === 'Failover' ? 'warning' : 'info', started[open.kind], message)];
 }
 
-const path = ({ from, to }: { from?: string | undefined; to: string }): string =>
-  from === undefined ? `to ${to}` : `from ${from} to ${to}`;
-
-/** A change that was not completed: rolled back or reverted for a reason, or cancelled. */
-function setbacks(before: Status, after: Status): GroupEvent[] {
-  const attempt = after.failedAttempt;
-  const open = before.transition;
-  if (attempt !== undefined && attempt.time !== before.failedAttempt?.time) {
-    const kind = open?.to === attempt.to ? open.kind : 'The change';
-    const end =
-      attempt.back === undefined ? 'was rolled back' : `failed, and ${attempt.back} becomes primary again`;
-    const times = attempt.count === 1 ? '' : ` (attempt ${attempt.count})`;
-    const next = waitsForPerson(attempt)
-      ? 'The controller does not try again by itself: fix the cause, then request the switchover again.'
-      : `The controller tries again at ${wholeSecond(Date.parse(attempt.retryTime))}.`;
-    // The attempt's own message may end with a command.
-    const message = `${kind} to ${attempt.to}${times} ${end}. ${next} The reason: ${attempt.message}`;
-    return [decided('warning', Reason.ChangeRolledBack, message)];
-  }
+/** A change that has ended without being completed. */
+function cancellations({ transition: open }: Status, after: Status): GroupEvent[] {
   const ended = open !== undefined && after.transition === undefined;
   if (!ended || after.lastTransition?.epoch === open.epoch) return [];
-  return [
-    decided(
-      'info',
-      Reason.ChangeCancelled,
-      `${open.kind} ${path(open)} was cancelled: it is no longer needed.`,
-    ),
-  ];
+  const message = `${open.kind} ${route(open)} was cancelled: it is no longer needed.`;
+  return [decided('info', Reason.ChangeCancelled, message)];
 }
 
 /** The first recorded primary. The controller found it as a primary and did not promote it. */
@@ -165,72 +110,8 @@ function takenUp({ currentPrimary: known }: Status, { currentPrimary, epoch }: S
   ];
 }
 
-const completedReasons: Readonly<Record<TransitionKind, Reason>> = {
-  Switchover: Reason.SwitchoverCompleted,
-  Failover: Reason.FailoverCompleted,
-  Failback: Reason.FailbackCompleted,
-  Adoption: Reason.AdoptionCompleted,
-};
 /** Conditions that repeat the event of a completed change. */
 const echoes: readonly string[] = [Reason.PrimaryAlive, Reason.AsRequested];
-
-const completions = (before: Status, after: Status): GroupEvent[] =>
-  freshChanges(before, after).map(completion);
-
-function completion(last: TransitionRecord): GroupEvent {
-  const { summary, downtime, losses } = describeChange(last);
-  if (isOwnRestart(last))
-    return observed('warning', Reason.PrimaryRestartedStale, `${summary}. ${sentences(losses)}`);
-  const figures = sentences([`completed in epoch ${last.epoch}`, ...downtime, ...losses]);
-  const isLossless = last.lostBytes === 0 && last.lostBytesExact === true;
-  const warns = (last.kind === 'Failover' && !isLossless) || (last.lostBytes ?? 0) > 0;
-  return done(warns ? 'warning' : 'info', completedReasons[last.kind], `${summary}. ${figures}`);
-}
-
-const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
-
-/** The old primary came back, and its data shows more exactly what was lost. */
-function recounts(before: Status, { lastTransition: last }: Status): GroupEvent[] {
-  const known = before.lastTransition;
-  if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
-  if (lossFields.every((field) => last[field] === known[field])) return [];
-  const message = `The lost writes of the ${last.kind.toLowerCase()} ${path(last)} in epoch ${last.epoch} were counted again: ${lossTexts(last).join(', ')}.`;
-  return [observed(last.lostBytes === 0 ? 'info' : 'warning', Reason.LossRecounted, message)];
-}
-
-function outageEnd(before: Status, after: Status): GroupEvent[] {
-  const ended = endedOutage(before, after);
-  return ended === undefined ? [] : [observed('info', Reason.OutageEnded, `${ended.title}. ${ended.text}`)];
-}
-
-const watchStops = (before: Status, after: Status): GroupEvent[] =>
-  freshWatchStops(before, after).map((record) =>
-    observed('warning', Reason.StoppedByWatch, watchStopText(record)),
-  );
-
-const repairs = (before: Status, after: Status): GroupEvent[] =>
-  freshRepairs(before, after)
-    .map(repairText)
-    .map(({ title, text }) => decided('warning', Reason.RepairStarted, `${title}. ${text}`));
-
-function copies(before: Status, after: Status): GroupEvent[] {
-  const { preserved = [], lastTransition } = after;
-  const known = new Set((before.preserved ?? []).map(({ node, path: at }) => `${node}:${at}`));
-  const settled = settledSnapshots(before, after);
-  return preserved.flatMap((snapshot, index) => {
-    const { node, path: at, bytes, comparison } = snapshot;
-    const place = `${node}:${at}`;
-    const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-    const what = hasNothingToRestore(snapshot) ? `The data of ${node}` : `Data that only ${node} had`;
-    const message = `${what} was copied to ${place} (${bytes} bytes).${found}`;
-    if (settled.includes(snapshot)) return [done('info', Reason.DataPreserved, message)];
-    // An old snapshot is listed again when its host has fewer.
-    if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
-    // The event of its change of primary has already reported this copy.
-    if (isPending(snapshot) || known.has(place) || lastTransition?.preserved === place) return [];
-    return [done('info', Reason.DataPreserved, message)];
-  });
-}
 
 const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: Status): GroupEvent[] =>
   known
@@ -332,40 +213,14 @@ function recoveries({ conditions: known = [] }: Status, { conditions = [] }: Sta
   });
 }
 
-/** The ends of requests, and backups. A running request is a finding. */
+/** Backups and password rotations, whose ends need no notification. A running request is a finding. */
 function requests(before: Status, after: Status): GroupEvent[] {
-  const fresh = <T>(
-    last: (status: Status) => T | undefined,
-    event: (record: T) => GroupEvent,
-  ): GroupEvent[] => {
-    const record = last(after);
-    return record === undefined || isSame(record, last(before)) ? [] : [event(record)];
-  };
-  const ended = (what: string, outcome: string, message: string): GroupEvent =>
-    done(
-      outcome === 'Failed' ? 'warning' : 'info',
-      Reason.RequestEnded,
-      `${what} ${outcome.toLowerCase()}: ${message}`,
-    );
+  const backupTime = after.backups?.lastGoodTime;
+  const isBackedUp = backupTime !== undefined && backupTime !== before.backups?.lastGoodTime;
   const isRotated = before.passwordRotation !== undefined && after.passwordRotation === undefined;
+  const rotated = 'Password rotation completed: only the new password works.';
   return [
-    ...fresh(
-      ({ drills }) => drills?.last,
-      ({ outcome, message }) => ended('Drill', outcome, message),
-    ),
-    ...fresh(
-      ({ rollouts }) => rollouts?.last,
-      ({ outcome, message }) => ended('Rollout', outcome, message),
-    ),
-    ...fresh(
-      ({ restores }) => restores?.last,
-      ({ failure, backup }) =>
-        ended('Restore', failure?.kind ?? 'Completed', failure?.message ?? `${backup} is loaded.`),
-    ),
-    ...fresh(
-      ({ backups }) => backups?.lastGoodTime,
-      () => done('info', Reason.BackupMade, 'A backup was made and verified.'),
-    ),
-    ...(isRotated ? [ended('Password rotation', 'Completed', 'only the new password works.')] : []),
+    ...(isBackedUp ? [done('info', Reason.BackupMade, 'A backup was made and verified.')] : []),
+    ...(isRotated ? [requestEnded('Completed', rotated)] : []),
   ];
 }

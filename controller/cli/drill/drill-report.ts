@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import type { DrillRecord, DrillStep } from '../../../crd/spec/drill-spec.ts';
-import { drillNames } from '../../../reconcilers/drill/drill-names.ts';
+import { drillNames } from '../../../reconcilers/drill/drill.ts';
 import { formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 
 export interface DrillReport {

@@ -1,7 +1,19 @@
 import type { RecordedEvent } from '../../../crd/event-status.ts';
+import type { Severity } from '../../../crd/finding-status.ts';
 import { isoTime } from '../../facts/iso-time.ts';
 import { Reason } from '../../reasons.ts';
-import type { GroupEvent } from '../events.ts';
+
+/** One thing that happened to a group: an entry of its timeline, a line of the log, a Kubernetes Event. */
+export interface GroupEvent
+  extends Pick<RecordedEvent, 'kind' | 'severity' | 'reason' | 'subject' | 'message'> {
+  /** When it happened (ms). Absent: in the pass that records it. */
+  readonly at?: number | undefined;
+}
+
+const eventOf =
+  (kind: GroupEvent['kind']) =>
+  (severity: Severity, reason: string, message: string): GroupEvent => ({ kind, severity, reason, message });
+export const [observed, decided, done] = [eventOf('observed'), eventOf('decided'), eventOf('done')];
 
 /** Status is written on the failover's path and held in memory for every group, so the timeline is small. */
 export const timelineLimits = { events: 100, bytes: 24_576, message: 1_000 } as const;

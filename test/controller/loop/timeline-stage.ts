@@ -2,7 +2,7 @@ import { Controller } from '../../../controller/loop/controller.ts';
 import type { RecordedEvent } from '../../../crd/event-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
-import type { GroupEvent } from '../../../reconcilers/report/events.ts';
+import type { GroupEvent } from '../../../reconcilers/report/timeline/timeline.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { simClock, simNodes } from '../../support/world/sim-ports.ts';
 import { done, GroupsStore } from './groups-in-memory.ts';

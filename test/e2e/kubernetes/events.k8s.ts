@@ -38,7 +38,7 @@ test('kubectl describe tells the story of a failover and of the way back', async
     const text = await stage.kubectl('describe', 'fg', stage.name);
     const described = text.slice(text.indexOf('\nEvents:'));
     for (const reason of all) assert.match(described, new RegExp(`^ +(Normal|Warning) +${reason} `, 'm'));
-    assert.match(described, /Failover from a to b is done in epoch \d+: detected in /);
+    assert.match(described, /Failover a → b, because .*\. Completed in epoch \d+\./);
     assert.match(described, /Converged .*\(x2 over /);
   } finally {
     await stage.dispose();

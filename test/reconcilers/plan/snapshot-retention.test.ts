@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import type { HostCopy, HostView } from '../../../reconcilers/facts/observation.ts';
 import { preservedCopies } from '../../../reconcilers/facts/replication/kept-copies.ts';
-import { changeNotices } from '../../../reconcilers/notices/change-notices.ts';
+import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
 import { withPruningMarks } from '../../../reconcilers/plan/snapshot-retention.ts';
 import { prunedSnapshots } from '../../../reconcilers/report/change-lines.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
-import { changeNotices } from '../../../reconcilers/notices/change-notices.ts';
+import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { type Bot, SimBots } from '../../support/world/sim-bots.ts';
 import { units } from '../../support/world/sim-group.ts';
 

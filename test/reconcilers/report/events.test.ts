@@ -114,7 +114,7 @@ test('a change that is reverted says why, and that it waits for a person', async
   assert.equal(put.length, 1);
   assert.match(
     put[0] ?? '',
-    /^ChangeRolledBack Switchover to b failed, and a becomes primary again\. The controller does not try again by itself: fix the cause, then request the switchover again\. The reason: .*no such program\.$/,
+    /^ChangeRolledBack The switchover to b was rolled back\. The controller does not try again by itself\. The reason: .*no such program\.$/,
   );
 });
 

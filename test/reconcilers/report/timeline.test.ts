@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RecordedEvent } from '../../../crd/event-status.ts';
-import type { GroupEvent } from '../../../reconcilers/report/events.ts';
-import { timelineLimits, withEvents } from '../../../reconcilers/report/timeline/timeline.ts';
+import {
+  type GroupEvent,
+  timelineLimits,
+  withEvents,
+} from '../../../reconcilers/report/timeline/timeline.ts';
 
 const event = (reason: string, message = reason, severity: GroupEvent['severity'] = 'info'): GroupEvent => ({
   kind: 'observed',

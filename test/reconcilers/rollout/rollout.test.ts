@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { drainAnnotation, failbackAnnotation, holdAnnotation } from '../../../crd/annotations.ts';
 import type { RolloutRecord } from '../../../crd/requests/rollout-request.ts';
 import { statusSchema } from '../../../crd/status.ts';
-import { changeNotices } from '../../../reconcilers/notices/change-notices.ts';
+import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
 import { RolloutStage } from './rollout-stage.ts';

@@ -12,7 +12,7 @@ import type { HostCopy } from '../../../../reconcilers/facts/observation.ts';
 import { comparedSnapshots } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { preservedSnapshots } from '../../../../reconcilers/findings/group-state.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
-import { changeNotices } from '../../../../reconcilers/notices/change-notices.ts';
+import { changeNotices } from '../../../../reconcilers/notices/with-notices.ts';
 import { lossTexts } from '../../../../reconcilers/report/change-lines.ts';
 import { eventsOf } from '../../../../reconcilers/report/events.ts';
 import { groupOf, machine, type NodeTerms, now, primaryView } from '../../group-of.ts';

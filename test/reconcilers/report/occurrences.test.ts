@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
-import { changeNotices } from '../../../reconcilers/notices/change-notices.ts';
+import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { analysisTable } from '../../../reconcilers/primary/analysis.ts';
 import { ownCauses } from '../../../reconcilers/transition/change.ts';
 import { groupOf } from '../group-of.ts';

@@ -1,0 +1,304 @@
+import type { Notice } from '../../crd/notice-status.ts';
+import type { RepairRecord } from '../../crd/spec/repair-spec.ts';
+import type { PreservedSnapshot, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
+import { drillNames, isOfDrill } from '../drill/drill.ts';
+import { operatorCommand } from '../facts/operator-command.ts';
+import { freshRepairs } from '../facts/repairs.ts';
+import { keptId } from '../facts/replication/kept-copies.ts';
+import {
+  comparisonText,
+  hasNothingToRestore,
+  isPending,
+  settledSnapshots,
+  withoutPendingSnapshot,
+} from '../facts/replication/snapshot-comparisons.ts';
+import { shellWord } from '../facts/shell-word.ts';
+import type { Situation } from '../facts/situation.ts';
+import { Reason } from '../reasons.ts';
+import { waitsForPerson } from '../transition/failed-attempt.ts';
+import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
+import { isOwnRestart } from '../transition/restart-loss.ts';
+import { watchStopText } from '../transition/watch-stops.ts';
+import { describeChange, endedOutage, lossTexts, prunedSnapshots, sentences } from './change-lines.ts';
+import { formatBytes, formatTime } from './quantities.ts';
+import { repairText } from './repairs/repair-text.ts';
+import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts';
+
+export type Target = Pick<Situation, 'spec' | 'commandOptions'>;
+
+export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'title' | 'text'> {
+  /** What people may do now. It follows the text, and may end with a command. */
+  readonly advice?: (target: Target) => string;
+}
+
+/** One thing that happened between two records of status. */
+export interface Occurrence {
+  /** Its entry in the timeline. Absent: a finding or another event reports it. */
+  readonly event?: GroupEvent | undefined;
+  /** Absent: another notification covers it, or nobody needs one. */
+  readonly notice?: News | undefined;
+}
+
+/** What happened between two records of status, in the order of the notifications. The timeline has its own order. */
+export const occurrencesOf = (before: Status, after: Status) =>
+  ({
+    watchStops: freshWatchStops(before, after).map(watchStop),
+    changes: freshChanges(before, after).map((record) => change(record, after)),
+    drill: endedDrill(before, after),
+    outage: outageEnd(before, after),
+    rollout: endedRollout(before, after),
+    restore: endedRestore(before, after),
+    recount: recount(before, after),
+    snapshots: newSnapshots(before, after),
+    pruned: prunedSnapshots(before, after).map(pruned),
+    programs: [...restarted(before, after), ...exited(before, after)].map((notice) => ({ notice })),
+    repairs: freshRepairs(before, after).map(repair),
+    rollback: rollback(before, after),
+  }) satisfies Record<string, readonly Occurrence[]>;
+
+function watchStop(record: TransitionRecord): Occurrence {
+  const fact = watchStopText(record);
+  return {
+    event: observed('warning', Reason.StoppedByWatch, fact),
+    notice: {
+      kind: 'ProgramTrouble',
+      subject: `stopped-${record.to}`,
+      severity: 'warning',
+      title: `${record.to} has stopped its programs`,
+      text: `${fact} They start again beside the primary as soon as the controller knows which node that is.`,
+    },
+  };
+}
+
+/** A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own. */
+function change(record: TransitionRecord, after: Status): Occurrence {
+  const event = completion(record);
+  const isOfRollout = record.cause === Reason.Rollout && after.rollouts?.open !== undefined;
+  if (isOfRollout || isOfDrill(after, record)) return { event };
+  const { kind, from, epoch } = record;
+  const { title, severity, downtime, losses } = describeChange(withoutPendingSnapshot(record, after));
+  const previous = kind === 'Adoption' && from !== undefined ? [`the previous primary was ${from}`] : [];
+  const text = sentences([...downtime, ...losses, ...previous]) || `${title}.`;
+  const notice = { kind: 'PrimaryChanged', subject: `epoch-${epoch}`, severity, title, text } as const;
+  if (kind !== 'Failover') return { event, notice };
+  return { event, notice: { ...notice, advice: (target) => afterFailover(from, target) } };
+}
+
+const completedReasons: Readonly<Record<TransitionKind, Reason>> = {
+  Switchover: Reason.SwitchoverCompleted,
+  Failover: Reason.FailoverCompleted,
+  Failback: Reason.FailbackCompleted,
+  Adoption: Reason.AdoptionCompleted,
+};
+
+function completion(last: TransitionRecord): GroupEvent {
+  const { summary, downtime, losses } = describeChange(last);
+  if (isOwnRestart(last))
+    return observed('warning', Reason.PrimaryRestartedStale, `${summary}. ${sentences(losses)}`);
+  const figures = sentences([`completed in epoch ${last.epoch}`, ...downtime, ...losses]);
+  const isLossless = last.lostBytes === 0 && last.lostBytesExact === true;
+  const warns = (last.kind === 'Failover' && !isLossless) || (last.lostBytes ?? 0) > 0;
+  return done(warns ? 'warning' : 'info', completedReasons[last.kind], `${summary}. ${figures}`);
+}
+
+function afterFailover(from: string | undefined, target: Target): string {
+  if (from === undefined) return '';
+  const back = `Once ${from} works again, it becomes a standby by itself.`;
+  if (target.spec.primary !== from) return back;
+  return target.spec.failback.policy === 'Automatic'
+    ? `${back} Later it becomes primary again, also by itself.`
+    : `${back} To make it primary again after that, run: ${operatorCommand(target, 'failback')}`;
+}
+
+export const requestEnded = (outcome: string, message: string): GroupEvent =>
+  done(outcome === 'Failed' ? 'warning' : 'info', Reason.RequestEnded, message);
+
+const outcomes = { Passed: 'has passed', Failed: 'has failed', Stopped: 'was stopped' } as const;
+
+function endedDrill({ drills: known }: Status, { drills }: Status): Occurrence[] {
+  const last = drills?.last;
+  if (last === undefined || last.startTime === known?.last?.startTime) return [];
+  const { kind, outcome, message: text } = last;
+  const title = `${drillNames[kind]} ${outcomes[outcome]}`;
+  const event = requestEnded(outcome, `${title}. ${text}`);
+  const notice = { kind: 'PrimaryChanged', subject: 'drill', severity: 'info', title, text } as const;
+  if (outcome !== 'Failed') return [{ event, notice }];
+  const advice = (target: Target) =>
+    `The schedule waits until one has passed. To hold one, run: ${operatorCommand(target, 'drill', 'switchover')}`;
+  return [{ event, notice: { ...notice, kind: 'ActionNeeded', severity: 'warning', advice } }];
+}
+
+function endedRollout({ rollouts: known }: Status, { rollouts }: Status): Occurrence[] {
+  const last = rollouts?.last;
+  if (last === undefined || last.request === known?.last?.request) return [];
+  const { outcome, message: text, node } = last;
+  const ends = { Completed: 'is complete', Failed: `failed on ${node}`, Stopped: 'was stopped' };
+  const title = `The rollout ${ends[outcome]}`;
+  const event = requestEnded(outcome, `${title}. ${text}`);
+  const notice = { kind: 'PrimaryChanged', subject: 'rollout', severity: 'info', title, text } as const;
+  if (outcome === 'Completed') return [{ event, notice }];
+  const mixed = `${text}\nThe nodes may now have different versions loaded.`;
+  const advice = (target: Target) => `Once the cause is fixed, run: ${operatorCommand(target, 'rollout')}`;
+  return [{ event, notice: { ...notice, kind: 'ActionNeeded', severity: 'warning', text: mixed, advice } }];
+}
+
+function endedRestore({ restores: known }: Status, { restores }: Status): Occurrence[] {
+  const last = restores?.last;
+  if (last === undefined || last.request === known?.last?.request) return [];
+  const { kind = 'Completed', message: text = `${last.backup} is loaded.` } = last.failure ?? {};
+  const event = requestEnded(kind, `Restore ${kind.toLowerCase()}: ${text}`);
+  // The operator who asked for a restore knows that it was refused or cancelled.
+  if (kind !== 'Failed') return [{ event }];
+  const title = 'The restore failed';
+  return [{ event, notice: { kind: 'ActionNeeded', subject: 'restore', severity: 'warning', title, text } }];
+}
+
+function outageEnd(before: Status, after: Status): Occurrence[] {
+  const { outage, lastTransition: last, drills, rollouts } = after;
+  const ended = endedOutage(before, after);
+  if (ended === undefined || outage === undefined) return [];
+  const event = observed('info', Reason.OutageEnded, `${ended.title}. ${ended.text}`);
+  // A drill or rollout reports its own downtime.
+  if ((drills?.open ?? rollouts?.open) !== undefined) return [{ event }];
+  const isOfPrimary = outage.writesStopTime !== undefined || last?.outage?.startTime === outage.startTime;
+  const kind = isOfPrimary ? 'PrimaryChanged' : 'ProgramTrouble';
+  return [{ event, notice: { kind, subject: `outage-${outage.startTime}`, severity: 'info', ...ended } }];
+}
+
+const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
+
+/** The old primary came back, and its data shows more exactly what was lost. */
+function recount({ lastTransition: known }: Status, after: Status): Occurrence[] {
+  const last = after.lastTransition;
+  if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
+  if (lossFields.every((field) => last[field] === known[field])) return [];
+  const message = `The lost writes of the ${last.kind.toLowerCase()} ${route(last)} in epoch ${last.epoch} were counted again: ${lossTexts(last).join(', ')}.`;
+  const event = observed(last.lostBytes === 0 ? 'info' : 'warning', Reason.LossRecounted, message);
+  const notice = recountNews(withoutPendingSnapshot(known, after), withoutPendingSnapshot(last, after));
+  return [{ event, notice }];
+}
+
+export const route = ({ from, to }: { from?: string | undefined; to: string }): string =>
+  from === undefined ? `to ${to}` : `from ${from} to ${to}`;
+
+function recountNews(known: TransitionRecord, last: TransitionRecord): News | undefined {
+  const texts = lossTexts(last);
+  if (texts.join() === lossTexts(known).join()) return undefined;
+  const from = last.from ?? 'the old primary';
+  const common = { kind: 'PrimaryChanged', subject: `epoch-${last.epoch}` } as const;
+  if (last.lostBytesExact === false || last.lostBytes === undefined) {
+    // Still an estimate. That is only worth a message when there is a copy to look into.
+    if (last.preserved === undefined || last.preserved === known.preserved) return undefined;
+    const title = `The data that only ${from} had is kept`;
+    return { ...common, severity: 'info', title, text: sentences(texts) };
+  }
+  const isLost = last.lostBytes > 0;
+  const title = `The failover to ${last.to} lost ${isLost ? '' : 'no '}writes`;
+  const text = `${from} is back, so they could be counted. ${sentences(texts)}`;
+  return { ...common, severity: isLost ? 'warning' : 'info', title, text };
+}
+
+function newSnapshots(before: Status, after: Status): Occurrence[] {
+  const { preserved = [], lastTransition } = after;
+  const known = new Set((before.preserved ?? []).map(({ node, path: at }) => `${node}:${at}`));
+  const settled = settledSnapshots(before, after);
+  return preserved.flatMap((snapshot, index) => {
+    const { node, path: at, bytes, comparison } = snapshot;
+    const place = `${node}:${at}`;
+    const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
+    const what = hasNothingToRestore(snapshot) ? `The data of ${node}` : `Data that only ${node} had`;
+    const event = done(
+      'info',
+      Reason.DataPreserved,
+      `${what} was copied to ${place} (${bytes} bytes).${found}`,
+    );
+    if (settled.includes(snapshot)) return [{ event, notice: keptNews(snapshot, found, after) }];
+    // An old snapshot is listed again when its host has fewer.
+    if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
+    // The event of its change of primary has already reported this copy.
+    if (isPending(snapshot) || known.has(place) || lastTransition?.preserved === place) return [];
+    return [{ event }];
+  });
+}
+
+/** The snapshot of an old primary stays. A standby's has a finding of its own. */
+function keptNews(snapshot: PreservedSnapshot, found: string, { history }: Status): News | undefined {
+  const { node, path, bytes } = snapshot;
+  const record = history?.find(({ preserved }) => preserved === `${node}:${path}`);
+  if (record === undefined) return undefined;
+  const text = `The snapshot is at ${node}:${path} (${formatBytes(bytes)}).${found}`;
+  const news = { kind: 'PrimaryChanged', subject: `epoch-${record.epoch}`, severity: 'info', text } as const;
+  if (!hasNothingToRestore(snapshot)) return { ...news, title: `The data that only ${node} had is kept` };
+  return {
+    ...news,
+    title: `A snapshot of ${node} is kept, but has nothing to restore`,
+    advice: (target) => `To delete it, run: ${operatorCommand(target, 'dismiss', keptId(snapshot))}`,
+  };
+}
+
+const pruned = ({ node, message }: { readonly node: string; readonly message: string }): Occurrence => ({
+  event: done('warning', Reason.SnapshotsDeleted, message),
+  notice: {
+    kind: 'ActionNeeded',
+    subject: `snapshots-deleted-${node}`,
+    severity: 'warning',
+    title: `Preserved snapshots of ${node} were deleted`,
+    text: `${message} Free space there, or the next snapshot deletes more.`,
+  },
+});
+
+/** A program that hung and works again after a restart: it may hang again, and stood still until now. */
+function restarted({ hungUnits: known = [] }: Status, { hungUnits = [] }: Status): readonly News[] {
+  return hungUnits.flatMap(({ name, node, since, restarts }): News[] => {
+    if (restarts <= (known.find((one) => one.name === name)?.restarts ?? 0)) return [];
+    const place = node === undefined ? '' : ` on ${node}`;
+    return [
+      {
+        kind: 'ProgramTrouble',
+        subject: `hung-${name}`,
+        severity: 'warning',
+        title: `${name} hung${place} and is restarted`,
+        text: `It gave no sign of life since ${formatTime(since)}. Its log there says why: journalctl -u ${shellWord(name)}`,
+      },
+    ];
+  });
+}
+
+function exited({ unitExits: known = [] }: Status, { unitExits = [] }: Status): readonly News[] {
+  return unitExits
+    .filter((exit) => !known.some(({ name, time }) => name === exit.name && time === exit.time))
+    .map(({ name, node, result }) => ({
+      kind: 'ProgramTrouble',
+      subject: `exited-${name}`,
+      severity: 'warning',
+      title:
+        result === 'watchdog'
+          ? `${name} hung on ${node}, and systemd's watchdog killed it`
+          : `${name} exited unexpectedly on ${node}`,
+      text: `It does no work until it has restarted and loaded. For the cause, run on ${node}: journalctl -u ${shellWord(name)}`,
+    }));
+}
+
+function repair(record: RepairRecord): Occurrence {
+  const { title, text } = repairText(record);
+  const kind = record.name === undefined ? 'ProtectionLost' : 'ProgramTrouble';
+  const subject = ['repair', record.kind, record.node, record.name ?? []].flat().join('-');
+  const event = decided('warning', Reason.RepairStarted, `${title}. ${text}`);
+  return { event, notice: { kind, subject, severity: 'info', title, text } };
+}
+
+function rollback(before: Status, { failedAttempt: attempt }: Status): Occurrence[] {
+  if (attempt === undefined || attempt.time === before.failedAttempt?.time) return [];
+  const { to, message } = attempt;
+  const waits = waitsForPerson(attempt);
+  const title = `The switchover to ${to} was rolled back`;
+  const next = `The controller ${waits ? 'does not try' : 'tries'} again by itself.`;
+  // The attempt's own message may end with a command.
+  const event = decided('warning', Reason.ChangeRolledBack, `${title}. ${next} The reason: ${message}`);
+  // The rollout fails, and its notification gives the cause.
+  if (before.rollouts?.open !== undefined) return [{ event }];
+  const news = { subject: `attempt-${to}`, severity: 'warning', title, text: `${message} ${next}` } as const;
+  if (!waits) return [{ event, notice: { ...news, kind: 'PrimaryChanged' } }];
+  const advice = (target: Target) => `Fix the cause, then run: ${operatorCommand(target, 'switchover', to)}`;
+  return [{ event, notice: { ...news, kind: 'ActionNeeded', advice } }];
+}
