@@ -4,7 +4,7 @@ import type { Masker } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Directory } from '../serve/clients/directory.ts';
 import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
-import type { PageRequests } from '../serve/page/page-requests.ts';
+import type { PageRequests } from '../serve/page/page-server.ts';
 import type { Metrics } from '../telemetry/metrics.ts';
 import { certificateIn } from './certificate-file.ts';
 import { textIn } from './secret-file.ts';

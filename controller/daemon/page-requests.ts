@@ -14,7 +14,7 @@ import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { GroupDocument, Look } from '../render/look.ts';
 import { partsOf } from '../render/wrap.ts';
 import type { GroupFeed } from '../serve/page/group-feed.ts';
-import type { PageRequests } from '../serve/page/page-requests.ts';
+import type { PageRequests } from '../serve/page/page-server.ts';
 
 /** The web UI submits its requests through the same interface as the commands. */
 export function pageRequests(

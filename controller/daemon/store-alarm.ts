@@ -2,7 +2,7 @@ import { sinkNames } from '../../crd/spec/notify-spec.ts';
 import { recipientsOf } from '../../reconcilers/notices/recipients.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
-import { sinkSecrets } from '../notify/sink-secrets.ts';
+import { sinkSecrets } from '../notify/sink.ts';
 import { type Outage, StoreNotices, sourcesOf } from '../notify/store-notices.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { SecretsPort, SecretValue } from '../ports/secrets.ts';

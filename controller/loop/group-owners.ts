@@ -1,6 +1,6 @@
 import type { Observation } from '../../reconcilers/facts/observation.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
-import { otherController, recordedRival } from '../../reconcilers/report/other-controller.ts';
+import { otherController, recordedRival } from '../../reconcilers/report/unconnected.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import type { Timers } from '../ports/timers.ts';

@@ -1,5 +1,4 @@
-import { afterDeliveries } from '../../reconcilers/notices/deliveries.ts';
-import { withNotices } from '../../reconcilers/notices/with-notices.ts';
+import { afterDeliveries, withNotices } from '../../reconcilers/notices/with-notices.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';

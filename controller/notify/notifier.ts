@@ -1,11 +1,9 @@
-import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
-import { sinkNames } from '../../crd/spec/notify-spec.ts';
+import { type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { NotifierPort } from '../ports/notifier.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
-import type { OnRecord, Sink } from './sink.ts';
-import { sinkSecrets } from './sink-secrets.ts';
+import { type OnRecord, type Sink, sinkSecrets } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
 interface Held {

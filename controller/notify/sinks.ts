@@ -6,8 +6,7 @@ import { type HttpRequest, posting, send } from './http-request.ts';
 import { chatText, type Message, markOf, subjectOf } from './message.ts';
 import { MessageSink, type Service } from './message-sink.ts';
 import { PingSink } from './ping-sink.ts';
-import type { Sink, SinkContext } from './sink.ts';
-import type { SinkSecrets } from './sink-secrets.ts';
+import type { Sink, SinkContext, SinkSecrets } from './sink.ts';
 import { TableSink } from './table-sink.ts';
 
 type Settings = { readonly [Kind in SinkKind]-?: NonNullable<SinkSpec[Kind]> };

@@ -2,7 +2,7 @@ import { sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { TaskContext } from '../ports/task.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Delivery } from './delivery.ts';
-import { sinkSecrets } from './sink-secrets.ts';
+import { sinkSecrets } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
 export interface SinkTest {

@@ -5,7 +5,7 @@ import { addressOf, type NodeObservation, type Observation } from '../../reconci
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
-import { recordedRival } from '../../reconcilers/report/other-controller.ts';
+import { recordedRival } from '../../reconcilers/report/unconnected.ts';
 import { adviceIfStuck } from '../access/frozen-controller.ts';
 import { Observer } from '../loop/observe.ts';
 import { overridesOf } from '../loop/overrides.ts';

@@ -1,6 +1,8 @@
+import type { RolloutRecord, RolloutStep } from '../../crd/requests/rollout-request.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { PreservedSnapshot, Status, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../../reconcilers/facts/advice.ts';
+import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { comparisonText, isPending } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
@@ -16,7 +18,6 @@ import {
 import { formatAge, formatBytes, formatSeconds, formatTime } from '../../reconcilers/report/quantities.ts';
 import { repairText } from '../../reconcilers/report/repairs/repair-text.ts';
 import { isWatchStop, watchStopText } from '../../reconcilers/transition/watch-stops.ts';
-import { rolloutLines } from './rollout-text.ts';
 
 /** A part of what status says, with its title. The command line and the page show the same. */
 export interface Section {
@@ -183,4 +184,32 @@ export function changeSections(
     titled('Last good backup', backupLines(recorded, now)),
     titled('Preserved snapshots', snapshotLines(recorded, situation)),
   ].flat();
+}
+
+const activities: Readonly<Record<RolloutStep['step'], string>> = {
+  Stop: 'stopping the waiting programs on',
+  Load: 'loading the programs on',
+  Check: 'running the checks on',
+  Switchover: 'switching over to',
+};
+
+export const stepText = ({ step, node }: RolloutStep): string => `${activities[step]} ${node}`;
+
+/** The open rollout, or else the result of the last one. */
+function rolloutLines(status: Status, now: number): string[] {
+  const { open, last } = status.rollouts ?? {};
+  if (open !== undefined) return [`Running for ${formatAge(open.startTime, now)}: ${stepText(open)}`];
+  if (last === undefined || (last.outcome !== 'Completed' && isSuperseded(last, status))) return [];
+  return [`${last.outcome} on ${formatTime(last.completionTime)}: ${last.message}`];
+}
+
+/** The primary has moved since for another reason, or the programs that did not load or pass their checks now do. */
+function isSuperseded({ node, step, completionTime }: RolloutRecord, status: Status): boolean {
+  const { history = [], loadedCode = [] } = status;
+  const moves = history.filter(
+    ({ from, cause }) => from && cause !== Reason.PutBack && cause !== Reason.Rollout,
+  );
+  if (moves.some(({ startTime }) => startTime > completionTime)) return true;
+  const isReloaded = loadedCode.some((code) => code.node === node && code.since > completionTime);
+  return step !== 'Switchover' && isReloaded && isTrue(status, 'FailoverReady');
 }

@@ -1,3 +1,4 @@
+import Table from 'cli-table3';
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { NodeStatus } from '../../crd/status.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
@@ -5,7 +6,7 @@ import { type Account, accountOf, recordedAccount } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
 import { headlines } from './headline.ts';
 import type { LastRecord, Look } from './look.ts';
-import { nodeTable } from './node-table.ts';
+import { type Cell, cellNames, nodeCells } from './node-cells.ts';
 import type { Paint } from './paint.ts';
 import { changeSections, programSections, type Section } from './sections.ts';
 import { widthFor, wrap } from './wrap.ts';
@@ -108,3 +109,41 @@ const sectionLines = (sections: readonly Section[], { columns, paint }: Page): s
     paint.dim(title),
     ...lines.flatMap((line) => wrap(line, columns, indent)),
   ]);
+
+/** A row for every node, as just seen. */
+function nodeTable(look: Look, paint: Paint): string[] {
+  const table = new Table({
+    head: cellNames.map((name) => paint.dim(name.toUpperCase())),
+    chars: Object.fromEntries(borders.map((name) => [name, ''])),
+    style: { 'padding-left': 0, 'padding-right': 2, head: [], border: [], compact: true },
+  });
+  for (const node of look.situation.observation.nodes)
+    table.push(nodeCells(look, node).map((cell) => painted(cell, paint)));
+  return table
+    .toString()
+    .split('\n')
+    .map((line) => line.trimEnd());
+}
+
+function painted({ text, tone }: Cell, paint: Paint): string {
+  if (tone === undefined) return text;
+  return { strong: paint.bold, warn: paint.yellow, bad: paint.red }[tone](text);
+}
+
+const borders = [
+  'top',
+  'top-mid',
+  'top-left',
+  'top-right',
+  'bottom',
+  'bottom-mid',
+  'bottom-left',
+  'bottom-right',
+  'left',
+  'left-mid',
+  'mid',
+  'mid-mid',
+  'right',
+  'right-mid',
+  'middle',
+];

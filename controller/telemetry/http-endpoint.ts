@@ -1,10 +1,10 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, isIP } from 'node:net';
+import { hostname } from 'node:os';
 import type { Certificate } from '../ports/certificate.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { limitConnections } from '../serve/clients/connection-limit.ts';
 import type { HealthAnswer } from '../serve/clients/health.ts';
-import { type HostPolicy, isAllowedHost, isLoopback } from '../serve/clients/host-check.ts';
 
 // An import would evaluate every export, and WebSocket loads undici: 9 MB.
 const { createServer } = process.getBuiltinModule('node:http');
@@ -123,4 +123,36 @@ function listening(server: Server, at: { host?: string; port: number }, place: s
     });
     server.listen(at, () => resolve());
   });
+}
+
+// A web site can point its own name at this machine, and then read the web UI through a visitor's browser (DNS rebinding).
+
+export interface HostPolicy {
+  /** The address or name that the server listens on. */
+  readonly listensOn: string;
+  /** The names of --http-host. If there are any, they also bind proxies. */
+  readonly names: readonly string[];
+  readonly isTls: boolean;
+}
+
+const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(host);
+
+/** Names that nobody can register in the public DNS. */
+const privateName = /^[^.]*$|\.(localhost|local|localdomain|internal|lan|home|corp|home\.arpa|svc)$/;
+
+/** Whether the Host header of a request may name this server. */
+export function isAllowedHost(
+  { headers, socket }: IncomingMessage,
+  { listensOn, names, isTls }: HostPolicy,
+): boolean {
+  const [, written = '', port = '80'] = /^(.*?)\.?(?::(\d+))?$/.exec(headers.host ?? '') ?? [];
+  const name = written.replace(/^\[|\]$/g, '').toLowerCase();
+  const isAmong = (list: readonly string[]): boolean => list.some((one) => one.toLowerCase() === name);
+  if (isLoopback(name) || isAmong(names)) return true;
+  if (isLoopback(listensOn)) return false;
+  if (isIP(name) !== 0 || privateName.test(name) || isAmong([listensOn, hostname()])) return true;
+  // Only signs of a proxy that a script cannot forge count, so X-Forwarded-* does not. Browsers send Sec-Fetch-* only by HTTPS.
+  const isProxied =
+    Number(port) !== socket.localPort || (headers.via ?? headers['sec-fetch-site']) !== undefined;
+  return names.length === 0 && (isTls || isProxied);
 }

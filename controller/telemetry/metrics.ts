@@ -1,12 +1,11 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { sinkNames } from '../../crd/spec/notify-spec.ts';
-import type { Status } from '../../crd/status.ts';
+import type { Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
+import { freshChanges } from '../../reconcilers/transition/fresh-changes.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { ChangeFigures } from './change-figures.ts';
-import { addFindingFigures, addGroupFigures, type Known } from './group-figures.ts';
-import { LagClock } from './lag-clock.ts';
+import { addFindingFigures, addGroupFigures, type Known, LagClock } from './group-figures.ts';
 
 /** The mirror of a collection, as far as its metrics need it. */
 export interface Aged {
@@ -167,4 +166,61 @@ function known({ decision, situation }: Decided, before: Known | undefined): Kno
     lag,
     at: now,
   };
+}
+
+const kinds: readonly TransitionKind[] = ['Switchover', 'Failover', 'Failback', 'Adoption'];
+/** From a switchover in milliseconds to a night without a person (s). */
+const buckets = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800];
+
+const parts: readonly (readonly [string, string, (record: TransitionRecord) => number | undefined])[] = [
+  ['understudy_write_gap_seconds', 'Write downtime', (record) => record.writeGapSeconds],
+  ['understudy_program_gap_seconds', 'Time until the programs were started', (record) => record.unitsSeconds],
+  [
+    'understudy_detection_seconds',
+    'Time from the last successful probe to the decision',
+    (record) => record.detectSeconds,
+  ],
+];
+
+/** Changes of primary as this process has completed them. */
+class ChangeFigures {
+  readonly #changes: Counter;
+  readonly #parts: readonly (readonly [Histogram, (record: TransitionRecord) => number | undefined])[];
+
+  constructor(registry: Registry) {
+    const registers = [registry];
+    this.#changes = new Counter({
+      name: 'understudy_transitions_total',
+      help: 'Changes of primary',
+      labelNames: ['group', 'kind'],
+      registers,
+    });
+    this.#parts = parts.map(([name, what, of]) => {
+      const help = `${what} in a change of primary`;
+      const histogram = new Histogram({ name, help, labelNames: ['kind'], buckets, registers });
+      for (const kind of kinds) histogram.zero({ kind });
+      return [histogram, of];
+    });
+  }
+
+  /** A new group. Its series begin with 0: an increase from nothing would be seen by no rule. */
+  begin(group: string): void {
+    for (const kind of kinds) this.#changes.inc({ group, kind }, 0);
+  }
+
+  /** Status went from one record to the next. */
+  note(group: string, before: Status, after: Status): void {
+    for (const record of freshChanges(before, after)) {
+      const { kind } = record;
+      this.#changes.inc({ group, kind });
+      for (const [histogram, of] of this.#parts) {
+        const seconds = of(record);
+        if (seconds !== undefined) histogram.observe({ kind }, seconds);
+      }
+    }
+  }
+
+  end(group: string): void {
+    for (const kind of kinds) this.#changes.remove({ group, kind });
+  }
 }

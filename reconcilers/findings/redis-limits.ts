@@ -1,13 +1,14 @@
 import { say } from '../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
+import { activeRestore } from '../facts/replication/restoring.ts';
+import { lastingBlock } from '../primary/writes/blocked-writes.ts';
+import { stuckAfterSeconds, whyPauseStays } from '../primary/writes/paused-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { blockedWrites } from './blocked-writes.ts';
 import { certificateFinding } from './certificate.ts';
 import { keysCollapsed } from './key-collapse.ts';
 import type { Found } from './reported.ts';
-import { unknownReplicas } from './unknown-replicas.ts';
 
 /** Memory use hovers around the limit while writes are refused, so the finding outlasts a refusal by this long (ms). */
 const oomLingerMs = 60_000;
@@ -95,4 +96,69 @@ export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined)
     );
   }
   return found.filter((finding) => finding !== undefined);
+}
+
+const addressOf = (at: { readonly host: string; readonly port: number } | undefined): string =>
+  `${at?.host}:${at?.port}`;
+
+/**
+ * A node has more replicas under unknown addresses than the spec has nodes that could be behind them (NAT, DNS,
+ * replica-announce-ip). Fencing must assume the worst, and asks `hasOutsideReplica`; this reports only what is certain.
+ */
+function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefined {
+  const { name, primary, replica } = node;
+  // A backup announces no port, like redis-cli --rdb.
+  const attached = (primary?.replicas ?? replica?.chained ?? [])
+    .filter(({ port }) => port !== 0)
+    .map(addressOf);
+  const others = othersThan(group.nodes, node);
+  const unknown = [...new Set(attached)].filter(
+    (at) => !others.some(({ spec }) => addressOf(spec?.redis) === at),
+  );
+  if (unknown.length === 0) return undefined;
+  const reason = Reason.ReplicaNotInSpec;
+  const wasListed = group.status.findings?.some((one) => one.reason === reason && one.subject === name);
+  const disguised = others.filter((other) => {
+    if (attached.includes(addressOf(other.spec?.redis))) return false;
+    const mayFollow = other.primary === undefined && (other.follows ?? name) === name;
+    // The connection of a node that has just left lingers, but an outage of a standby must not resolve the finding.
+    return wasListed === true
+      ? mayFollow && other.replica?.link === 'up'
+      : mayFollow || primary !== undefined;
+  });
+  if (unknown.length <= disguised.length) return undefined;
+  const which = `${disguised.length === 0 ? '' : 'among '}${unknown.sort().join(', ')}`;
+  return {
+    reason,
+    subject: name,
+    ...say`${name} has a replica that is not in spec.nodes (${which}). It receives all data, and is neither repointed nor promoted in a failover. Add it to spec.nodes, detach it, or add ${reason} to spec.acknowledge. To see its connection, run on ${name}: ${redisCommand(group.spec, node, ['CLIENT', 'LIST', 'TYPE', 'replica'])}`,
+  };
+}
+
+/** The controller's own pauses and write fences are usually over within this time (s). */
+const briefSeconds = 2;
+
+const pauses = {
+  pause: { by: 'CLIENT PAUSE', end: ['CLIENT', 'UNPAUSE'] },
+  failover: { by: 'a FAILOVER that waits for a replica', end: ['FAILOVER', 'ABORT'] },
+} as const;
+
+/** A primary that answers, but accepts no writes. A failing disk and a lack of memory have their own findings. */
+export function blockedWrites(group: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
+  if (node === undefined || activeRestore(group.status) !== undefined) return undefined;
+  const block = lastingBlock(node, group, briefSeconds);
+  const about = { severity: 'critical', subject: node.name } as const;
+  if (block === 'replicas') {
+    const advice = say`${node.name} refuses writes (NOREPLICAS): it has fewer replicas than min-replicas-to-write requires. The controller manages that setting. If this lasts and no other node is a primary, run on ${node.name}: ${redisCommand(group.spec, node, ['CONFIG', 'SET', 'min-replicas-to-write', '0'])}`;
+    return { reason: Reason.PrimaryRefusesWrites, ...about, ...advice };
+  }
+  if (block !== 'pause' && block !== 'failover') return undefined;
+  const { by, end } = pauses[block];
+  const why = whyPauseStays(group, node);
+  const next =
+    why === undefined
+      ? `The controller ends that after ${stuckAfterSeconds(group)} s.`
+      : `The controller leaves that alone, because ${why}.`;
+  const advice = say`All writes on ${node.name} are held by ${by}. ${next} To end it now, run on ${node.name}: ${redisCommand(group.spec, node, end)}`;
+  return { reason: Reason.WritesPaused, ...about, ...advice };
 }

@@ -1,11 +1,15 @@
 import { say } from '../facts/advice.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { isCrashLooping } from '../facts/programs/crash-loop.ts';
-import { blockedWrites } from '../findings/blocked-writes.ts';
-import { failedProgramFindings } from '../findings/failed-programs.ts';
-import { failingSinks, operatorRequests, preservedSnapshots, splitBrain } from '../findings/group-state.ts';
+import {
+  failedProgramFindings,
+  failingSinks,
+  operatorRequests,
+  preservedSnapshots,
+  splitBrain,
+} from '../findings/group-state.ts';
 import { undoneChanges } from '../findings/manual-changes.ts';
-import { redisFindings } from '../findings/redis-limits.ts';
+import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { type Found, type Pass, severityOf } from '../findings/reported.ts';
 import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
@@ -15,12 +19,11 @@ import { cooldownFindings } from '../primary/policy/cooldown.ts';
 import { wayBack } from '../primary/remedy.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
-import { whyNoBackup } from './backup-findings.ts';
-import { whyNotDrilled } from './drill-findings.ts';
 import { everyObstacle } from './failover-readiness.ts';
 import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import { aboutNode, changeInProgress, pausedChange, whyNotAsRequested } from './primary-as-requested.ts';
+import { whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
 
 interface Check {

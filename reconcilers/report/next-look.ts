@@ -4,7 +4,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { cooldownEnd } from '../primary/policy/cooldown.ts';
 import { Reason } from '../reasons.ts';
-import { momentaryLookMs } from './momentary.ts';
+import { momentaryLookMs } from './is-worth-writing.ts';
 
 /** When (ms) to look again if no event comes before; undefined: at the usual probe. */
 export function nextLook(

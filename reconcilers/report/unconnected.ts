@@ -1,6 +1,7 @@
 import type { Status } from '../../crd/status.ts';
+import { conditionOf } from '../facts/condition-of.ts';
 import { reported } from '../findings/reported.ts';
-import type { Finding } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { asCondition } from './conditions.ts';
 
 /** The status of a group whose nodes cannot be checked: everything except the reason is unknown. */
@@ -23,3 +24,24 @@ export function unconnectedStatus(
 /** Whether a reconcile pass wrote this status. `unconnectedStatus` leaves every condition but Ready unknown. */
 export const isFromPass = ({ conditions = [] }: Status): boolean =>
   conditions.some(({ type, status }) => type !== 'Ready' && status !== 'Unknown');
+
+/** Why a group waits: `rival` is connected to its Redis. */
+export function otherController(
+  group: string,
+  rival: { readonly group: string; readonly address: string },
+): Finding {
+  const host = rival.address.replace(/:\d+$/, '');
+  const message =
+    rival.group === group
+      ? `Another controller, at ${host}, already manages these Redis servers as the group ${group}, so this one changes nothing. Stop one of the controllers. If each has its own copy of the group, you can delete one copy instead.`
+      : `The group ${rival.group} (controller at ${host}) already manages a Redis server of this group, so this group changes nothing. Delete one of the groups, or correct spec.nodes.`;
+  return { reason: Reason.OtherController, message };
+}
+
+/** The recorded finding, if the controller that wrote this status is waiting for another one. */
+export function recordedRival(status: Status): Finding | undefined {
+  const ready = conditionOf(status, 'Ready');
+  return ready?.reason === Reason.OtherController
+    ? { reason: Reason.OtherController, message: ready.message }
+    : undefined;
+}

@@ -5,7 +5,7 @@ import {
   restoreSteps,
 } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
-import { restoreStepText } from '../../../reconcilers/restore/restore-verdict.ts';
+import { restoreStepText } from '../../../reconcilers/restore/restore-plan.ts';
 import { RestoreWatch, storedBackups } from '../../loop/watches/restore-watch.ts';
 import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';

@@ -2,7 +2,7 @@ import { rolloutAnnotation } from '../../../crd/annotations.ts';
 import { formatRolloutRequest, type RolloutRecord } from '../../../crd/requests/rollout-request.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
-import { stepText } from '../../render/rollout-text.ts';
+import { stepText } from '../../render/sections.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, type OutputOptions, printOutcome } from '../outcome.ts';
 import { submitAndFollow } from '../submit-request.ts';

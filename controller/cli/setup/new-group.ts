@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { formatProblem, parseFailoverGroup } from '../../../crd/parse.ts';
-import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
-import { lanLines } from '../../../reconcilers/adopt/lan-settings.ts';
+import { groupDraft, lanLines } from '../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';

@@ -2,9 +2,10 @@ import { EventEmitter, once } from 'node:events';
 import type { FailoverGroupSpec, NodeSpec } from '../../../crd/failover-group.ts';
 import type { NodeStatus, Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
-import { recordedRival } from '../../../reconcilers/report/other-controller.ts';
+import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
 import type { StorePort } from '../../ports/store.ts';
+import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
 import { type Endpoints, endpointsOf, promotedEndpoints } from './group-endpoints.ts';
 
 /** A group as its clients need to know it. */
@@ -231,3 +232,29 @@ const recorded = (spec: FailoverGroupSpec, status: Status): Known => ({
   isAvailable:
     (status.transition?.to ?? status.currentPrimary) === status.currentPrimary && isAvailable(status),
 });
+
+/** It may have crashed a moment ago: it must still take connections. */
+async function isThere({ nodes, primary }: ListedGroup): Promise<boolean> {
+  const node = nodes.find(({ name }) => name === primary);
+  return node !== undefined && (await acceptsConnection(node.redis));
+}
+
+/**
+ * As `Directory.find`, but waits up to `longestMs` while the group has no primary. A client that is told of none, or of one
+ * that has just crashed, waits by itself before it asks again: node-redis for a second.
+ */
+export async function findWithPrimary(
+  directory: Directory,
+  name: string,
+  longestMs: number,
+): Promise<ListedGroup | undefined> {
+  const signal = AbortSignal.timeout(longestMs);
+  for (;;) {
+    const group = directory.find(name);
+    if (group?.isKnown !== true || signal.aborted) return group;
+    // Before the look at the primary, so that nothing is missed meanwhile.
+    const changed = directory.found(group.key, signal).then(() => false);
+    if (hasPrimary(group) && (await Promise.race([isThere(group), changed]))) return group;
+    await changed;
+  }
+}

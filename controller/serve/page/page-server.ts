@@ -4,9 +4,21 @@ import { extname } from 'node:path';
 import type { Masker } from '../../ports/secret.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { TextPart } from '../../render/wrap.ts';
 import type { GroupFeed } from './group-feed.ts';
-import type { PageRequests } from './page-requests.ts';
 import type { Sessions } from './sessions.ts';
+
+/** What would happen now if somebody asked for it, or why nothing would. */
+type PlannedMove =
+  | { readonly ok: true; readonly steps: readonly string[] }
+  | { readonly ok: false; readonly words: readonly TextPart[] };
+
+/** What a person who has logged in may ask for. Throws UnderstudyError when it cannot be written down. */
+export interface PageRequests {
+  plan(key: string, to: string): PlannedMove;
+  switchover(key: string, to: string): Promise<void>;
+  pause(key: string, isPaused: boolean): Promise<void>;
+}
 
 export interface PageTerms {
   readonly feed: GroupFeed;

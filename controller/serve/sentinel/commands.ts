@@ -1,8 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { Directory, ListedGroup } from '../clients/directory.ts';
-import { findWithPrimary } from '../clients/find-with-primary.ts';
+import { type Directory, findWithPrimary, type ListedGroup } from '../clients/directory.ts';
 import { idOf, peerFields, primaryFields, primaryOf, replicaFields } from './groups.ts';
 import type { Protocol, Reply } from './resp-reply.ts';
 

@@ -1,10 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
+import { lanFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import { endingMs, leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { monotonicMs } from '../../e2e/lab/bot-log.ts';
 import type { Lab } from '../../e2e/lab/lab.ts';
-import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.ts';
-import { otherThan, redisUnit } from '../../e2e/scenarios/group-document.ts';
+import {
+  type GroupOptions,
+  type NodeName,
+  otherThan,
+  redisUnit,
+} from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { onStage, runningAfter } from './lab-stage.ts';

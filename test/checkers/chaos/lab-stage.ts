@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type BotRun, readBotRuns } from '../../../controller/demo/bot-record.ts';
 import type { BotSettings } from '../../../controller/demo/bot-settings.ts';
-import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
+import { lanFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { LabPaths } from '../../e2e/lab/lab-paths.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';

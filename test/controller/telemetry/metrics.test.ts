@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { LagClock } from '../../../controller/telemetry/lag-clock.ts';
+import { LagClock } from '../../../controller/telemetry/group-figures.ts';
 import { Metrics } from '../../../controller/telemetry/metrics.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../support/world/sim-redis.ts';

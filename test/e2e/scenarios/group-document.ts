@@ -1,4 +1,4 @@
-import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
+import { lanFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import type { Lab } from '../lab/lab.ts';
 import { findNode, hypervisorNode } from '../lab/lab-nodes.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
+import { lanFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import { worstDowntime } from '../../../reconcilers/fencing/worst-downtime.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { groupOf } from '../group-of.ts';

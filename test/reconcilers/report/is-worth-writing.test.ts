@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
-import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
+import type { PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
+import { isMomentary, isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
+import { crashed, type GroupTerms, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
 
 const node = { name: 'a', role: 'primary', reachable: true, lagBytes: 1, usedMemoryBytes: 5 } as const;
 const status: Status = { epoch: 2, currentPrimary: 'a', nodes: [{ ...node }], demoting: ['b', 'c'] };
@@ -34,3 +36,69 @@ test('every other change is a difference, in both directions', () => {
     assert.equal(isWorthWriting(other, status), true, JSON.stringify(other));
   }
 });
+
+interface Pass extends GroupTerms {
+  readonly verdict?: Partial<PrimaryVerdict>;
+  readonly observedGeneration?: number;
+}
+
+const analysed = (verdict: 'wait' | 'dead') =>
+  ({
+    settled: false,
+    analysis: { verdict, reason: 'PrimaryNotAnswering', message: '', fence: 'none' },
+  }) as const;
+const downFor = (ms: number) => ({ ct100: { memory: { redisDownSince: now - ms } } });
+const lostSync = (seconds: number) => ({ memory: { lostSyncAt: now - seconds * 1000 } });
+const stalled = (seconds: number) => ({ ct101: { ...silentFor(seconds), ...lostSync(seconds) } });
+const change = {
+  kind: 'Switchover',
+  from: 'ct100',
+  to: 'ct101',
+  cause: 'Requested',
+  how: 'handOver',
+} as const;
+
+/** Whether what this look shows is written to status at once, or only when it lasts. */
+const cases: readonly (readonly [string, Pass, 'at once' | 'when it lasts'])[] = [
+  ['all is well', {}, 'at once'],
+  [
+    'the primary has not answered for 200 ms',
+    { verdict: analysed('wait'), nodes: downFor(200) },
+    'when it lasts',
+  ],
+  ['the primary has not answered for 300 ms', { verdict: analysed('wait'), nodes: downFor(300) }, 'at once'],
+  ['the primary is proved dead after 200 ms', { verdict: analysed('dead'), nodes: downFor(200) }, 'at once'],
+  ['the standby has been silent for 2 s', { nodes: stalled(2) }, 'when it lasts'],
+  ['the standby has been silent for 3 s', { nodes: stalled(3) }, 'at once'],
+  [
+    'the standby answers, and has been behind for 2 s',
+    { nodes: { ct101: { redis: replicaOf('ct100', { link: 'syncing' }), ...lostSync(2) } } },
+    'when it lasts',
+  ],
+  ['the standby’s process has ended', { nodes: { ct101: { ...crashed, ...lostSync(2) } } }, 'at once'],
+  [
+    'the standby was not in sync on record either',
+    { nodes: { ct101: { ...stalled(2).ct101, recorded: { inSync: false } } } },
+    'at once',
+  ],
+  ['the standby stalls, and the spec was edited', { nodes: stalled(2), observedGeneration: 0 }, 'at once'],
+  ['the standby stalls, and a switchover is due', { nodes: stalled(2), verdict: { change } }, 'at once'],
+  [
+    'the standby stalls while a switchover is open',
+    { nodes: stalled(2), status: openSwitchover() },
+    'at once',
+  ],
+  [
+    'the standby stalls, and another node is primary than before',
+    { nodes: stalled(2), verdict: { current: 'ct102' } },
+    'at once',
+  ],
+];
+
+for (const [what, { verdict, observedGeneration = 1, ...terms }, expected] of cases)
+  test(`status is written ${expected} when ${what}`, () => {
+    const group = groupOf(terms);
+    const decided = { current: 'ct100', settled: true, ...verdict };
+    const found = isMomentary({ ...group.status, observedGeneration }, group, decided);
+    assert.equal(found ? 'when it lasts' : 'at once', expected);
+  });

@@ -13,7 +13,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'controller/heartbeats/postgres-*'],
   ['test:all', 'controller/loop/own-machine'],
   ['test:all', 'controller/redis/{late-orders,redis-tls}'],
-  ['test:all', 'controller/serve/sentinel/listener'],
+  ['test:all', 'controller/serve/sentinel/server'],
   ['test:all', 'controller/stores/file/full-disk'],
   ['test:all', 'controller/stores/kubernetes/{http-version,rotated-authority}'],
   ['test:all', 'controller/stores/postgres/**'],

@@ -7,8 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { sentinelSide } from '../../../../controller/daemon/sentinel-side.ts';
 import { limitConnections } from '../../../../controller/serve/clients/connection-limit.ts';
 import { Directory } from '../../../../controller/serve/clients/directory.ts';
-import { type HostPolicy, isAllowedHost } from '../../../../controller/serve/clients/host-check.ts';
-import { serveHttp } from '../../../../controller/telemetry/http-endpoint.ts';
+import { type HostPolicy, isAllowedHost, serveHttp } from '../../../../controller/telemetry/http-endpoint.ts';
 import { until } from '../../../support/redis/until.ts';
 
 const host = '127.0.0.1';

@@ -26,7 +26,7 @@ const limits: readonly Limit[] = [
   [
     'Rollout step',
     '# ms, plus the startup, catch-up or trial time in the spec',
-    'reconcilers/rollout/rollout-steps.ts',
+    'reconcilers/rollout/rollout.ts',
     'stepMs',
   ],
   ['Web UI token', 'at least # characters', 'controller/daemon/http-side.ts', 'shortestToken'],
@@ -48,7 +48,7 @@ const limits: readonly Limit[] = [
   ['`backup` in the controller', '# ms', 'controller/tasks/task-runner.ts', 'backupMs'],
   ['HTTP connections', connections, 'controller/telemetry/http-endpoint.ts', 'mostConnections'],
   ['Sentinel request', '# bytes', 'controller/redis/transport/resp-request.ts', 'longestRequest'],
-  ['Sentinel connections', connections, 'controller/serve/sentinel/listener.ts', 'mostClients'],
+  ['Sentinel connections', connections, 'controller/serve/sentinel/server.ts', 'mostClients'],
   ['Sentinel command', '# arguments', 'controller/redis/transport/resp-request.ts', 'mostWords'],
   ['Sentinel argument', '# bytes', 'controller/redis/transport/resp-request.ts', 'longestWord'],
   ['Sentinel subscriptions', '# per connection', 'controller/serve/sentinel/server.ts', 'mostSubscriptions'],
@@ -64,7 +64,7 @@ const limits: readonly Limit[] = [
     'longestOutbox',
   ],
   ['Notification text', 'truncated at # characters', 'reconcilers/notices/with-notices.ts', 'longestText'],
-  ['Undelivered notification', 'dropped after # ms', 'reconcilers/notices/deliveries.ts', 'longestTryMs'],
+  ['Undelivered notification', 'dropped after # ms', 'reconcilers/notices/with-notices.ts', 'longestTryMs'],
   ['Changes in `status.history`', 'the last #', 'reconcilers/transition/history.ts', 'historyLength'],
   [
     'Newest preserved snapshots that status lists for a node',

@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { Status } from '../../../../crd/status.ts';
-import { lanFailover } from '../../../../reconcilers/adopt/lan-settings.ts';
+import { lanFailover } from '../../../../reconcilers/adopt/group-draft.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { repository } from '../../../support/tiers/tiers.ts';
 import type { CommandResult } from '../../lab/command.ts';

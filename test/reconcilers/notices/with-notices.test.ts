@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Notice } from '../../../crd/notice-status.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
-import { afterDeliveries, longestTryMs } from '../../../reconcilers/notices/deliveries.ts';
+import { afterDeliveries, longestTryMs } from '../../../reconcilers/notices/with-notices.ts';
 import { ago, groupOf, now } from '../group-of.ts';
 
 const urlFrom = { env: 'URL' };
