@@ -3,12 +3,12 @@ import type { Status } from '../../crd/status.ts';
 import type { Action, Outcome } from '../../reconcilers/action.ts';
 import { isSame } from '../../reconcilers/facts/is-same.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
+import { findingId } from '../../reconcilers/findings/reported.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import {
   actionEvent,
   type EventContext,
   eventsOf,
-  findingId,
   skipEvent,
   startEvent,
 } from '../../reconcilers/report/events.ts';

@@ -1,8 +1,9 @@
-import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
+import type { FailoverGroup } from '../../crd/failover-group.ts';
 import { skipsVerification } from '../heartbeats/postgres/connect.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { plainLoginWarning, smtpUrl } from './email.ts';
+import { sourcesIn } from './sink.ts';
 
 export interface SecretProblem {
   readonly kind: 'unreadable' | 'mailWithoutTls' | 'postgresUnverified';
@@ -44,12 +45,4 @@ export async function checkSecrets(
     }
   });
   return (await Promise.all(checks)).flat();
-}
-
-/** Every field that holds a secret source is named `…From`, so a new one is checked without a change here. */
-function sourcesIn(value: unknown, field: string): readonly (readonly [string, SecretSource])[] {
-  if (typeof value !== 'object' || value === null) return [];
-  if (Array.isArray(value)) return value.flatMap((item, at) => sourcesIn(item, `${field}[${at}]`));
-  if (field.endsWith('From')) return [[field, value as SecretSource]];
-  return Object.entries(value).flatMap(([name, item]) => sourcesIn(item, `${field}.${name}`));
 }

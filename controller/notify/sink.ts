@@ -46,10 +46,17 @@ export function sinkSecrets(
   return {
     text,
     url: async (source, field) => {
-      const written = await text(source, field);
-      const url = URL.canParse(written) ? new URL(written) : undefined;
-      if (url !== undefined && /^https?:$/.test(url.protocol)) return url;
+      const url = URL.parse(await text(source, field));
+      if (url !== null && /^https?:$/.test(url.protocol)) return url;
       throw new UnderstudyError('SecretUnavailable', `${place}.${field}: what stands there is no http URL.`);
     },
   };
+}
+
+/** Every field that holds a secret source is named `…From`, so a new one is checked without a change here. */
+export function sourcesIn(value: unknown, field: string): readonly (readonly [string, SecretSource])[] {
+  if (typeof value !== 'object' || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap((item, at) => sourcesIn(item, `${field}[${at}]`));
+  if (field.endsWith('From')) return [[field, value as SecretSource]];
+  return Object.entries(value).flatMap(([name, item]) => sourcesIn(item, `${field}.${name}`));
 }

@@ -3,7 +3,7 @@ import type { Notice } from '../../crd/notice-status.ts';
 import { isoTime } from '../../reconcilers/facts/iso-time.ts';
 import type { Recipient } from '../../reconcilers/notices/recipients.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
-import type { OnRecord, Sink, SinkContext } from './sink.ts';
+import { type OnRecord, type Sink, type SinkContext, sourcesIn } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
 export interface Outage {
@@ -87,8 +87,4 @@ export class StoreNotices {
   }
 }
 
-/** The secret sources in a sink's settings: the fields whose names end in From. */
-export function sourcesOf(spec: SinkSpec): SecretSource[] {
-  const fields = Object.values(spec).flatMap((service) => Object.entries(service ?? {}));
-  return fields.flatMap(([name, source]) => (name.endsWith('From') ? [source as SecretSource] : []));
-}
+export const sourcesOf = (spec: SinkSpec): SecretSource[] => sourcesIn(spec, '').map(([, source]) => source);

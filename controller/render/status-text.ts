@@ -1,4 +1,3 @@
-import Table from 'cli-table3';
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { NodeStatus } from '../../crd/status.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
@@ -112,38 +111,16 @@ const sectionLines = (sections: readonly Section[], { columns, paint }: Page): s
 
 /** A row for every node, as just seen. */
 function nodeTable(look: Look, paint: Paint): string[] {
-  const table = new Table({
-    head: cellNames.map((name) => paint.dim(name.toUpperCase())),
-    chars: Object.fromEntries(borders.map((name) => [name, ''])),
-    style: { 'padding-left': 0, 'padding-right': 2, head: [], border: [], compact: true },
-  });
-  for (const node of look.situation.observation.nodes)
-    table.push(nodeCells(look, node).map((cell) => painted(cell, paint)));
-  return table
-    .toString()
-    .split('\n')
-    .map((line) => line.trimEnd());
+  const head = cellNames.map((name): Cell => ({ text: name.toUpperCase() }));
+  const rows = look.situation.observation.nodes.map((node) => nodeCells(look, node));
+  const widths = head.map((_, at) => Math.max(...[head, ...rows].map((row) => row[at]?.text.length ?? 0)));
+  const line = (row: readonly Cell[], shown: (cell: Cell) => string): string =>
+    row.map((cell, at) => shown(cell) + ' '.repeat((widths[at] ?? 0) - cell.text.length)).join('  ');
+  const lines = rows.map((row) => line(row, (cell) => painted(cell, paint)));
+  return [line(head, ({ text }) => paint.dim(text)), ...lines].map((one) => one.trimEnd());
 }
 
 function painted({ text, tone }: Cell, paint: Paint): string {
   if (tone === undefined) return text;
   return { strong: paint.bold, warn: paint.yellow, bad: paint.red }[tone](text);
 }
-
-const borders = [
-  'top',
-  'top-mid',
-  'top-left',
-  'top-right',
-  'bottom',
-  'bottom-mid',
-  'bottom-left',
-  'bottom-right',
-  'left',
-  'left-mid',
-  'mid',
-  'mid-mid',
-  'right',
-  'right-mid',
-  'middle',
-];

@@ -136,7 +136,7 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
 }
 
 /** The controller's own pauses and write fences are usually over within this time (s). */
-const briefSeconds = 2;
+export const briefSeconds = 2;
 
 const pauses = {
   pause: { by: 'CLIENT PAUSE', end: ['CLIENT', 'UNPAUSE'] },

@@ -70,6 +70,9 @@ type Identity = { readonly reason: string } & Pick<Finding, 'subject'>;
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
 
+/** The same identity as a key. It is stored, and is the public subject of some notifications. */
+export const findingId = ({ reason, subject }: ReportedFinding): string => `${reason}/${subject}`;
+
 const ranks: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 const rankOf = ({ severity, acknowledged }: ReportedFinding): number =>
   acknowledged === true ? 3 : ranks[severity];

@@ -2,19 +2,11 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { wholeGroup } from '../findings/reported.ts';
+import { findingId, wholeGroup } from '../findings/reported.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import type { Recipient } from './recipients.ts';
-import {
-  isAlarming,
-  keyOf,
-  provesOutage,
-  standbyIsOut,
-  topicOf,
-  topicsWith,
-  troublesIn,
-} from './troubles.ts';
+import { isAlarming, provesOutage, standbyIsOut, topicOf, topicsWith, troublesIn } from './troubles.ts';
 
 /** A message before it has a number. */
 export type Draft = Omit<Notice, 'id' | 'time'>;
@@ -92,7 +84,7 @@ const differing = (trouble: Trouble, now: number): Trouble =>
 
 /** Earlier releases recorded only the reason. */
 const wasNotified = ({ toldReason }: Trouble, finding: ReportedFinding): boolean =>
-  [keyOf(finding), finding.reason].some((word) => ` ${toldReason} `.includes(` ${word} `));
+  [findingId(finding), finding.reason].some((word) => ` ${toldReason} `.includes(` ${word} `));
 
 /** The reason of the notified cause, then the parts of its subject. */
 const notifiedCause = ({ subject, toldReason = '' }: Trouble): string[] =>
@@ -137,7 +129,7 @@ function lasting(
   return {
     trouble: {
       ...unchanged,
-      toldReason: findings.map(keyOf).join(' '),
+      toldReason: findings.map(findingId).join(' '),
       told: all.map(({ name }) => name),
       as,
     },
@@ -179,7 +171,7 @@ function continues(
   const isCritical = severity === 'critical';
   // Without connections or a primary, nothing else can be checked.
   if (topic.subject === 'primary' || (topic.subject === 'settings' && isCritical)) return true;
-  if (topic.subject === trouble.subject || keyOf(finding) === trouble.subject) return true;
+  if (topic.subject === trouble.subject || findingId(finding) === trouble.subject) return true;
   if (condition !== undefined && topicsWith(trouble.subject).some((own) => own.condition === condition))
     return true;
   const [, ...about] = notifiedCause(trouble);

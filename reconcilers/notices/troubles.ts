@@ -1,5 +1,6 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
+import { findingId } from '../findings/reported.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 
 /** How some findings are notified. */
@@ -162,8 +163,6 @@ export const topicOf = ({ reason, condition }: ReportedFinding): Topic =>
 export const topicsWith = (subject: string): readonly Topic[] =>
   topics.filter((topic) => topic.subject === subject);
 
-export const keyOf = ({ reason, subject }: ReportedFinding): string => `${reason}/${subject}`;
-
 /** report/occurrences.ts reports these when they happen. */
 const sentAsNews: readonly string[] = [Reason.SwitchoverFailed, Reason.RetryingLater, Reason.DrillFailed];
 
@@ -185,7 +184,7 @@ export function troublesIn(findings: readonly ReportedFinding[]): Map<string, Re
   for (const topic of [...topics, otherTopic]) {
     const parent = topic.partOf?.find((subject) => troubles.has(subject));
     for (const finding of alarming.filter((one) => topicOf(one) === topic)) {
-      const subject = parent ?? topic.subject ?? keyOf(finding);
+      const subject = parent ?? topic.subject ?? findingId(finding);
       troubles.set(subject, [...(troubles.get(subject) ?? []), finding]);
     }
   }

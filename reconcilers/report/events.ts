@@ -2,10 +2,11 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, Status, TransitionKind } from '../../crd/status.ts';
 import type { Action, Outcome } from '../action.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
-import { wholeGroup } from '../findings/reported.ts';
+import { findingId, wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
 import { changeSummary } from './change-lines.ts';
 import { type Occurrence, occurrencesOf, requestEnded, route } from './occurrences.ts';
+import { inProgress } from './primary-as-requested.ts';
 import { actionText } from './timeline/action-text.ts';
 import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts';
 import { isFromPass } from './unconnected.ts';
@@ -135,16 +136,9 @@ function fences(before: Status, { fences: proved = [] }: Status): GroupEvent[] {
 }
 
 /** The event of the started change has said this already. */
-const underWay: readonly string[] = [
-  Reason.SwitchoverInProgress,
-  Reason.FailoverInProgress,
-  Reason.FailbackInProgress,
-  Reason.AdoptionInProgress,
-];
+const underWay: readonly string[] = Object.values(inProgress);
 /** Reasons for which a new message is a new event: the operator fixes one mistake and meets the next. */
 const newWithMessage: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected];
-
-export const findingId = ({ reason, subject }: ReportedFinding): string => `${reason} ${subject}`;
 
 const findingsIn = ({ findings = [] }: Status): ReportedFinding[] =>
   findings.filter(({ reason }) => !underWay.includes(reason));

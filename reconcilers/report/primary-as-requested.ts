@@ -1,8 +1,8 @@
+import type { TransitionKind } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { hasNoHeir, howToUndrain, isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
@@ -10,12 +10,11 @@ import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { failbackWait } from '../primary/policy/failback-wait.ts';
 import { isLeftForRefusing } from '../primary/request.ts';
-import type { Advice, Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned, wasMovedForProgram } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 
-const inProgress: Readonly<Record<string, Reason>> = {
+export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Switchover: Reason.SwitchoverInProgress,
   Failover: Reason.FailoverInProgress,
   Failback: Reason.FailbackInProgress,
@@ -60,7 +59,7 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
   const { current, change } = verdict;
   const wanted = spec.primary;
   if (change !== undefined) {
-    const reason = inProgress[change.kind] ?? Reason.SwitchoverInProgress;
+    const reason = inProgress[change.kind];
     const message = `${change.to} is taking over from ${change.from}.`;
     return pausedChange(pass) ?? aboutNode(pass, plan.blocked) ?? { reason, message };
   }

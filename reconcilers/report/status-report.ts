@@ -58,6 +58,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     failedAttempt,
     ...status
   } = group.status;
+  const { held, drained } = group;
   const fences = currentFences(group);
   const demoting = demotionsUnderWay(group, plan.actions);
   const stopped = stoppedRedis(group, plan.actions);
@@ -80,8 +81,8 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),
     conditions,
     ...(findings.length === 0 ? {} : { findings }),
-    ...heldOnRecord(group),
-    ...drainedOnRecord(group),
+    ...(held.length === 0 ? {} : { heldUnits: held.map(onRecord) }),
+    ...(drained.length === 0 ? {} : { drainedNodes: drained.map(onRecord) }),
     ...repairsOnRecord(group, plan.repairs),
     ...unitExits(group, primary),
     ...loadedCodeOnRecord(group),
@@ -100,12 +101,6 @@ const onRecord = ({ name, until, bySpec }: InForce) => ({
   ...(until === undefined ? {} : { until: wholeSecond(until) }),
   ...(bySpec ? { bySpec } : {}),
 });
-
-const heldOnRecord = ({ held }: GroupFacts): Pick<Status, 'heldUnits'> =>
-  held.length === 0 ? {} : { heldUnits: held.map(onRecord) };
-
-const drainedOnRecord = ({ drained }: GroupFacts): Pick<Status, 'drainedNodes'> =>
-  drained.length === 0 ? {} : { drainedNodes: drained.map(onRecord) };
 
 /**
  * The lag in status: 0 while it is tolerated, and only its order of magnitude beyond that. The exact lag changes with every

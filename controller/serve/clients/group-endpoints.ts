@@ -1,5 +1,6 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
+import { isSame } from '../../../reconcilers/facts/is-same.ts';
 
 /** The nodes of a group that clients in the cluster can find, by name. */
 export interface Endpoints {
@@ -36,10 +37,5 @@ export function promotedEndpoints(before: Endpoints, primary: string, epoch: num
 
 /** Whether clients would find the same nodes. The epoch does not matter. */
 export function areSameEndpoints(one: Endpoints, other: Endpoints): boolean {
-  return (
-    one.spec === other.spec &&
-    one.primary === other.primary &&
-    one.replicas.length === other.replicas.length &&
-    one.replicas.every((name, index) => other.replicas[index] === name)
-  );
+  return one.spec === other.spec && one.primary === other.primary && isSame(one.replicas, other.replicas);
 }

@@ -37,23 +37,13 @@ export interface HealthAnswer {
   readonly isBare?: true;
 }
 
-const [kilo, mega, giga] = [2 ** 10, 2 ** 20, 2 ** 30];
-const units: Readonly<Record<string, number>> = {
-  '': 1,
-  b: 1,
-  k: kilo,
-  kb: kilo,
-  m: mega,
-  mb: mega,
-  g: giga,
-  gb: giga,
-};
-
 /** `10MB` in bytes; without a limit every lag is small enough. */
 function bytesIn(text: string | null): number | undefined {
   if (text === null) return Number.POSITIVE_INFINITY;
-  const [, count, unit = ''] = /^(\d+)\s*([kmg]?b?)$/i.exec(text) ?? [];
-  return count === undefined ? undefined : Number(count) * (units[unit.toLowerCase()] ?? 1);
+  const [, count, unit = ''] = /^(\d+)\s*([kmg]?)b?$/i.exec(text) ?? [];
+  return count === undefined
+    ? undefined
+    : Number(count) * 1024 ** ['', 'k', 'm', 'g'].indexOf(unit.toLowerCase());
 }
 
 /**

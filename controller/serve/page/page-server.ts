@@ -194,8 +194,7 @@ function cookieOf({ headers }: IncomingMessage): string | undefined {
 /** A browser says itself whether a page asks its own server. That also holds behind a proxy that changes the name. */
 function isOwnPage({ headers }: IncomingMessage): boolean {
   const { origin = '', host = '', 'sec-fetch-site': site } = headers;
-  const from = URL.canParse(origin) ? new URL(origin).host : undefined;
-  const isOwn = site === undefined ? from === host : site === 'same-origin';
+  const isOwn = site === undefined ? URL.parse(origin)?.host === host : site === 'same-origin';
   return isOwn && headers['content-type'] === 'application/json';
 }
 

@@ -11,6 +11,7 @@ import { isHeld } from '../../facts/programs/held-units.ts';
 import { programsOf } from '../../facts/programs/rolling-out.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
+import { briefSeconds } from '../../findings/redis-limits.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
 import { hungPrograms } from '../../primary/hung-programs.ts';
 import { lastingBlock } from '../../primary/writes/blocked-writes.ts';
@@ -99,9 +100,6 @@ const unproven: readonly string[] = [
   Reason.PrimaryUnusable,
   Reason.PrimaryUnverified,
 ];
-/** The controller's own pauses and write fences are usually over within this time (s). */
-const briefSeconds = 2;
-
 function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const { analysis } = pass.verdict;
   const restore = activeRestore(pass.status);
