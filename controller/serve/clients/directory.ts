@@ -50,8 +50,7 @@ interface DirectoryTerms {
   readonly isFresh?: (key: string) => boolean;
 }
 
-export const hasPrimary = ({ primary, isInDoubt }: ListedGroup): boolean =>
-  primary !== undefined && !isInDoubt;
+const hasPrimary = ({ primary, isInDoubt }: ListedGroup): boolean => primary !== undefined && !isInDoubt;
 
 const isAvailable = (status: Status): boolean => conditionOf(status, 'PrimaryAvailable')?.status !== 'False';
 
