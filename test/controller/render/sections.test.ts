@@ -61,7 +61,10 @@ test('the newest snapshot of a node is left to its finding', () => {
     bytes: 1,
     epoch: 2,
   }));
-  assert.deepEqual(linesOf('Preserved snapshots', { preserved }), ['ct100/old (1 B), from epoch 2']);
+  const findings = [{ reason: 'DataPreserved', severity: 'info', subject: 'ct100', message: '' } as const];
+  assert.deepEqual(linesOf('Preserved snapshots', { preserved, findings }), [
+    'ct100/old (1 B), from epoch 2',
+  ]);
 });
 
 test('the web UI has the newest event first, the last backup, and the steps of a change on one axis', () => {
