@@ -1,12 +1,11 @@
 import { nearest } from './nearest-name.ts';
 import type { Parsed } from './parsed.ts';
 import type { Fault } from './partial-check.ts';
-import { parseDrains } from './requests/drains.ts';
 import { parseDrillRequest } from './requests/drill-request.ts';
-import { parseHolds } from './requests/holds.ts';
 import { parsePasswordRequest } from './requests/password-request.ts';
 import { parseRestoreRequest } from './requests/restore-request.ts';
 import { parseRolloutRequest } from './requests/rollout-request.ts';
+import { parseDrains, parseHolds } from './requests/timed-names.ts';
 import { requestTime } from './requests/timed-request.ts';
 
 /** `"<epoch>"`: move the primary back to the node in spec.primary. Has no effect under another epoch. */

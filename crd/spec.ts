@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { dnsLabel } from './field-formats.ts';
 import { checkAcross } from './partial-check.ts';
-import { acknowledgementSpec } from './spec/acknowledge-spec.ts';
 import { addressSpec } from './spec/address-spec.ts';
 import { backupSpec } from './spec/backup-spec.ts';
 import { drillSpec } from './spec/drill-spec.ts';
@@ -13,6 +12,27 @@ import { repairSpec } from './spec/repair-spec.ts';
 import { secretSource } from './spec/secret-source.ts';
 import { specFaults } from './spec/spec-checks.ts';
 import { unitSpec } from './spec/unit-spec.ts';
+
+const acknowledgementSpec = z
+  .strictObject({
+    reason: z
+      .string()
+      .max(64)
+      .regex(
+        /^[A-Za-z][A-Za-z0-9-]*$/,
+        'must be a reason as status or doctor prints it, such as NoPersistence',
+      )
+      .describe('Reason of the finding, as status or doctor prints it.')
+      .meta({ example: 'NoPersistence' }),
+    subject: z
+      .string()
+      .min(1)
+      .max(512)
+      .optional()
+      .describe('Limits it to one subject. The name of a node also covers NODE/DETAIL.')
+      .meta({ example: 'ct101' }),
+  })
+  .describe('An accepted warning.');
 
 const specFields = z.strictObject({
   primary: dnsLabel

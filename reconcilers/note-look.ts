@@ -1,14 +1,9 @@
-import type { GroupFacts, NodeFacts } from './facts/group-facts.ts';
-import { othersThan } from './facts/group-facts.ts';
-import { roleName, withRole } from './facts/known-role.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
 import { sightsNow } from './facts/last-seen.ts';
-import type { Memory, NodeMemory } from './facts/memory.ts';
-import { longestUnseenMs } from './facts/memory.ts';
-import type { UnitView } from './facts/observation.ts';
-import { addressOf } from './facts/observation.ts';
+import { longestUnseenMs, type Memory, type NodeMemory, roleName, withRole } from './facts/memory.ts';
+import { addressOf, type UnitView } from './facts/observation.ts';
 import { hasUnitEnded, processEvidence } from './facts/process-evidence.ts';
 import { type HeartbeatMemory, heartbeatAfter } from './facts/programs/heartbeat.ts';
-import { whyKeyIsStuck } from './facts/programs/heartbeat-key.ts';
 import { isHeld } from './facts/programs/held-units.ts';
 import { loadedCodeAfter } from './facts/programs/loaded-code.ts';
 import { rehearsalAfter } from './facts/programs/rehearsal.ts';
@@ -21,8 +16,7 @@ import { absentMs } from './facts/time/watched-time.ts';
 import { cpuNow, processNow } from './facts/witness-memory.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
 import { lastRenewalNow, watchDoubtNow } from './fencing/lease.ts';
-import { receptionNow } from './fencing/reception.ts';
-import { replicaContactNow } from './fencing/replica-contact.ts';
+import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastOutOfMemory } from './findings/redis-limits.ts';
@@ -271,4 +265,17 @@ function shown(
       return [name, settled === undefined ? { wanted } : { wanted, shown: settled }];
     }),
   );
+}
+
+/** Why a healthy program could not write its heartbeat to this node's Redis. */
+function whyKeyIsStuck({ name, data, primary, memory }: NodeFacts, since: number): string | undefined {
+  if (data === undefined) return undefined;
+  if (primary === undefined) return `Redis on ${name} is a replica, which takes no writes.`;
+  if (primary.diskFailing) return `Redis on ${name} cannot save its data, so it may refuse writes.`;
+  if (primary.writeBlock !== undefined) return `Redis on ${name} accepts no writes.`;
+  if (memory.outOfMemoryAt !== undefined && memory.outOfMemoryAt >= since)
+    return `Redis on ${name} refuses writes, since it has reached maxmemory.`;
+  return primary.replicas.length < Number(primary.config['min-replicas-to-write'] ?? 0)
+    ? `Redis on ${name} refuses writes, since it has too few replicas.`
+    : undefined;
 }

@@ -1,16 +1,19 @@
 import type { Action, Effect, EffectOf, Outcome } from './action.ts';
-import { roleName, withRole } from './facts/known-role.ts';
-import type { Memory, NodeMemory } from './facts/memory.ts';
-import { nodeMemory, withNodeMemory } from './facts/memory.ts';
+import {
+  type Memory,
+  type NodeMemory,
+  nodeMemory,
+  roleName,
+  withNodeMemory,
+  withRole,
+} from './facts/memory.ts';
 import { runAsked, runBegun } from './facts/programs/unit-run.ts';
-import type { Preserving } from './facts/replication/preserving.ts';
-import { failed, holdMs } from './facts/replication/preserving.ts';
+import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
 import { acceptConfig, opensToWrites, refuseConfig } from './plan/settings/redis-config.ts';
 import { isLasting } from './transition/failed-attempt.ts';
-import type { Deed } from './transition/progress.ts';
-import { isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
+import { type Deed, isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
 
 /** The adapter's reason (controller/redis/refusals.ts) for a value that the server does not accept. */
 const invalidSetting = 'InvalidSetting';

@@ -6,8 +6,7 @@ import { withoutExpired } from './facts/expired-overrides.ts';
 import type { GroupFacts } from './facts/group-facts.ts';
 import type { Memory } from './facts/memory.ts';
 import { activeRestore } from './facts/replication/restoring.ts';
-import type { Situation } from './facts/situation.ts';
-import { epochOf } from './facts/situation.ts';
+import { epochOf, type Situation } from './facts/situation.ts';
 import { withKeyCollapse } from './findings/key-collapse.ts';
 import { noteLook } from './note-look.ts';
 import { afterDeliveries } from './notices/deliveries.ts';
@@ -16,8 +15,7 @@ import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
 import { withNewPassword } from './plan/settings/new-password.ts';
-import type { PrimaryVerdict } from './primary/decide-primary.ts';
-import { decidePrimary } from './primary/decide-primary.ts';
+import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
 import { withBackup } from './report/backup-findings.ts';
 import { withOutage } from './report/downtime/outage.ts';
@@ -32,9 +30,9 @@ import { withRestore } from './restore/restore-progress.ts';
 import { restoreVerdict } from './restore/restore-verdict.ts';
 import { withRollout } from './rollout/rollout.ts';
 import { closeTransition, isFinished } from './transition/close-transition.ts';
+import { takenOver } from './transition/open-transition.ts';
 import { takeUp } from './transition/progress.ts';
 import { withoutFailedChange } from './transition/roll-back.ts';
-import { takenOver } from './transition/take-over.ts';
 
 /** The result of one pass. */
 export interface Decision {

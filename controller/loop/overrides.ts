@@ -13,12 +13,11 @@ import {
   rolloutAnnotation,
 } from '../../crd/annotations.ts';
 import type { Parsed } from '../../crd/parsed.ts';
-import { parseDrains } from '../../crd/requests/drains.ts';
 import { parseDrillRequest } from '../../crd/requests/drill-request.ts';
-import { parseHolds } from '../../crd/requests/holds.ts';
 import { parsePasswordRequest } from '../../crd/requests/password-request.ts';
 import { parseRestoreRequest } from '../../crd/requests/restore-request.ts';
 import { parseRolloutRequest } from '../../crd/requests/rollout-request.ts';
+import { parseDrains, parseHolds } from '../../crd/requests/timed-names.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
 
 /** The operator's annotations, parsed. An invalid one has no effect. */

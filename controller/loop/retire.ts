@@ -5,7 +5,7 @@ import { derive } from '../../reconcilers/facts/derive.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
 import { isBehindGate } from '../../reconcilers/facts/programs/gate.ts';
 import { mayRun } from '../../reconcilers/fencing/units-set-up.ts';
-import { releaseGuard } from '../../reconcilers/plan/release-guard.ts';
+import { releaseGuard } from '../../reconcilers/plan/admission.ts';
 import { admitReplicas, applyConfig, setGuard } from '../execute/roles.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 

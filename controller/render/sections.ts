@@ -15,7 +15,7 @@ import {
 } from '../../reconcilers/report/change-lines.ts';
 import { formatAge, formatBytes, formatSeconds, formatTime } from '../../reconcilers/report/quantities.ts';
 import { repairText } from '../../reconcilers/report/repairs/repair-text.ts';
-import { isWatchStop, watchStopText } from '../../reconcilers/transition/watch-stops.ts';
+import { isWatchStop, watchStopText } from '../../reconcilers/transition/history.ts';
 import { rolloutLines } from './rollout-text.ts';
 
 /** A part of what status says, with its title. The command line and the page show the same. */

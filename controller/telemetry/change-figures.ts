@@ -1,6 +1,6 @@
 import { Counter, Histogram, type Registry } from 'prom-client';
 import type { Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
-import { freshChanges } from '../../reconcilers/transition/fresh-changes.ts';
+import { freshChanges } from '../../reconcilers/transition/history.ts';
 
 const kinds: readonly TransitionKind[] = ['Switchover', 'Failover', 'Failback', 'Adoption'];
 /** From a switchover in milliseconds to a night without a person (s). */

@@ -17,10 +17,7 @@ const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/;
  * Reads names, separated by commas, each with a time if it has an end: `a until 2026-12-24T18:00:00Z, b`. One mistake does not
  * drop the others, and a name whose time cannot be read counts until it is taken back.
  */
-export function parseTimedNames(
-  value: string,
-  { isName, complaint }: { readonly isName: RegExp; readonly complaint: string },
-): ParsedNames {
+function parseTimedNames(value: string, isName: RegExp, complaint: string): ParsedNames {
   const names: TimedName[] = [];
   const problems: string[] = [];
   for (const part of value.split(',').map((text) => text.trim())) {
@@ -36,3 +33,28 @@ export function parseTimedNames(
 
 export const formatTimedNames = (names: readonly TimedName[]): string =>
   names.map(({ name, until }) => (until === undefined ? name : `${name} until ${until}`)).join(', ');
+
+/** A unit that an operator keeps stopped. */
+export interface Hold {
+  readonly unit: string;
+  /** Until then (RFC 3339); absent: until it is released. */
+  readonly until?: string;
+}
+
+/** Reads the value of `understudy.dev/hold`. */
+export function parseHolds(
+  value: string,
+): Pick<ParsedNames, 'problems'> & { readonly holds: readonly Hold[] } {
+  const complaint = 'must list units, such as "bot.service, other.service until 2026-12-24T18:00:00Z"';
+  const { names, problems } = parseTimedNames(value, /\.(service|timer)$/, complaint);
+  return { holds: names.map(({ name: unit, ...end }) => ({ unit, ...end })), problems };
+}
+
+export const formatHolds = (holds: readonly Hold[]): string =>
+  formatTimedNames(holds.map(({ unit: name, ...end }) => ({ name, ...end })));
+
+/** Reads the value of `understudy.dev/drain`: nodes that an operator wants to switch off, each until a time if it has one. */
+export function parseDrains(value: string): ParsedNames {
+  const complaint = 'must list nodes, such as "ct100, ct101 until 2026-12-24T18:00:00Z"';
+  return parseTimedNames(value, /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, complaint);
+}

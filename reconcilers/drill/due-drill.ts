@@ -4,7 +4,7 @@ import { conditionOf, isStandbyReady, isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { cooldownEnd } from '../primary/policy/cooldown.ts';
+import { cooldownEnd } from '../primary/cooldown.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';

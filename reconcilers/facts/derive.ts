@@ -1,18 +1,23 @@
 import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
-import type { Status } from '../../crd/status.ts';
+import type { FencingProof, Status } from '../../crd/status.ts';
 import { drainedNodes } from './drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from './group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from './group-facts.ts';
 import type { Memory } from './memory.ts';
-import type { HostView, NodeObservation, Observation, ReplicaView, UnitView } from './observation.ts';
-import { isItsRole } from './observation.ts';
-import { proofOfPowerOff } from './power-off.ts';
+import {
+  type HostView,
+  isItsRole,
+  type NodeObservation,
+  type Observation,
+  type PrimaryView,
+  type ReplicaView,
+  type UnitView,
+} from './observation.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
 import { isBehindGate } from './programs/gate.ts';
 import { heldUnits } from './programs/held-units.ts';
 import { integrityAfter } from './replication/integrity.ts';
-import { hasMoreReplicas } from './replication/outside-replicas.ts';
 import { hears, isIdle, isInSync } from './replication/replication-link.ts';
-import type { Situation } from './situation.ts';
+import { isCurrentOverride, type Situation } from './situation.ts';
 
 /** A node that no look reached. */
 const unseen = (name: string): NodeObservation => ({
@@ -225,4 +230,48 @@ function remembered(node: NodeFacts, group: GroupFacts): NodeFacts {
     lastSeen: memory.lastSeen ?? (open?.from === name ? open.lastSeen : undefined),
     off: proofOfPowerOff(node, group),
   };
+}
+
+/** The proof that a whole node is off; a host that answers is on. */
+export function proofOfPowerOff(
+  { name, redis, host }: Pick<NodeObservation, 'name' | 'redis' | 'host'>,
+  { overrides, status, memory }: Pick<Situation, 'overrides' | 'status' | 'memory'>,
+): FencingProof | undefined {
+  // safeguard: back-after-fence
+  if (host.state === 'answers' || redis.state === 'answers') return undefined;
+  const confirmed = overrides.confirmedFenced;
+  if (confirmed?.node === name && isCurrentOverride(status, confirmed.epoch)) return 'OperatorConfirmed';
+  if (memory.poweredOff.includes(name)) return 'PoweredOff';
+  // A person switched the node off, so we must not switch it on again, as we do after a fence.
+  if (memory.nodes[name]?.isFoundOff === true) return 'OperatorConfirmed';
+  const known = status.fences?.find((fence) => fence.node === name)?.proof;
+  // An expired lease has to be proved again at each look: its Redis may have come back since.
+  return known === 'LeaseExpired' ? undefined : known;
+}
+
+/** A replica that was silent for longer than this (s) is probably an old connection of one that has since reconnected. */
+const longestQuietSeconds = 10;
+
+/**
+ * Whether a primary has more replicas than the group has other nodes that may be attached. Then one is outside the spec, and
+ * may go on acknowledging writes when the primary is cut off from the whole group. Replicas are counted, not matched by
+ * address: behind NAT, or with a second address, a node of the group appears under another address.
+ */
+function hasMoreReplicas(
+  { replicas }: PrimaryView,
+  primary: NodeFacts,
+  nodes: readonly NodeFacts[],
+): boolean {
+  const attached = replicas.filter(
+    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= longestQuietSeconds,
+  );
+  const explained = othersThan(nodes, primary).filter((node) => mayBeAttached(node, primary));
+  return attached.length > explained.length;
+}
+
+/** A node may be attached even if it does not answer the controller, or follows the primary under another address. */
+function mayBeAttached({ name, data, follows }: NodeFacts, primary: NodeFacts): boolean {
+  if (data === undefined) return true;
+  if (data.role === 'primary' || data.link === 'down') return false;
+  return follows === undefined || follows === primary.name || follows === name;
 }

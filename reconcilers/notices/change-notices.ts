@@ -23,8 +23,7 @@ import {
 import { formatBytes, formatTime } from '../report/quantities.ts';
 import { repairText } from '../report/repairs/repair-text.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
-import { watchStopText } from '../transition/watch-stops.ts';
+import { freshChanges, freshWatchStops, isSameChange, watchStopText } from '../transition/history.ts';
 import type { Draft } from './draft.ts';
 
 type Target = Pick<Situation, 'spec' | 'commandOptions'>;

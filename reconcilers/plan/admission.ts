@@ -1,12 +1,10 @@
 import type { Effect, EffectOf } from '../action.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf, othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { holdsLostDeletions } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import type { Keeping } from './preserve.ts';
-import { isStill, whatKeeps } from './preserve.ts';
+import { isStill, type Keeping, whatKeeps } from './preserve.ts';
 
 /** What must be preserved before `node` may resync from `source`. undefined: a resync would lose nothing. */
 function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping | undefined {
@@ -135,4 +133,32 @@ export function admitForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
 export function revokeForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
   const allowed = admissibleInFailover(group, to);
   return othersThan(group.nodes, to).flatMap((node) => revokeOthers(node, allowed));
+}
+
+type GuardChange = EffectOf<'admitReplicas' | 'setGuard'>;
+
+/**
+ * Returns a group to ordinary replication, which needs no controller: it was deleted, or it is paused and its controller stops.
+ * Unreachable nodes still log in as their guard users, so they are admitted for good; in a paused group only if they were
+ * admitted before. A replica that holds the only copy of some data stays guarded.
+ */
+export function releaseGuard(group: GroupFacts, why: 'paused' | 'deleted'): GuardChange[] {
+  const { nodes } = group;
+  const unreachable = nodes.filter(({ data }) => data === undefined);
+  const mustWait = (node: NodeFacts): boolean => {
+    const source = nodes.find(({ name }) => name === node.follows);
+    if (source === undefined) return false;
+    // A primary that is down may come back empty. A paused group will have a controller again, which can check.
+    if (source.data === undefined) return why === 'paused' && !node.hearsPrimary;
+    return heldBack(group, node, source) !== undefined;
+  };
+  return nodes
+    .filter((node) => isGuarded(node) && !mustWait(node))
+    .flatMap((node): GuardChange[] => [
+      ...admitOnly(
+        node,
+        unreachable.filter(({ name }) => why === 'deleted' || admittedBy(node).includes(name)),
+      ),
+      { kind: 'setGuard', node: node.name, on: false },
+    ]);
 }

@@ -1,16 +1,14 @@
 import { blockedBy } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { Analysis } from '../primary/analysis.ts';
-import type { Change } from '../transition/change.ts';
-import { ownCauses } from '../transition/change.ts';
+import { type Change, ownCauses } from '../transition/change.ts';
 import { isUnderWay, openTransition, stepOf } from '../transition/open-transition.ts';
 import { failover } from './failover.ts';
+import { refusedRole } from './followers.ts';
 import type { Plan } from './plan.ts';
 import { whatKeeps, wouldBeWiped } from './preserve.ts';
 import { stopDuplicates } from './programs/unit-placement.ts';
-import { refusedRole } from './refused-role.ts';
 import { switchover } from './switchover.ts';
 
 /** A change of primary, from its record to the last repointed replica. */

@@ -1,17 +1,14 @@
 import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf, othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { closedIds, copyHolding } from '../facts/replication/kept-copies.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { heldBack } from './admission.ts';
 import { type Keeping, mayBePaused, whatKeeps } from './preserve.ts';
-import { refusedRole } from './refused-role.ts';
 
 interface Takeover {
   readonly from: NodeFacts;
@@ -144,4 +141,15 @@ function isCopyOf({ replica, follows }: NodeFacts, { name, data }: NodeFacts): b
 /** Whether the node's demotion began but may be incomplete: it may still have its old clients and its old config file. */
 function isHalfDemoted(status: Status, { name, memory }: NodeFacts, primary: string): boolean {
   return status.demoting?.includes(name) === true && memory.demotedFor !== primary;
+}
+
+/**
+ * Why the node's Redis refused the last order to change its role, if only a person can fix that: our ACL user lacks
+ * `+replicaof`, or redis.conf renames the command.
+ */
+export function refusedRole({ name, memory }: NodeFacts): Finding | undefined {
+  const { roleRefusal } = memory;
+  if (roleRefusal === undefined) return undefined;
+  const message = `${name} refuses to change its role: ${roleRefusal.trim()}. Fix this on ${name}; the controller then goes on by itself.`;
+  return { reason: Reason.RoleChangeRefused, message };
 }

@@ -5,9 +5,8 @@ import { understudy } from '../facts/operator-command.ts';
 import { redisCommands } from '../facts/redis-command.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { admissible, guardActions, heldBack } from './admission.ts';
+import { admissible, guardActions, heldBack, releaseGuard } from './admission.ts';
 import type { Plan } from './plan.ts';
-import { releaseGuard } from './release-guard.ts';
 
 /**
  * The resync guard of a paused group. A person may change roles meanwhile, so it follows the roles that the servers have,

@@ -1,13 +1,15 @@
-import type { Effect } from '../action.ts';
+import { isTimer } from '../../crd/spec/unit-spec.ts';
+import type { Effect, EffectOf } from '../action.ts';
+import { say } from '../facts/advice.ts';
+import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { isGuarded } from '../facts/replication/resync-guard.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
-import { Reason } from '../reasons.ts';
-import { separatePrimaries } from './admission.ts';
-import { allowStop } from './allow-stop.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { admissible, admitOnly, heldBack, separatePrimaries } from './admission.ts';
 import { changePrimary } from './change-primary.ts';
 import { restoreGuards } from './followers.ts';
-import { withoutRescue } from './no-rescue.ts';
 import { guardWhilePaused } from './paused-guard.ts';
 import type { Plan } from './plan.ts';
 import { stopDuplicates } from './programs/unit-placement.ts';
@@ -17,7 +19,6 @@ import { withSafeResyncs } from './resync-gate.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { openReplicas, openWhilePaused } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
-import { strike } from './strike.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
 
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
@@ -73,4 +74,61 @@ function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   const opened = openWhilePaused(primary);
   if (opened.length > 0 || primary.memory.isRoleWritten === false) return opened;
   return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);
+}
+
+/**
+ * The primary restarted without data that only its replicas have, and none of them may take over, as `refusal` says. Their data
+ * is preserved, and then they resync.
+ */
+function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
+  if (!group.nodes.some(isGuarded)) return { actions: [] };
+  const held = group.nodes.flatMap((node) => heldBack(group, node, primary) ?? []);
+  const actions = [
+    ...admitOnly(primary, admissible(group, primary)),
+    ...held.flatMap(({ action }) => action ?? []),
+  ];
+  const [first] = held;
+  if (first === undefined) return { actions };
+  const { finding, retryInMs } = first;
+  const blocked = { ...finding, ...say`${refusal}\n${finding}` };
+  return { actions, blocked, ...(retryInMs === undefined ? {} : { retryInMs }) };
+}
+
+/** What a drill ends on purpose. The pass that records this step also strikes: the next one records another step. */
+function strike({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[] {
+  const drill = status.drills?.open;
+  if (drill?.step !== 'Strike') return [];
+  const { kind, from: node } = drill;
+  if (kind === 'power-off') return [{ kind: 'cutPower', node }];
+  // A run of a timer's job that was killed would not be repeated.
+  const services = spec.units.map(({ name }) => name).filter((name) => !isTimer(name));
+  const units = kind === 'kill-redis' ? [spec.redis.unit] : services;
+  return [{ kind: 'kill', node, units }];
+}
+
+/** How long (ms) a standby may be away until the primary's host does not wait for it any more: longer than a reboot takes. */
+const mayComeBackMs = 60_000;
+
+/** Hosts on which Redis waits for another primary before it stops, and that need not wait any more. */
+function allowStop(
+  group: GroupFacts,
+  { current, change }: Pick<PrimaryVerdict, 'current' | 'change'>,
+  planned: readonly Effect[],
+): EffectOf<'allowStop'>[] {
+  const isBusy = ({ name }: NodeFacts) =>
+    change !== undefined || planned.some((action) => 'node' in action && action.node === name);
+  const mayStop = (node: NodeFacts): boolean => {
+    if (group.spec.paused) return true;
+    if (isBusy(node)) return false;
+    return node.name === current ? hasNobody(group) : node.primary === undefined;
+  };
+  return group.nodes
+    .filter((node) => node.host.state === 'answers' && node.host.leaving === 'waits' && mayStop(node))
+    .map(({ name: node }) => ({ kind: 'allowStop', node }));
+}
+
+/** No standby has been in sync for a while, so the primary would wait in vain. */
+function hasNobody({ status, now }: Pick<GroupFacts, 'status' | 'now'>): boolean {
+  const synced = conditionOf(status, 'ReplicaInSync');
+  return synced?.status === 'False' && now - Date.parse(synced.lastTransitionTime) >= mayComeBackMs;
 }

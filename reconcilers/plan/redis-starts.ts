@@ -1,8 +1,7 @@
 import type { Effect, Repairing } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isNeverStarted } from '../facts/programs/never-started.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
-import { isRestarted } from '../primary/remedy.ts';
+import { isNeverStarted, isRestarted } from '../primary/remedy.ts';
 
 const start = (node: string): Effect => ({ kind: 'startRedis', node });
 

@@ -1,10 +1,9 @@
 import type { Effect } from '../action.ts';
 import { firstAmong } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { addressAndPrograms } from '../facts/programs/part-of-units.ts';
-import { briefSilence } from '../primary/brief-silence.ts';
+import { briefSilence } from '../primary/guards.ts';
 import type { Finding } from '../reasons.ts';
 import { admitForSwitchover } from './admission.ts';
 import { moveFollowers } from './followers.ts';

@@ -1,11 +1,9 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
-import type { Check } from '../checklist.ts';
-import { firstFinding } from '../checklist.ts';
+import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
@@ -15,13 +13,17 @@ import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
 import { compare, hasReached } from '../lineage/compare.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
-import { handedTo } from '../transition/handed-over.ts';
-import type { Candidacy, Succession } from './candidacy.ts';
-import { appliedEveryWrite, wasNotEmptied } from './complete-data.ts';
-import { heardEnough, isCloseBehind, orGiveUp } from './enough-data.ts';
-import { tooSmallFor } from './memory-limit.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { handedTo } from '../transition/progress.ts';
+import {
+  appliedEveryWrite,
+  type Candidacy,
+  heardEnough,
+  isCloseBehind,
+  orGiveUp,
+  type Succession,
+  wasNotEmptied,
+} from './enough-data.ts';
 import { hasLostLeast } from './newer-standby.ts';
 import { howToStart, howToWake, standbyWayBack } from './remedy.ts';
 import { branchedOff, followsOlderData, holdsLostData, isStale } from './stale-primary.ts';
@@ -199,4 +201,31 @@ export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | un
     subject: `${name}/${missing.name}`,
     message: `The unit ${missing.name}${isTimer(missing.name) ? ', or the service that it triggers,' : ''} is not installed on ${name}. Install it there.`,
   };
+}
+
+/** A node that was found too small counts as large enough again only below this part of its limit: memory use varies. */
+const roomAgain = 0.95;
+
+/**
+ * Why `node` would drop keys, or refuse writes, as the primary in place of `from`. A replica ignores maxmemory (redis.conf:
+ * replica-ignore-maxmemory). When it is promoted, it evicts everything above the limit at once. A cache that is full on both
+ * nodes, with equal limits, loses nothing by the change.
+ */
+export function tooSmallFor(
+  node: NodeFacts,
+  { name: from, data: present }: NodeFacts,
+  { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
+): Finding | undefined {
+  const { name, data } = node;
+  const limit = data?.maxMemoryBytes;
+  if (limit === undefined || present === undefined) return undefined;
+  if (limit >= (present.maxMemoryBytes ?? Number.POSITIVE_INFINITY)) return undefined;
+  const wasTooSmall = [...(status.conditions ?? []), ...(status.findings ?? [])].some(
+    ({ reason }) => reason === Reason.CandidateTooSmall,
+  );
+  if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? roomAgain : 1)) return undefined;
+  const wanted = present.maxMemoryBytes ?? 0;
+  const command = lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'maxmemory', String(wanted)]);
+  const advice = say`${name}'s data takes more memory than its maxmemory allows (${limit} bytes; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. Set spec.redis.config.maxmemory, or run on ${name}: ${command}`;
+  return { reason: Reason.CandidateTooSmall, ...advice };
 }

@@ -1,20 +1,40 @@
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSightOf, sightAheadOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
+import { redisCommands } from '../facts/redis-command.ts';
+import { missingModules } from '../facts/replication/integrity.ts';
 import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
-import { hasWholeAof, seemsFurther } from '../lineage/estimate.ts';
+import { hasMoreKeys, hasWholeAof, seemsFurther } from '../lineage/estimate.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { hasLostMostKeys } from '../lineage/restart.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { holdsDeletions } from '../lineage/resync-risk.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
-import { latestSight } from '../transition/handed-over.ts';
-import type { Candidacy } from './candidacy.ts';
+import { latestSight } from '../transition/progress.ts';
+
+/** One node that might become primary, and the primary that it would replace. */
+export interface Succession {
+  readonly group: GroupFacts;
+  readonly node: NodeFacts;
+  readonly from: NodeFacts;
+  /** `from` is alive and hands over. */
+  readonly planned: boolean;
+}
+
+/** The same, with the facts that several checks need. */
+export interface Candidacy extends Succession {
+  readonly data: ServerView;
+  /** The operator accepts what this node holds. */
+  readonly accepted: boolean;
+  /** The old primary came back without data that its replicas still hold. */
+  readonly isStale: boolean;
+  /** This node holds that data: it may take over even in mid-sync. */
+  readonly rescues: boolean;
+}
 
 /**
  * How long (s) the old primary may have accepted writes that no node received, in addition to the waits in the policy. It
@@ -154,3 +174,55 @@ export const heardEnough: Check<Candidacy> = ({ group, node, from, accepted }) =
     asksForData: true,
   };
 };
+
+/** A replica flushes its data before it loads a snapshot. If the load fails, it keeps its old replication ID. */
+export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
+  const { group, node, from, data, accepted } = candidacy;
+  if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
+  // A dead primary may have been filled since it was last seen empty.
+  if (from.data?.keys === 0) return undefined;
+  if (from.data !== undefined && holdsDeletions(ledgerOf(group), data, from.data)) return undefined;
+  return orGiveUp(candidacy, {
+    reason: Reason.CandidateDataIncomplete,
+    message: `${node.name} is empty: it dropped its data for a full resync that has not completed.${differences(candidacy)} Check the log of its Redis.`,
+  });
+};
+
+/** A replica's offset advances over commands that it could not run. */
+export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
+  const { node, from, data, accepted, planned, rescues } = candidacy;
+  const fault = node.integrity?.fault;
+  if (fault === undefined || node.name === from.name || (accepted && !planned)) return undefined;
+  // An incomplete replica is still better than a primary that came back with even less.
+  if (rescues && hasMoreKeys(data, from.data)) return undefined;
+  const fact =
+    fault === 'RejectedWrites'
+      ? `${node.name} rejected writes from its primary, so it lacks data. The log of its Redis names the commands; check its modules, version and rename-command.`
+      : node.integrity?.evictedAs === 'replica'
+        ? `${node.name} evicted keys that its primary still has, so it lacks data. Set replica-ignore-maxmemory to yes there.`
+        : `${node.name} has fewer keys than its primary at the same replication offset, so it lacks data.`;
+  const advice = say`${fact}${differences(candidacy)}${howToResync(candidacy)}`;
+  return orGiveUp(candidacy, { reason: Reason.CandidateDataIncomplete, ...advice });
+};
+
+/** Likely causes, as sentences with a leading space. */
+function differences({ node, data, from }: Candidacy): string {
+  const modules = missingModules(data, from.data).map((name) => ` ${node.name} lacks the module ${name}.`);
+  const version = from.data?.version ?? data.version;
+  const versions =
+    version === data.version ? '' : ` ${node.name} runs ${data.version}, ${from.name} ${version}.`;
+  return `${modules.join('')}${versions}`;
+}
+
+/** A promotion changes the replication ID, which rules out a partial resync. No client can write within the transaction. */
+function howToResync({ group, node, from, isStale }: Candidacy): Advice | string {
+  if (from.primary === undefined || from.spec === undefined || isStale) return '';
+  const { host, port } = from.spec.redis;
+  const resync = redisCommands(group.spec, node, [
+    'MULTI',
+    'REPLICAOF NO ONE',
+    `REPLICAOF ${host} ${port}`,
+    'EXEC',
+  ]);
+  return say` Fix the cause. Then, to force a full resync${resync}`;
+}

@@ -1,13 +1,8 @@
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
-import type { NodeMemory } from '../facts/memory.ts';
-import { longestUnseenMs } from '../facts/memory.ts';
-import type { ReplicaView } from '../facts/observation.ts';
-import { addressOf } from '../facts/observation.ts';
-import type { ProcessEvidence } from '../facts/process-evidence.ts';
-import { processEvidence } from '../facts/process-evidence.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { longestUnseenMs, type NodeMemory } from '../facts/memory.ts';
+import { addressOf, type ReplicaView } from '../facts/observation.ts';
+import { type ProcessEvidence, processEvidence } from '../facts/process-evidence.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
-import { copyWaitMs } from './copy-wait.ts';
 import { branchedOff, isStale } from './stale-primary.ts';
 import { whyUnverified } from './unverified-primary.ts';
 
@@ -149,4 +144,18 @@ export function lostSince(group: GroupFacts, node: NodeFacts): number | undefine
     data === undefined && memory.heard !== undefined ? [memory.heard.at] : [],
   );
   return Math.max(...lost.filter((at) => at !== 'heard'), ...silent);
+}
+
+/**
+ * The part of a replica's silence (ms) that may only be the wait for a full copy. A primary delays that copy, and the
+ * replica's link counts as down until it begins: the delay, a second until the replica connects, and two until the copy
+ * begins.
+ */
+export function copyWaitMs(nodes: readonly NodeFacts[], primary: string): number {
+  const waits = nodes.flatMap(({ replica, follows }) =>
+    replica?.isInHandshake === true && follows === primary
+      ? [Number(replica.config['repl-diskless-sync-delay'] ?? 5) * 1000 + 3000]
+      : [],
+  );
+  return Math.max(0, ...waits);
 }

@@ -1,22 +1,18 @@
-import type { Check } from '../checklist.ts';
-import { firstFinding } from '../checklist.ts';
+import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { epochOf } from '../facts/situation.ts';
+import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { longestRetryMs } from '../transition/failed-attempt.ts';
-import { awaitedReplica } from './awaited-replica.ts';
-import { briefSilence } from './brief-silence.ts';
 import { whyNotTakeOver } from './candidate.ts';
-import { cooldownWait } from './policy/cooldown.ts';
+import { cooldownWait } from './cooldown.ts';
 import { askedInstead } from './request.ts';
 import { isStale } from './stale-primary.ts';
 
@@ -165,4 +161,44 @@ export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   const finding = firstFinding(lastingGuards, switchover);
   const isBrief = hostReasons.includes(finding?.reason) && briefSilence(group) !== undefined;
   return isBrief ? undefined : finding;
+}
+
+/**
+ * The wait of failover.waitForReplicaSeconds. A replica that the controller cannot reach may be the only one that confirmed
+ * a write to WAIT 1. The time counts from the loss of the primary.
+ */
+function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined {
+  const { spec, nodes } = group;
+  const { waitForReplicaSeconds: seconds = 0 } = spec.failover;
+  const { redisDownSince, lostSince = 0 } = from.memory;
+  if (seconds === 0 || redisDownSince === undefined) return undefined;
+  const retryInMs = seconds * 1000 - watchedMs(group, Math.max(redisDownSince, lostSince));
+  const absent = nodes.find(
+    ({ name, data, recorded }) => name !== from.name && data === undefined && recorded?.inSync !== undefined,
+  );
+  if (absent === undefined || retryInMs <= 0) return undefined;
+  return {
+    reason: Reason.WaitingForReplica,
+    message: `${absent.name} is unreachable and may have writes that the other replicas lack. The failover waits up to ${seconds} s for it (failover.waitForReplicaSeconds).`,
+    retryInMs,
+  };
+}
+
+/**
+ * The finding while a host is only briefly silent. A switchover that waits for a slow program looks at the hosts a hundred
+ * times, and one look without an answer is no reason to roll it back. undefined: all hosts answer, or one has been silent
+ * for too long.
+ */
+export function briefSilence(
+  group: Pick<GroupFacts, 'nodes' | 'now' | 'absences' | 'spec'>,
+): Finding | undefined {
+  const { nodes, spec } = group;
+  const toleratedMs = spec.failover.unreachableAfterSeconds * 1000;
+  const silent = nodes.find(({ host, memory }) => {
+    const since = memory.hostSilentSince ?? Number.NEGATIVE_INFINITY;
+    return host.state === 'silent' && watchedMs(group, since) < toleratedMs;
+  });
+  if (silent === undefined || spec.units.length === 0) return undefined;
+  const message = `The switchover waits for the host of ${silent.name}, which has just stopped answering.`;
+  return { reason: Reason.OldPrimaryHostSilent, message };
 }

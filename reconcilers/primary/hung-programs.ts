@@ -1,11 +1,9 @@
 import type { HeartbeatSpec } from '../../crd/failover-group.ts';
 import type { HungUnit } from '../../crd/status.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { type HeartbeatMemory, isUnreadable, sharedSource, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
-import { startedUpProcess } from '../facts/programs/started-up.ts';
 import { failingPrograms, hasFailedLately } from '../facts/programs/unit-failures.ts';
 import type { UnitFailure } from '../facts/programs/unit-run.ts';
 import { isRepairOn } from '../facts/repairs.ts';
@@ -163,4 +161,17 @@ function isKnownToFail({ spec, status }: GroupFacts, node: NodeFacts): boolean {
     (attempt?.to === node.name && attempt.reason === Reason.UnitsNotRunning) ||
     (rollouts?.last?.outcome === 'Failed' && isLeftByRollout(status, node.name))
   );
+}
+
+/** Identifies the unit's current process on the node, if that has written a heartbeat. Its startup time is then over. */
+export function startedUpProcess(
+  { memory, status }: Pick<GroupFacts, 'memory' | 'status'>,
+  { host, memory: { unitRuns } }: NodeFacts,
+  unit: string,
+): string | undefined {
+  const run = unitRuns?.[unit];
+  if (host.state !== 'answers' || run?.life === undefined || run.isGated === true) return undefined;
+  const id = `${host.bootId}/${run.life}`;
+  const isRecorded = status.heartbeats?.some(({ name, writer }) => name === unit && writer === id) === true;
+  return isRecorded || (memory.heartbeats?.[unit]?.writtenAfter ?? 0) > run.upSince ? id : undefined;
 }

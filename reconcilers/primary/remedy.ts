@@ -1,10 +1,8 @@
 import { backoffMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { UnitView } from '../facts/observation.ts';
-import { isNeverStarted } from '../facts/programs/never-started.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
 import type { Advice } from '../reasons.ts';
@@ -154,4 +152,14 @@ function endedUnit({ redis, host }: NodeFacts): UnitView | undefined {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   const isEnded = redis.state === 'refused' && (unit?.state === 'failed' || unit?.state === 'stopped');
   return isEnded ? unit : undefined;
+}
+
+/**
+ * Whether Redis is a unit on the controller's own machine that was never started since that booted. No systemd does that
+ * there: the controller does (spec.nodes[].local).
+ */
+export function isNeverStarted({ spec, redis, host }: Pick<NodeFacts, 'spec' | 'redis' | 'host'>): boolean {
+  const unit = host.state === 'answers' ? host.redisUnit : undefined;
+  if (spec?.local === undefined || redis.state !== 'refused' || unit === undefined) return false;
+  return unit.state === 'stopped' && unit.result === 'success' && unit.endedSeconds === undefined;
 }

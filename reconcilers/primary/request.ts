@@ -1,12 +1,14 @@
+import { nextOpenTime } from '../../crd/spec/window-spec.ts';
+import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { isLeftByRollout, isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
 import { wasMovedForProgram } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { failbackWait } from './policy/failback-wait.ts';
+import { cooldownEnd } from './cooldown.ts';
 
 /** A change of primary that somebody, or the policy, asks for. */
 export interface Request {
@@ -66,4 +68,46 @@ export function isPrimaryRequested(group: GroupFacts): boolean {
   const { spec, status } = group;
   const isEdited = spec.primary !== (status.lastRequestedPrimary ?? spec.primary);
   return isEdited || askedInstead(group, status.currentPrimary ?? spec.primary) !== undefined;
+}
+
+interface FailbackWait {
+  readonly cause: 'cooldown' | 'window';
+  /** The earliest time (ms) at which the failback may begin. */
+  readonly until: number;
+}
+
+/** What an automatic failback waits for, apart from a stable standby. A failback that a person requests does not wait. */
+export function failbackWait(group: GroupFacts): FailbackWait | undefined {
+  const { window } = group.spec.failback;
+  const cooled = cooldownEnd(group);
+  const earliest = cooled ?? group.now;
+  const open = window === undefined ? earliest : nextOpenTime(window, earliest);
+  if (open > earliest) return { cause: 'window', until: open };
+  return cooled === undefined ? undefined : { cause: 'cooldown', until: cooled };
+}
+
+/** The switchover that the drill under way needs next. */
+export function requestForDrill(
+  { status }: Pick<GroupFacts, 'status'>,
+  current: NodeFacts,
+): Request | undefined {
+  const drill = status.drills?.open;
+  if (drill === undefined) return undefined;
+  const isAway = drill.kind === 'switchover' && drill.step === 'TakeOver';
+  const to = isAway ? drill.to : drill.step === 'Return' ? drill.from : undefined;
+  if (to === undefined || to === current.name) return undefined;
+  return { kind: 'Switchover', to, cause: Reason.Drill };
+}
+
+/** The switchover that the open rollout needs next. Running programs are stopped only while their successors wait, loaded. */
+export function requestForRollout(group: GroupFacts, current: NodeFacts): Request | undefined {
+  const { transition, rollouts } = group.status;
+  const cause = Reason.Rollout;
+  // The old programs may have stopped already, so a recorded switchover continues even if the rollout has ended.
+  if (transition?.cause === cause && transition.from === current.name)
+    return { kind: 'Switchover', to: transition.to, cause };
+  const open = rollouts?.open;
+  if (open?.step !== 'Switchover' || open.node === current.name) return undefined;
+  const isReady = programsExcept(group, nodeOf(group, open.node), isLoaded).length === 0;
+  return isReady ? { kind: 'Switchover', to: open.node, cause } : undefined;
 }

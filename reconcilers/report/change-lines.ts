@@ -8,7 +8,7 @@ import type { Situation } from '../facts/situation.ts';
 import { type Advice, Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { freshChanges } from '../transition/fresh-changes.ts';
+import { freshChanges } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import { formatAge, formatBytes, formatCount, formatSeconds, formatTime } from './quantities.ts';
 

@@ -15,9 +15,8 @@ import {
 import { wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { freshChanges, freshWatchStops, isSameChange } from '../transition/fresh-changes.ts';
+import { freshChanges, freshWatchStops, isSameChange, watchStopText } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
-import { watchStopText } from '../transition/watch-stops.ts';
 import {
   changeSummary,
   describeChange,

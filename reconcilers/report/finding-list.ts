@@ -1,6 +1,6 @@
 import { say } from '../facts/advice.ts';
 import { othersThan } from '../facts/group-facts.ts';
-import { isCrashLooping } from '../facts/programs/crash-loop.ts';
+import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { blockedWrites } from '../findings/blocked-writes.ts';
 import { failedProgramFindings } from '../findings/failed-programs.ts';
 import { failingSinks, operatorRequests, preservedSnapshots, splitBrain } from '../findings/group-state.ts';
@@ -11,7 +11,7 @@ import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
-import { cooldownFindings } from '../primary/policy/cooldown.ts';
+import { cooldownFindings } from '../primary/cooldown.ts';
 import { wayBack } from '../primary/remedy.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';

@@ -1,8 +1,8 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isCrashLooping } from '../facts/programs/crash-loop.ts';
+import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import type { Plan } from '../plan/plan.ts';
+import { cooldownEnd } from '../primary/cooldown.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
-import { cooldownEnd } from '../primary/policy/cooldown.ts';
 import { Reason } from '../reasons.ts';
 import { momentaryLookMs } from './momentary.ts';
 

@@ -1,8 +1,8 @@
 import type { NodeStatus } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isCrashLooping } from '../facts/programs/crash-loop.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
+import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { integrityOnRecord } from '../facts/replication/integrity.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';

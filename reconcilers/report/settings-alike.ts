@@ -5,7 +5,7 @@ import { othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
-import { comparedSettings } from '../plan/settings/compared-settings.ts';
+import { comparedSettings } from '../plan/settings/redis-config.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { fileDifferences } from './rehearsal-findings.ts';

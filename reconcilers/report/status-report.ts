@@ -19,7 +19,7 @@ import { passwordRotation } from '../plan/settings/password-rotation.ts';
 import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
-import { withWatchStops } from '../transition/watch-stops.ts';
+import { withWatchStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
 import { hungOnRecord } from './hung-units.ts';
 import { primarySight } from './primary-sight.ts';

@@ -1,15 +1,17 @@
 import type { NodeStatus, Status } from '../../crd/status.ts';
+import { isStandbyReady } from '../facts/condition-of.ts';
 import { derive } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isSame } from '../facts/is-same.ts';
-import { lagBytes } from '../facts/replication/replication-link.ts';
+import { isSame, type Tolerance } from '../facts/is-same.ts';
+import type { Memory } from '../facts/memory.ts';
+import type { NodeObservation } from '../facts/observation.ts';
+import { isInSync, lagBytes } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { noteLook } from '../note-look.ts';
 import { type Decision, reconcile, takeOver } from '../reconcile.ts';
 import { primarySight } from '../report/primary-sight.ts';
-import { hasMargins, isAtRest } from './at-rest.ts';
-import { hasSameInputs, hasSameMemory } from './same-inputs.ts';
+import { isIdle } from '../requests/exclusions.ts';
 
 /** A full pass runs once the last one is this old (ms): at every fifth probe, by default. */
 const longestSkipMs = 4_500;
@@ -115,3 +117,101 @@ function isQuietAt(now: number, { situation, decision }: Rest): boolean {
     hasSameMemory(decision.memory, ahead.memory)
   );
 }
+
+/** Whether a full pass found the group healthy and converged, with no request, no recorded work and nothing to wait for. */
+function isAtRest(situation: Situation, decision: Decision): boolean {
+  const { spec, overrides, problem, now } = situation;
+  const { verdict, actions, status, lookAgainInMs } = decision;
+  return (
+    actions.length === 0 &&
+    lookAgainInMs === undefined &&
+    verdict.settled &&
+    problem === undefined &&
+    Object.keys(overrides).length === 0 &&
+    // The age of a heartbeat is an input that grows by itself.
+    spec.units.every(({ heartbeat }) => heartbeat === undefined) &&
+    isHealthy(spec, status) &&
+    isIdle({ status, now }) &&
+    status.failedAttempt === undefined &&
+    // The end of a collapse depends on the key count, which may differ between probes at rest.
+    status.keyCollapse === undefined &&
+    (status.notices?.outbox ?? []).length === 0 &&
+    hasMargins(situation)
+  );
+}
+
+const isHealthy = (spec: Situation['spec'], { conditions = [], findings }: Status): boolean =>
+  isStandbyReady(spec, { conditions, findings }) &&
+  conditions.every(
+    ({ type, status }) => type === 'FailoverReady' || status === (type === 'Paused' ? 'False' : 'True'),
+  );
+
+/** Whether every value that may differ between two probes at rest is on the healthy side of its limit. */
+function hasMargins({ spec, status, observation: { nodes } }: Situation): boolean {
+  const primary = nodes.find(({ name }) => name === status.currentPrimary)?.redis;
+  if (primary?.state !== 'answers' || primary.role !== 'primary') return false;
+  if (!primary.replicas.every(({ lagSeconds }) => isRecent(lagSeconds))) return false;
+  return nodes.every((node) => {
+    const { redis } = node;
+    if (redis.state !== 'answers' || !hasRoom(node, redis.usedMemoryBytes)) return false;
+    if (redis.role === 'primary') return redis === primary;
+    return isRecent(redis.lastIoSeconds) && isInSync(redis, primary, spec.failover);
+  });
+}
+
+/** Primary and replica exchange a PING and an acknowledgement every second. */
+const isRecent = (seconds: number | undefined): boolean => seconds === 0 || seconds === 1;
+
+function hasRoom({ host }: NodeObservation, bytes: number): boolean {
+  if (host.state !== 'answers') return host.state === 'none';
+  return host.freeDiskBytes === undefined || host.freeDiskBytes >= bytes;
+}
+
+const numbers = (...names: readonly string[]) => names.map((name) => [name, 'number'] as const);
+const anything = (...names: readonly string[]) => names.map((name) => [name, 'anything'] as const);
+
+/**
+ * Values that differ between any two probes of a healthy group. Each matters only through a limit that `hasMargins` checks,
+ * or through memory. A field that is not listed must be equal, so a new one is safe.
+ */
+const progress: Tolerance = new Map([
+  ...numbers(
+    'begunAt',
+    'askedAt',
+    'redisAt',
+    'offset',
+    'start',
+    'backlogStart',
+    'keys',
+    'persistentKeys',
+    'aofBytes',
+    'unsavedChanges',
+  ),
+  ...numbers('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
+  // A brief probe lacks these two.
+  ...anything('errorReplies', 'fullResyncs'),
+]);
+
+/** Only a complete probe reads these gauges. They have limits of their own, but start no timer except through memory. */
+const progressAndGauges: Tolerance = new Map([
+  ...progress,
+  ...numbers('usedMemoryBytes', 'uncountedMemoryBytes', 'clients'),
+]);
+
+/** What every probe refreshes. Decisions read it only once a node has failed. */
+const sightings: Tolerance = new Map([
+  ...numbers('redisHeardAt', 'hostHeardAt', 'until', 'upSince'),
+  ...anything('lastSeen', 'pace', 'previousView', 'heard', 'cpu', 'reception', 'run', 'keyCounts'),
+]);
+
+/** Whether two situations differ only in time, memory and progress; with `gauges`, also in memory use and clients. */
+function hasSameInputs(before: Situation, after: Situation, also?: 'gauges'): boolean {
+  for (const name in after) {
+    if (name === 'now' || name === 'memory' || name === 'observation') continue;
+    if (!isSame(before[name as keyof Situation], after[name as keyof Situation])) return false;
+  }
+  if (Object.keys(before).length !== Object.keys(after).length) return false;
+  return isSame(before.observation, after.observation, also === undefined ? progress : progressAndGauges);
+}
+
+const hasSameMemory = (before: Memory, after: Memory): boolean => isSame(before, after, sightings);

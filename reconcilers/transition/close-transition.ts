@@ -4,13 +4,39 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { Progress } from '../facts/memory.ts';
-import { isCrashLooping } from '../facts/programs/crash-loop.ts';
+import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';
 import { withRecord } from './history.ts';
 import { countedLosses } from './lost-writes.ts';
 import { isOnTrial } from './unit-trial.ts';
+
+/** The steps that remain of a change once its new node is primary. It is closed when none is left. */
+interface UnfinishedSteps {
+  /** Resumes the old primary's writes and disconnects its clients, if this process did not see that happen. */
+  readonly release: readonly Effect[];
+  /** Roles that are not known to be in the config files. */
+  readonly persist: readonly Effect[];
+}
+
+/** Repeating a finished step changes nothing, so a restarted controller may do all of them again. */
+export function unfinishedSteps(group: GroupFacts, { name: primary }: NodeFacts): UnfinishedSteps {
+  const open = group.status.transition;
+  if (open?.to !== primary) return { release: [], persist: [] };
+  const { handedOver = false, persisted = [] } = group.progress ?? {};
+  const isDemoted =
+    open.from !== undefined && isPlanned(open) && nodeOf(group, open.from).follows === primary;
+  const demoted = isDemoted && open.from !== undefined ? [open.from] : [];
+  const release = handedOver ? [] : demoted;
+  const unwritten = [...demoted, primary].filter(
+    (node) => !persisted.includes(node) && !release.includes(node),
+  );
+  return {
+    release: release.map((node) => ({ kind: 'repoint', node, to: primary, wasPrimary: true })),
+    persist: unwritten.map((node) => ({ kind: 'persistRole', node })),
+  };
+}
 
 /** Whether the change is finished: the new node is primary, no step is left, and every unit that can start has started. */
 export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boolean {

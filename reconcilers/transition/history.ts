@@ -1,4 +1,8 @@
 import type { Status, TransitionRecord } from '../../crd/status.ts';
+import type { GroupFacts } from '../facts/group-facts.ts';
+import { isoTime } from '../facts/iso-time.ts';
+import { epochOf } from '../facts/situation.ts';
+import { Reason } from '../reasons.ts';
 
 /** How many changes of primary status keeps. */
 export const historyLength = 20;
@@ -9,4 +13,69 @@ export function withRecord(
   record: TransitionRecord,
 ): Pick<Status, 'lastTransition' | 'history'> {
   return { lastTransition: record, history: [record, ...(status.history ?? [])].slice(0, historyLength) };
+}
+
+/** Clocks of a node and of the controller may drift apart by this much (ms), and by a thousandth of the time since. */
+const driftMs = 10_000;
+
+/** Whether the record says that a node's own watch stopped the programs there. */
+export const isWatchStop = ({ cause }: TransitionRecord): boolean => cause === Reason.StoppedByWatch;
+
+export const watchStopText = ({ to, startTime }: TransitionRecord): string =>
+  `${to} stopped its programs at ${startTime} because it had lost contact with the controller and with every replica.`;
+
+/** The history with what the watches on the nodes did while no controller was there. */
+export function withWatchStops({
+  status,
+  nodes,
+  now,
+}: Pick<GroupFacts, 'status' | 'nodes' | 'now'>): Pick<Status, 'history'> {
+  let { history = [] } = status;
+  for (const { name, host } of nodes) {
+    const ago = host.state === 'answers' ? host.stoppedByWatchSeconds : undefined;
+    if (ago === undefined) continue;
+    const at = now - ago * 1000;
+    const isKnown = history.some(
+      (record) =>
+        isWatchStop(record) &&
+        record.to === name &&
+        Math.abs(Date.parse(record.startTime) - at) < driftMs + ago,
+    );
+    if (isKnown) continue;
+    const time = { startTime: isoTime(at), completionTime: isoTime(at) };
+    const record = {
+      kind: 'Adoption',
+      to: name,
+      epoch: epochOf(status),
+      cause: Reason.StoppedByWatch,
+      ...time,
+    } as const;
+    // The last change of primary stays at the head: its losses may still be counted.
+    const head = status.lastTransition === undefined ? 0 : 1;
+    history = history.toSpliced(head, 0, record).slice(0, historyLength);
+  }
+  return history.length === 0 ? {} : { history };
+}
+
+export const isSameChange = (one: TransitionRecord, other: TransitionRecord | undefined): boolean =>
+  one.epoch === other?.epoch && one.completionTime === other.completionTime;
+
+/**
+ * The changes of primary that were completed between two records of status, the latest last. One record may complete several:
+ * a change of primary, and a later loss on its new primary.
+ */
+export function freshChanges(
+  before: Status,
+  { lastTransition: last, history = [] }: Status,
+): readonly TransitionRecord[] {
+  const records = last === undefined ? [] : [last, ...history.slice(1).filter((one) => !isWatchStop(one))];
+  const known = records.findIndex((record) => isSameChange(record, before.lastTransition));
+  const fresh = before.lastTransition === undefined ? records : records.slice(0, known === -1 ? 1 : known);
+  return fresh.toReversed();
+}
+
+/** What the watches on the nodes stopped between two records of status. */
+export function freshWatchStops(before: Status, { history = [] }: Status): readonly TransitionRecord[] {
+  const known = new Set(before.history?.filter(isWatchStop).map(({ to, startTime }) => `${to} ${startTime}`));
+  return history.filter((record) => isWatchStop(record) && !known.has(`${record.to} ${record.startTime}`));
 }

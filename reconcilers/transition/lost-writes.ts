@@ -1,7 +1,6 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import type { Progress } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { copyHolding } from '../facts/replication/kept-copies.ts';
@@ -11,10 +10,8 @@ import { compare, extraBytesOf } from '../lineage/compare.ts';
 import type { History } from '../lineage/history.ts';
 import { noLedger } from '../lineage/ledger.ts';
 import { Reason } from '../reasons.ts';
-import type { Change } from './change.ts';
-import { isPlanned } from './change.ts';
-import { estimateLoss, mayWriteOn, recountLoss, returnedOf } from './loss-estimate.ts';
-import type { LostBytes } from './lost-bytes.ts';
+import { type Change, isPlanned } from './change.ts';
+import { estimateLoss, type LostBytes, mayWriteOn, recountLoss, returnedOf } from './loss-estimate.ts';
 
 /** How long the old primary may have accepted writes that the new one did not get; undefined when that cannot be known. */
 export function unreplicatedSeconds(

@@ -1,8 +1,7 @@
-import type { LastSeen, Transition, TransitionStep } from '../../crd/status.ts';
+import type { LastSeen, Status, Transition, TransitionStep } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { highestEpoch, ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, highestEpoch, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
@@ -14,9 +13,9 @@ import { missingBytes } from '../lineage/estimate.ts';
 import { isMovedByPings, isOnlyProtocol } from '../lineage/history.ts';
 import { noLedger } from '../lineage/ledger.ts';
 import type { Change } from './change.ts';
-import { latestSight } from './handed-over.ts';
 import { ownBytes, returnedOf } from './loss-estimate.ts';
 import { unreplicatedSeconds } from './lost-writes.ts';
+import { latestSight } from './progress.ts';
 
 /** Whether this very change is on record, begun by this process: then it is not recorded again. */
 export function isUnderWay(group: GroupFacts, change: Change): boolean {
@@ -143,4 +142,18 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
     if (step !== undefined) return step;
   }
   return 'StartUnits';
+}
+
+/**
+ * If another process began the open change: its record under a new epoch of this process. Otherwise undefined. Orders of the
+ * other process may still arrive at the nodes, until those know the newer epoch. So the epoch is announced first, and only
+ * the next look counts.
+ */
+export function takenOver(group: GroupFacts): Status | undefined {
+  const { status, spec } = group;
+  const { transition } = status;
+  if (transition === undefined || spec.paused || group.progress !== undefined) return undefined;
+  // safeguard: takeover-epoch
+  const epoch = highestEpoch(group) + 1;
+  return { ...status, epoch, transition: { ...transition, epoch } };
 }

@@ -1,8 +1,8 @@
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
-import type { Transition } from '../../crd/status.ts';
+import type { LastSeen, Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
-import type { Memory, Progress } from '../facts/memory.ts';
-import { nodeMemory } from '../facts/memory.ts';
+import type { GroupFacts } from '../facts/group-facts.ts';
+import { type Memory, nodeMemory, type Progress } from '../facts/memory.ts';
 import { compare } from '../lineage/compare.ts';
 import { seemsFurther } from '../lineage/estimate.ts';
 import type { History } from '../lineage/history.ts';
@@ -134,4 +134,26 @@ export function isAliveThere(outcome: Outcome): boolean {
 function gap(detail: Readonly<Record<string, string | number>> | undefined): { writeGapMs?: number } {
   const writeGapMs = detail?.writeGapMs;
   return typeof writeGapMs === 'number' ? { writeGapMs } : {};
+}
+
+/** What the open change has handed to its new primary. It may die before anybody sees it as the primary. */
+export function handedTo(
+  { status, progress }: Pick<GroupFacts, 'status' | 'progress'>,
+  name: string,
+): LastSeen | undefined {
+  const { transition: open } = status;
+  return open?.to === name && progress?.handedOver === true ? open.lastSeen : undefined;
+}
+
+/**
+ * The latest that is known of a node as a primary. It may die right after a handover, before anybody has seen it as one, and
+ * `seen` may be from a time when it was the primary long before.
+ */
+export function latestSight(
+  group: Pick<GroupFacts, 'status' | 'progress'>,
+  name: string,
+  seen: LastSeen | undefined,
+): LastSeen | undefined {
+  const handed = handedTo(group, name);
+  return handed !== undefined && (seen === undefined || handed.time > seen.time) ? handed : seen;
 }

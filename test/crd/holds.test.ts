@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { annotationFaults, holdAnnotation } from '../../crd/annotations.ts';
-import { formatHolds, parseHolds } from '../../crd/requests/holds.ts';
+import { formatHolds, parseHolds } from '../../crd/requests/timed-names.ts';
 
 const holds = [{ unit: 'bot.service' }, { unit: 'fx@1.service', until: '2026-12-24T18:00:00Z' }];
 

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { drainAnnotation } from '../../../crd/annotations.ts';
-import { parseDrains } from '../../../crd/requests/drains.ts';
-import { formatTimedNames, type TimedName } from '../../../crd/requests/timed-names.ts';
+import { formatTimedNames, parseDrains, type TimedName } from '../../../crd/requests/timed-names.ts';
 import type { Status } from '../../../crd/status.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';

@@ -1,7 +1,6 @@
 import { holdAnnotation } from '../../../crd/annotations.ts';
 import { didYouMean } from '../../../crd/nearest-name.ts';
-import type { Hold } from '../../../crd/requests/holds.ts';
-import { formatHolds, parseHolds } from '../../../crd/requests/holds.ts';
+import { formatHolds, type Hold, parseHolds } from '../../../crd/requests/timed-names.ts';
 import type { Status } from '../../../crd/status.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';

@@ -2,7 +2,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { BackupReport, Observation } from '../../../reconcilers/facts/observation.ts';
-import { isBackupRetryOpen } from '../../../reconcilers/plan/retries/failed-backups.ts';
+import { isBackupRetryOpen } from '../../../reconcilers/plan/retries.ts';
 import { mayStart } from '../../../reconcilers/requests/exclusions.ts';
 import { knownBackups } from '../../backup/find-copy.ts';
 import { inStore } from '../../backup/in-store.ts';

@@ -1,7 +1,6 @@
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import type { UnitView } from '../observation.ts';
-import { isCrashLooping } from './crash-loop.ts';
 import { isBehindGate } from './gate.ts';
 import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
@@ -82,4 +81,9 @@ export function failingPrograms(node: NodeFacts, now: number): ({ readonly name:
     .filter(([name, { at }]) => now - at < patienceMs || isCrashLooping(node, name))
     .filter(([, { since, at }]) => at - since >= patienceMs)
     .map(([name, failure]) => ({ name, ...failure }));
+}
+
+/** Whether a unit keeps crashing. A single look cannot tell: it may find the unit starting, running or failed. */
+export function isCrashLooping({ memory }: Pick<NodeFacts, 'memory'>, unit: string): boolean {
+  return isLoop(memory.unitRuns?.[unit]);
 }

@@ -1,12 +1,10 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { EffectOf, Repairing } from '../../action.ts';
-import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { othersThan } from '../../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { clockErrorMs } from '../../facts/programs/rehearsal.ts';
-import { rolloutAt } from '../../facts/programs/rolling-out.ts';
-import { rolloutChecks } from '../../facts/programs/rollout-checks.ts';
+import { rolloutAt, rolloutChecks } from '../../facts/programs/rolling-out.ts';
 import { mayRepair, type Repair } from '../../facts/repairs.ts';
-import { isRetryDue } from '../retries/retry-times.ts';
+import { isRetryDue } from '../retries.ts';
 
 /** After a change, a check waits until the last one is this old (ms): some files change all the time. */
 const changesMs = 60_000;

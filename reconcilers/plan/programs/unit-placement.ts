@@ -3,21 +3,19 @@ import type { Effect, EffectOf } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { joined, say } from '../../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { othersThan } from '../../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
-import { isCrashLooping } from '../../facts/programs/crash-loop.ts';
 import { isBehindGate } from '../../facts/programs/gate.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
+import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { unitLog } from '../../facts/programs/unit-log.ts';
 import { hostTrouble } from '../../facts/why-silent.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
 import { whyNotRunUnits } from '../../primary/candidate.ts';
-import type { Finding } from '../../reasons.ts';
-import { Reason } from '../../reasons.ts';
+import { type Finding, Reason } from '../../reasons.ts';
 import { isOrAre, stillStopping } from './unit-stop.ts';
 
 /** Stops the group's units on every node except `keep`. A node whose units are already stopping gets no further order. */

@@ -5,14 +5,22 @@ import { firstAmong } from '../../checklist.ts';
 import { closedToWrites, isClosedToWrites, refusesAlone } from '../../facts/closed-to-writes.ts';
 import { hasNoHeir } from '../../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import type { AcceptedSetting, Memory } from '../../facts/memory.ts';
-import { nodeMemory, withNodeMemory } from '../../facts/memory.ts';
+import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
 import { canUseRefusal, maxLagSeconds, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
-import type { Finding } from '../../reasons.ts';
-import { Reason } from '../../reasons.ts';
-import { comparedSettings } from './compared-settings.ts';
+import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { mayLogInAnew } from './password-rotation.ts';
+
+/** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
+export const comparedSettings: readonly string[] = [
+  'maxmemory',
+  'maxmemory-policy',
+  'appendonly',
+  'save',
+  'databases',
+  'notify-keyspace-events',
+  'maxclients',
+];
 
 /**
  * Settings of every node, whatever the spec says. A ping every second shows within seconds that a replica has lost its

@@ -4,18 +4,18 @@ import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { isoTime } from '../../facts/iso-time.ts';
 import type { UnitView } from '../../facts/observation.ts';
-import { isCrashLooping } from '../../facts/programs/crash-loop.ts';
 import { isBehindGate } from '../../facts/programs/gate.ts';
 import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { programsOf } from '../../facts/programs/rolling-out.ts';
+import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
 import { hungPrograms } from '../../primary/hung-programs.ts';
 import { lastingBlock } from '../../primary/writes/blocked-writes.ts';
 import { Reason } from '../../reasons.ts';
-import { freshWatchStops } from '../../transition/fresh-changes.ts';
+import { freshWatchStops } from '../../transition/history.ts';
 
 /** One pass. `before` is the status on record; the facts have the status after the pass. */
 interface Pass extends GroupFacts {

@@ -1,6 +1,5 @@
 import type { Status } from '../../../crd/status.ts';
-import { comparedSettings } from '../../../reconcilers/plan/settings/compared-settings.ts';
-import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
+import { comparedSettings, managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import type { FieldStage } from './field-stage.ts';
 
 const nowhere = 'nowhere';

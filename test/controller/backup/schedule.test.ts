@@ -9,7 +9,7 @@ import { BackupWatch } from '../../../controller/loop/watches/backup-watch.ts';
 import type { Clock } from '../../../controller/ports/clock.ts';
 import type { Status } from '../../../crd/status.ts';
 import { overdueSince } from '../../../reconcilers/facts/schedule-in-force.ts';
-import { isBackupRetryOpen } from '../../../reconcilers/plan/retries/failed-backups.ts';
+import { isBackupRetryOpen } from '../../../reconcilers/plan/retries.ts';
 import { until } from '../../support/redis/until.ts';
 import { BackupStage } from './backup-stage.ts';
 

@@ -5,11 +5,11 @@ import type { ReplicaContact } from '../../../reconcilers/facts/memory.ts';
 import {
   lastReplicaContact,
   missingNode,
+  receptionNow,
   replicaContactNow,
 } from '../../../reconcilers/fencing/replica-contact.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
-import type { GroupTerms } from '../group-of.ts';
-import { groupOf, machine, now, replicaOf, silentFor } from '../group-of.ts';
+import { type GroupTerms, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
 
 const contact = (secondsAgo: number, isOver: boolean): ReplicaContact => ({
   ct101: { until: now - secondsAgo * 1000, isOver },
@@ -99,3 +99,34 @@ test('the last contact of all replicas counts; a controller that has seen nothin
   assert.equal(last({ ...contact(9, true), ct102: { until: now - 4_000, isOver: true } }), 4);
   assert.equal(last(), 0);
 });
+
+const earlier = now - 5_000;
+const at = { replicationId: 'old', offset: 100 };
+const promotedAt = (offset: number) =>
+  primaryView({
+    replicationId: 'new',
+    offset: 900,
+    previousReplicationId: 'old',
+    previousEndOffset: offset + 1,
+  });
+
+/** Where ct101 stood in the stream of ct100, what it answers now, and until when it may have received that stream. */
+const receptions = [
+  ['it stands where it stood', at, replicaOf('ct100', at), earlier],
+  ['its offset has grown', at, replicaOf('ct100', { ...at, offset: 114 }), now],
+  ['it has resynced', at, replicaOf('ct100', { ...at, replicationId: 'other' }), now],
+  ['it was promoted where it stood', at, promotedAt(100), earlier],
+  ['it received more just before its promotion', at, promotedAt(114), now],
+  ['it was no replica, and is none', undefined, primaryView({}), earlier],
+  ['it has become a replica', undefined, replicaOf('ct100', at), now],
+  ['it was out of sight', 'unknown', promotedAt(100), now],
+  ['it is out of sight', at, { state: 'silent' }, now],
+] as const;
+
+for (const [what, position, redis, until] of receptions)
+  test(`a node may have received the stream until ${until === now ? 'now' : 'an earlier probe'} when ${what}`, () => {
+    const reception = { ct101: { until: earlier, ...(position === undefined ? {} : { position }) } };
+    const ct100 = { ...silentFor(5), memory: { reception } };
+    const group = groupOf({ nodes: { ct100, ct101: { redis } } });
+    assert.equal(receptionNow(nodeOf(group, 'ct100'), [nodeOf(group, 'ct101')], now).ct101?.until, until);
+  });

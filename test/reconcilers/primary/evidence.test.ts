@@ -4,10 +4,10 @@ import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { evidenceOf, lostSince } from '../../../reconcilers/primary/evidence.ts';
+import { copyWaitMs, evidenceOf, lostSince } from '../../../reconcilers/primary/evidence.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
-import { groupOf, now, primaryView, silentFor } from '../group-of.ts';
+import { groupOf, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
 
 /** `c` died, and is back with a new life from offset 500 on; `a` took that up and was promoted; `b` holds the old life. */
 function promoted(bHolds: number, returned = true): Situation {
@@ -147,3 +147,23 @@ test('a replica that was promoted by hand since the last look may have heard its
   // The last look found it a replica that had lost its primary.
   assert.equal(lost(1), 5_000);
 });
+
+const waiting = (delay?: string, of = 'ct100') =>
+  replicaOf(of, {
+    link: 'down',
+    isInHandshake: true,
+    config: delay === undefined ? {} : { 'repl-diskless-sync-delay': delay },
+  });
+
+const cases: readonly (readonly [string, ReturnType<typeof waiting>, number])[] = [
+  ['a replica in sync waits for nothing', replicaOf('ct100'), 0],
+  ["one that asks for a copy waits for the primary's delay, and 3 s", waiting('7'), 10_000],
+  ['where the delay is unknown, it is what Redis comes with', waiting(), 8_000],
+  ['one that asks another primary says nothing of this one', waiting('7', 'ct102'), 0],
+];
+
+for (const [sentence, redis, milliseconds] of cases)
+  test(sentence, () => {
+    const { nodes } = groupOf({ nodes: { ct101: { redis } } });
+    assert.equal(copyWaitMs(nodes, 'ct100'), milliseconds);
+  });

@@ -3,16 +3,18 @@ import { test } from 'node:test';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { firstFinding } from '../../../reconcilers/checklist.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import {
   passingGuards,
   policyGuards,
   whyNotFailOver,
   whyNotSwitchOver,
 } from '../../../reconcilers/primary/guards.ts';
-import type { GroupTerms } from '../group-of.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 import {
   ago,
   crashed,
+  type GroupTerms,
   groupOf,
   now,
   openSwitchover,
@@ -209,3 +211,67 @@ for (const [what, terms, reason] of switchovers)
     const found = whyNotSwitchOver({ group, from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101') });
     assert.equal(found?.reason, reason);
   });
+
+const cases: readonly (readonly [string, GroupTerms, number | undefined])[] = [
+  ['waits for the rest of waitForReplicaSeconds', {}, 20_000],
+  ['does not wait by default', { failover: {} }, undefined],
+  ['does not wait once the time is over', { failover: { waitForReplicaSeconds: 10 } }, undefined],
+  ['does not wait when it is requested', { spec: { primary: 'ct101' } }, undefined],
+];
+
+for (const [what, terms, retryInMs] of cases)
+  test(`with an unreachable replica, a failover ${what}`, () => {
+    const nodes = { ct100: silentFor(10), ct102: silentFor(10) };
+    const group = groupOf({ nodes, failover: { waitForReplicaSeconds: 30 }, ...terms });
+    assert.equal(
+      whyNotFailOver({ group, from: nodeOf(group, 'ct100'), to: nodeOf(group, 'ct101') })?.retryInMs,
+      retryInMs,
+    );
+  });
+
+test('the remaining replica may still take over after a long wait', () => {
+  const redis = replicaOf('ct100', { link: 'down', linkDownSeconds: 301 });
+  const nodes = {
+    ct100: { redis: { state: 'refused' }, host: { state: 'none' }, recorded: { lease: undefined } },
+    ct101: { redis },
+    ct102: silentFor(301),
+  } as const;
+  const takesOver = (waitForReplicaSeconds: number): boolean => {
+    const group = groupOf({ nodes, failover: { waitForReplicaSeconds } });
+    return 'name' in chooseSuccessor(group, nodeOf(group, 'ct100'));
+  };
+  assert.deepEqual([takesOver(0), takesOver(300)], [false, true]);
+});
+
+/** ct100's program takes 90 s to stop, and one look at its host gets no answer for so long (ms). */
+async function switchover(silentMs: number): Promise<SimGroup> {
+  const group = new SimGroup(['ct100', 'ct101']);
+  assert.ok(await group.settle());
+  const { world } = group;
+  const unit = [...world.host('ct100').units.values()][0];
+  assert.ok(unit !== undefined);
+  unit.kind = 'slow';
+  group.edit({ primary: 'ct101' });
+  const pass = async (): Promise<void> => {
+    await group.pass();
+    world.advance(500);
+  };
+  for (let count = 0; count < 10; count += 1) await pass();
+  world.cut('@host', 'ct100', true);
+  for (let ms = 0; ms < silentMs; ms += 500) await pass();
+  world.cut('@host', 'ct100', false);
+  await pass();
+  return group;
+}
+
+test('a host that misses a look while its program is stopping does not end the switchover', async () => {
+  const group = await switchover(1_000);
+  assert.equal(group.status.failedAttempt, undefined);
+  assert.ok(await group.settle(400));
+  assert.equal(group.status.currentPrimary, 'ct101');
+});
+
+test('a host that stays silent ends it', async () => {
+  const group = await switchover(10_000);
+  assert.equal(group.status.failedAttempt?.reason, 'OldPrimaryHostSilent');
+});

@@ -1,10 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Effect } from '../../../reconcilers/action.ts';
-import { closeTransition, isFinished } from '../../../reconcilers/transition/close-transition.ts';
+import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import {
+  closeTransition,
+  isFinished,
+  unfinishedSteps,
+} from '../../../reconcilers/transition/close-transition.ts';
 import { units } from '../../support/world/sim-group.ts';
-import type { GroupTerms } from '../group-of.ts';
-import { ago, crashed, groupOf, machine, now, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
+import {
+  ago,
+  crashed,
+  type GroupTerms,
+  groupOf,
+  machine,
+  now,
+  openSwitchover,
+  primaryView,
+  replicaOf,
+} from '../group-of.ts';
 
 const runsFor = (seconds: number) => ({
   unitRuns: Object.fromEntries(
@@ -77,3 +91,51 @@ test('a change that is over goes to the head of the history, with how long each 
     ['ct101', ago(0), 1, 0.5, 1, 2],
   );
 });
+
+const nodes = { ct100: { redis: replicaOf('ct101') }, ct101: { redis: primaryView() } };
+
+/** ct101 has become primary: which former primaries are released, and whose roles are written to config files. */
+const unfinished: readonly (readonly [string, GroupTerms, readonly string[], readonly string[]])[] = [
+  ['no change is open', { nodes }, [], []],
+  ['this process handed over', { nodes, status, progress: { handedOver: true } }, [], ['ct100', 'ct101']],
+  [
+    'this process handed over and wrote ct100’s role',
+    { nodes, status, progress: { handedOver: true, persisted: ['ct100'] } },
+    [],
+    ['ct101'],
+  ],
+  [
+    'all of it is done',
+    { nodes, status, progress: { handedOver: true, persisted: ['ct100', 'ct101'] } },
+    [],
+    [],
+  ],
+  [
+    'another process handed over, and may have died before ct100 was released',
+    { nodes, status },
+    ['ct100'],
+    ['ct101'],
+  ],
+  ['ct100 does not follow ct101 yet', { nodes: { ...nodes, ct100: crashed }, status }, [], ['ct101']],
+  ['it was a failover', { nodes, status: failover }, [], ['ct101']],
+  [
+    'the open change leads to ct102',
+    { nodes: { ...nodes, ct102: {} }, status: openSwitchover({ to: 'ct102' }) },
+    [],
+    [],
+  ],
+];
+
+for (const [what, terms, released, written] of unfinished)
+  test(`to release: ${released.join(', ') || 'nothing'}; roles to write: ${written.join(', ') || 'none'}, when ${what}`, () => {
+    const group = groupOf(terms);
+    const { release, persist } = unfinishedSteps(group, nodeOf(group, 'ct101'));
+    assert.deepEqual(
+      release,
+      released.map((node) => ({ kind: 'repoint', node, to: 'ct101', wasPrimary: true })),
+    );
+    assert.deepEqual(
+      persist,
+      written.map((node) => ({ kind: 'persistRole', node })),
+    );
+  });

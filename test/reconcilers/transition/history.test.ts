@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TransitionRecord } from '../../../crd/status.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { historyLength, withRecord } from '../../../reconcilers/transition/history.ts';
+import { SimGroup } from '../../support/world/sim-group.ts';
 import { ago } from '../group-of.ts';
 
 const change = (epoch: number): TransitionRecord => ({
@@ -18,4 +22,37 @@ test('the latest change comes first, and the oldest of more than 20 is dropped',
   const { lastTransition, history = [] } = withRecord({ history: full }, change(21));
   assert.deepEqual([lastTransition, history[0]], [change(21), change(21)]);
   assert.deepEqual([history.length, history.at(-1)], [historyLength, change(2)]);
+});
+
+/** A converged group; the watch on ct100 stopped its programs so long ago. */
+async function stoppedAgo(seconds: number): Promise<Situation> {
+  const group = new SimGroup(['ct100', 'ct101'], 15);
+  assert.ok(await group.settle());
+  return seenAfter(await group.situation(), seconds);
+}
+
+function seenAfter(situation: Situation, stoppedByWatchSeconds: number): Situation {
+  const nodes = situation.observation.nodes.map((node) =>
+    node.name === 'ct100' && node.host.state === 'answers'
+      ? { ...node, host: { ...node.host, stoppedByWatchSeconds } }
+      : node,
+  );
+  return { ...situation, observation: { ...situation.observation, nodes } };
+}
+
+const stopsOf = (situation: Situation) =>
+  (reconcile(situation).status.history ?? []).filter(({ cause }) => cause === 'StoppedByWatch');
+
+test('what a watch stopped while no controller was there stands in the history once, and is reported', async () => {
+  const situation = await stoppedAgo(100);
+  const { status } = reconcile(situation);
+  const [stop, ...more] = stopsOf(situation);
+  assert.deepEqual(more, []);
+  assert.equal(Date.parse(stop?.startTime ?? ''), Math.floor(situation.now - 100_000));
+  assert.equal(stop?.to, 'ct100');
+  assert.ok(eventsOf(situation.status, status).some(({ reason }) => reason === 'StoppedByWatch'));
+  // A day later the node's clock and ours have drifted apart by a minute.
+  const later = seenAfter({ ...situation, status, now: situation.now + 86_400_000 }, 86_560);
+  assert.equal(stopsOf(later).length, 1);
+  assert.equal(stopsOf(seenAfter(later, 30)).length, 2);
 });

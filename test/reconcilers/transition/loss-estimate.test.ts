@@ -2,13 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Transition } from '../../../crd/status.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
-import type { Memory, Progress } from '../../../reconcilers/facts/memory.ts';
-import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
+import { emptyMemory, type Memory, type Progress } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
-import { estimateLoss, recountLoss, returnedOf } from '../../../reconcilers/transition/loss-estimate.ts';
+import {
+  estimateLoss,
+  lostBytes,
+  recountLoss,
+  returnedOf,
+} from '../../../reconcilers/transition/loss-estimate.ts';
 import { countedLosses } from '../../../reconcilers/transition/lost-writes.ts';
 import { openTransition } from '../../../reconcilers/transition/open-transition.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
@@ -340,4 +344,40 @@ test('the offset 1 of a demoted server without replication state is no lost byte
   const run = { runId: redis.runId, since: 0, keys: 40, startOffset: 0, written: { offset: 1, at: 0 } };
   const [, node] = groupOf({ nodes: { ct101: { redis, memory: { run } } } }).nodes;
   assert.equal(node && returnedOf(node)?.writtenBytes, 0);
+});
+
+test('an old primary that lived on tells exactly what was lost', () => {
+  const lost = lostBytes(
+    noLedger,
+    { replicationId: 'old', offset: 900 },
+    { replicationId: 'new', offset: 1200, previousReplicationId: 'old', previousEndOffset: 1001 },
+    { replicationId: 'old', offset: 1300 },
+  );
+  assert.deepEqual(lost, { bytes: 300, exact: true });
+});
+
+test('of an old primary that died, what it was last seen with is a lower bound', () => {
+  const lost = lostBytes(
+    noLedger,
+    { replicationId: 'old', offset: 1010 },
+    { replicationId: 'new', offset: 1000, previousReplicationId: 'old', previousEndOffset: 1001 },
+  );
+  assert.deepEqual(lost, { bytes: 10, exact: false });
+});
+
+test('what its append-only file grew since it was last seen is counted, and a rewritten file is not', () => {
+  const current = {
+    replicationId: 'new',
+    offset: 1000,
+    previousReplicationId: 'old',
+    previousEndOffset: 1001,
+  };
+  const returned = { replicationId: 'again', offset: 0 };
+  const count = (aofBytes: number) =>
+    lostBytes(noLedger, { replicationId: 'old', offset: 990, aofBytes: 500 }, current, {
+      ...returned,
+      aofBytes,
+    }).bytes;
+  assert.equal(count(700), 190);
+  assert.equal(count(400), 0);
 });

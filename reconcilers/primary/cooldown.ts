@@ -1,12 +1,11 @@
-import { isOfDrill } from '../../drill/drill.ts';
-import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { wholeSecond } from '../../facts/iso-time.ts';
-import type { Finding } from '../../reasons.ts';
-import { Reason } from '../../reasons.ts';
-import { isOwnRestart } from '../../transition/restart-loss.ts';
-import { isWatchStop } from '../../transition/watch-stops.ts';
-import { analyse } from '../analysis.ts';
-import { evidenceOf } from '../evidence.ts';
+import { isOfDrill } from '../drill/drill.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { isWatchStop } from '../transition/history.ts';
+import { isOwnRestart } from '../transition/restart-loss.ts';
+import { analyse } from './analysis.ts';
+import { evidenceOf } from './evidence.ts';
 
 /** When (ms) the cooldown after the last failover ends. undefined: there is none now. */
 export function cooldownEnd({ spec, status, now }: GroupFacts): number | undefined {

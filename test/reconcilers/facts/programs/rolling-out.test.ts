@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { CheckView, RehearsalView } from '../../../../reconcilers/facts/observation.ts';
-import { rolloutChecks } from '../../../../reconcilers/facts/programs/rollout-checks.ts';
+import { rolloutChecks } from '../../../../reconcilers/facts/programs/rolling-out.ts';
 import { ago, groupOf, now, replicaOf } from '../../group-of.ts';
 
 const seen = (state: CheckView['state'], endedSeconds?: number): RehearsalView => ({

@@ -1,0 +1,65 @@
+import type { Status } from '../../crd/status.ts';
+import type { Repairing } from '../action.ts';
+import { conditionOf } from '../facts/condition-of.ts';
+import { isDrained } from '../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { mayRepair, type Repair } from '../facts/repairs.ts';
+
+const shortestWaitMs = 60_000;
+/** A run that fails this long (ms) after the first one is the last retry. */
+const retryingMs = 450_000;
+
+/**
+ * Whether a scheduled job that has failed since `firstAt`, last at `lastAt`, runs again before its next turn. The wait doubles,
+ * which gives at most four retries: after about 1, 2, 4 and 8 minutes.
+ */
+export function isRetryDue(firstAt: number, lastAt: number, now: number): boolean {
+  const failingMs = lastAt - firstAt;
+  return failingMs < retryingMs && now - lastAt >= Math.max(shortestWaitMs, failingMs);
+}
+
+/** Whether status records a retry that is newer than the backup of this time. The controller's backup watch carries it out. */
+export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, now: number): boolean =>
+  repairs.some(({ kind, time }) => {
+    // A record from the future would stay newer than every backup.
+    const at = Date.parse(time);
+    return kind === 'failedBackups' && at > Date.parse(lastTime) && at <= now;
+  });
+
+/** Repeats a scheduled backup that stored nothing. One that was stored is not repeated: its copies would displace older ones. */
+export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
+  const { status, backupDue: due, now } = group;
+  const last = status.backups?.last;
+  if (due === undefined || last?.problem === undefined || last.id !== undefined) return [];
+  if (status.transition !== undefined || isBackupRetryOpen(status, last.time, now)) return [];
+  const lastAt = Date.parse(last.time);
+  const repair: Repair = { kind: 'failedBackups', node: primary.name };
+  return lastAt >= due.at && isRetryDue(due.at, lastAt, now) && mayRepair(group, repair) ? [repair] : [];
+}
+
+/** A switchover gets this long (ms) to relieve a primary that cannot save. */
+const switchoverFirstMs = 30_000;
+
+/** Redis reports a failed snapshot until another one succeeds, and tries again only when a save point is due. */
+export function saveRetries(group: GroupFacts, primary: NodeFacts): Repairing {
+  const repairs = group.nodes
+    .filter((node) => couldSaveNow(node) && !isDrained(group, node) && isSafeToSave(group, node, primary))
+    .map(({ name }): Repair => ({ kind: 'failedSaves', node: name }))
+    .filter((repair) => group.status.transition === undefined && mayRepair(group, repair));
+  return { actions: repairs.map(({ node }) => ({ kind: 'saveSnapshot', node })), repairs };
+}
+
+/** Without room, the attempt would fill the disk again for everything else on it. */
+function couldSaveNow({ data, host }: NodeFacts): boolean {
+  if (data?.diskFailing !== true || data.isSaving === true || host.state !== 'answers') return false;
+  const { deniedCommands = [], renamedCommands = [], usedMemoryBytes } = data;
+  const isAllowed = ![...deniedCommands, ...renamedCommands].includes('bgsave');
+  return isAllowed && host.freeDiskBytes !== undefined && host.freeDiskBytes >= usedMemoryBytes;
+}
+
+/** The snapshot replaces the node's file. On a standby that is not in sync, that file may be the only copy of some writes. */
+function isSafeToSave({ status, now }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
+  if (node.name !== primary.name) return node.inSyncWith === primary.name;
+  const available = conditionOf(status, 'PrimaryAvailable');
+  return available?.status === 'False' && now - Date.parse(available.lastTransitionTime) >= switchoverFirstMs;
+}
