@@ -177,14 +177,8 @@ type Schema = z.core.$ZodType;
 
 function unwrapped(schema: Schema): Schema {
   const { def } = schema._zod;
-  if (
-    def.type === 'optional' ||
-    def.type === 'default' ||
-    def.type === 'prefault' ||
-    def.type === 'nullable'
-  ) {
+  if (['optional', 'default', 'prefault', 'nullable'].includes(def.type))
     return unwrapped((def as unknown as { innerType: Schema }).innerType);
-  }
   return def.type === 'pipe' ? unwrapped((def as unknown as { in: Schema }).in) : schema;
 }
 

@@ -106,9 +106,9 @@ export const plainLineOrInteger = {
 const daySeconds = 86_400;
 /** Whole seconds. */
 export const wholeSeconds = wholeNumber.min(0).max(30 * daySeconds);
-/** Seconds, fractions allowed: for the waits that a person tunes below a second. */
 /** Of status. */
 export const utcTime = z.string().describe('Timestamp (RFC 3339, UTC)');
 
+/** Seconds, fractions allowed: for the waits that a person tunes below a second. */
 export const seconds = z.number().min(0).max(daySeconds);
 export const bytes = wholeNumber.min(0).max(Number.MAX_SAFE_INTEGER);

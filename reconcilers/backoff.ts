@@ -1,3 +1,13 @@
 /** Exponential backoff: `firstMs` after one failure, doubling with each further one, up to `maxMs`. */
 export const backoffMs = (failures: number, firstMs: number, maxMs: number): number =>
   Math.min(firstMs * 2 ** (failures - 1), maxMs);
+
+/** Attempts in a row that did not last, and when the latest was made (ms). */
+export interface Attempts {
+  readonly count: number;
+  readonly at: number;
+}
+
+/** How long (ms) the next attempt must still wait. The backoff grows from a second to a minute. */
+export const backoffLeftMs = (last: Attempts | undefined, now: number): number =>
+  last === undefined ? 0 : Math.max(0, last.at + backoffMs(last.count, 1000, 60_000) - now);

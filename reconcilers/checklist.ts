@@ -5,11 +5,7 @@ export type Check<Input> = (input: Input) => Finding | undefined;
 
 /** The first finding wins: a list of checks is in the order in which its findings matter. */
 export function firstFinding<Input>(checks: readonly Check<Input>[], input: Input): Finding | undefined {
-  for (const check of checks) {
-    const finding = check(input);
-    if (finding !== undefined) return finding;
-  }
-  return undefined;
+  return firstAmong(checks, (check) => check(input));
 }
 
 /** The first finding of one check among several inputs. */

@@ -1,4 +1,5 @@
 import type { Action, Effect, EffectOf, Outcome } from './action.ts';
+import type { Attempts } from './backoff.ts';
 import {
   type Memory,
   type NodeMemory,
@@ -7,6 +8,7 @@ import {
   withNodeMemory,
   withRole,
 } from './facts/memory.ts';
+import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { runAsked, runBegun } from './facts/programs/unit-run.ts';
 import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
@@ -46,7 +48,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     return isDone ? noteRole(noteRole(memory, action.to), action.from, action.to) : memory;
   const { node } = action;
   const known = nodeMemory(memory, node);
-  const note = (change: Parameters<typeof withNodeMemory>[2]): Memory => withNodeMemory(memory, node, change);
+  const note = (change: Partial<NodeMemory>): Memory => withNodeMemory(memory, node, change);
   const refused = outcome.kind === 'refused' ? outcome : undefined;
   const lasting = refused !== undefined && isLasting(refused.reason) ? refused.message : undefined;
   switch (action.kind) {
@@ -58,7 +60,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
       return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, passing) : memory;
     }
     case 'startUnits': {
-      const unitStarts = nextStart(memory, node, now);
+      const unitStarts = nextStart(known.unitStarts, now, retriedWithinMs);
       if (isDone) return note({ unitStarts, unitRuns: runsBegun(memory, action, now), warmUps: undefined });
       return refused === undefined
         ? memory
@@ -88,9 +90,9 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
       return isDone ? memory : note({ scriptStays: true });
     // These are repeated after a while, whatever their outcome.
     case 'startRedis':
-      return note({ redisStarts: next(known.redisStarts, now) });
+      return note({ redisStarts: nextStart(known.redisStarts, now, 300_000) });
     case 'warmUp':
-      return note({ warmUps: next(known.warmUps, now) });
+      return note({ warmUps: nextStart(known.warmUps, now, 300_000) });
     case 'rehearse':
       return note({ rehearsedAt: now });
     case 'switchOn':
@@ -182,7 +184,8 @@ function runsBegun(
 ): NonNullable<NodeMemory['unitRuns']> {
   const { unitRuns = {}, unitStarts } = nodeMemory(memory, node);
   // Units that we started a short while ago have crashed since: systemd does not restart them, we do.
-  const isRestart = unitStarts?.refusal === undefined && nextStart(memory, node, now).count > 1;
+  const isRestart =
+    unitStarts?.refusal === undefined && nextStart(unitStarts, now, retriedWithinMs).count > 1;
   const begun = (unit: string) => {
     const run = runBegun(unitRuns[unit], now);
     return isRestart && unitRuns[unit]?.isGated !== true
@@ -192,19 +195,9 @@ function runsBegun(
   return { ...unitRuns, ...Object.fromEntries(units.map((unit) => [unit, begun(unit)])) };
 }
 
-/** Counts starts in a row. After a long run the count begins again: the units then crashed for another reason. */
-function nextStart(memory: Memory, node: string, now: number): { count: number; at: number } {
-  const before = nodeMemory(memory, node).unitStarts;
-  return { count: before === undefined || now - before.at > 120_000 ? 1 : before.count + 1, at: now };
-}
-
-interface Starts {
-  readonly count: number;
-  readonly at: number;
-}
-
-const next = (before: Starts | undefined, now: number): Starts => ({
-  count: before === undefined || now - before.at > 300_000 ? 1 : before.count + 1,
+/** Counts starts in a row. After `withinMs` the count begins again: what was started has then ended for another reason. */
+const nextStart = (before: Attempts | undefined, now: number, withinMs: number): Attempts => ({
+  count: before === undefined || now - before.at > withinMs ? 1 : before.count + 1,
   at: now,
 });
 

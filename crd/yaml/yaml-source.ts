@@ -66,11 +66,15 @@ function worthTelling(errors: readonly YAMLError[]): readonly YAMLError[] {
   return fatal < 0 ? sorted : sorted.slice(0, fatal + 1);
 }
 
+function positionAt(counter: LineCounter, offset: number): Position {
+  const { line, col } = counter.linePos(offset);
+  return { line: Math.max(line, 1), column: Math.max(col, 1) };
+}
+
 function describe(error: unknown, counter: LineCounter): YamlFault {
   if (error instanceof YAMLError) {
-    const { line, col } = counter.linePos(error.pos[0]);
     const message = messages[error.code] ?? `not valid YAML (${error.code})`;
-    return { line: Math.max(line, 1), column: Math.max(col, 1), message };
+    return { ...positionAt(counter, error.pos[0]), message };
   }
   return { line: 1, column: 1, message: 'nested too deeply or too large to be read' };
 }
@@ -124,10 +128,7 @@ function readDocument(text: string, document: Document.Parsed, counter: LineCoun
     return faultAt(text, invalidMerge(document));
   }
   const root = groupPath(document);
-  const locate = (path: Path): Position => {
-    const { line, col } = counter.linePos(offsetOf(document, [...root, ...path]));
-    return { line: Math.max(line, 1), column: Math.max(col, 1) };
-  };
+  const locate = (path: Path): Position => positionAt(counter, offsetOf(document, [...root, ...path]));
   const items = valueAt(value, 'items');
   const count = Array.isArray(items) ? items.length : 0;
   if (root.length > 0 && count !== 1)
@@ -195,8 +196,8 @@ export function readYaml(text: string): YamlReading {
   if (errors.length > 0)
     return { ok: false, faults: worthTelling(errors).map((error) => describe(error, counter)) };
   if (second !== undefined) {
-    const { line, col } = counter.linePos(second.contents?.range?.[0] ?? second.range[0]);
-    return fault('a second document: put each group into a file of its own', { line, column: col });
+    const offset = second.contents?.range?.[0] ?? second.range[0];
+    return fault('a second document: put each group into a file of its own', positionAt(counter, offset));
   }
   return readDocument(text, first, counter);
 }

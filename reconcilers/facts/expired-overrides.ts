@@ -1,9 +1,14 @@
-import { acceptDataOfAnnotation, confirmFencedAnnotation } from '../../crd/annotations.ts';
+import {
+  acceptDataOfAnnotation,
+  confirmFencedAnnotation,
+  formatNodeAtEpoch,
+  type NodeAtEpoch,
+} from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
 import { Reason } from '../reasons.ts';
 import { isTrue } from './condition-of.ts';
 import type { NodeFacts } from './group-facts.ts';
-import type { Override, Overrides, Situation } from './situation.ts';
+import type { Overrides, Situation } from './situation.ts';
 
 /**
  * The situation without expired answers. Example: an operator confirms that a node is off, and the node comes back before
@@ -68,5 +73,5 @@ export function expiredOverrides(
   return expired;
 }
 
-const accepts = ({ node, epoch }: Override): string => `${acceptDataOfAnnotation}=${node}@${epoch}`;
-const confirms = ({ node, epoch }: Override): string => `${confirmFencedAnnotation}=${node}@${epoch}`;
+const accepts = (answer: NodeAtEpoch): string => `${acceptDataOfAnnotation}=${formatNodeAtEpoch(answer)}`;
+const confirms = (answer: NodeAtEpoch): string => `${confirmFencedAnnotation}=${formatNodeAtEpoch(answer)}`;

@@ -1,10 +1,10 @@
-import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
-import type { Fence, FencingProof, LastSeen, NodeStatus, Status } from '../../crd/status.ts';
+import type { NodeSpec } from '../../crd/failover-group.ts';
+import type { Fence, FencingProof, LastSeen, NodeStatus } from '../../crd/status.ts';
 import type { ContentComparison } from '../lineage/content.ts';
 import { type Ledger, noLedger } from '../lineage/ledger.ts';
 import type { Finding } from '../reasons.ts';
 import type { DrainedNode } from './drained-nodes.ts';
-import type { Memory, NodeMemory, Progress } from './memory.ts';
+import type { NodeMemory, Progress } from './memory.ts';
 import type {
   HeartbeatView,
   HostView,
@@ -18,8 +18,7 @@ import type {
 } from './observation.ts';
 import type { HeldUnit } from './programs/held-units.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
-import type { Overrides } from './situation.ts';
-import { epochOf } from './situation.ts';
+import { epochOf, type Situation } from './situation.ts';
 import type { Absence } from './time/watched-time.ts';
 
 /** Everything that a pass knows about one node, looked up once. */
@@ -74,13 +73,8 @@ export interface NodeFacts {
 }
 
 /** Everything that a pass knows about its group. */
-export interface GroupFacts {
-  readonly spec: FailoverGroupSpec;
-  readonly generation: number;
-  readonly overrides: Overrides;
-  readonly status: Status;
-  readonly memory: Memory;
-  readonly now: number;
+export interface GroupFacts
+  extends Pick<Situation, 'spec' | 'generation' | 'overrides' | 'status' | 'memory' | 'now'> {
   /** When the look began (ms). */
   readonly begunAt: number;
   /** By when (ms) it had asked every host. */

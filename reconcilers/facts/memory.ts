@@ -1,5 +1,6 @@
 import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
+import type { Attempts } from '../backoff.ts';
 import type { History } from '../lineage/history.ts';
 import type { KeyCounts } from '../lineage/key-collapse.ts';
 import type { Ledger } from '../lineage/ledger.ts';
@@ -46,10 +47,8 @@ export interface AcceptedSetting {
   readonly shown?: string;
 }
 
-interface RefusedConfig {
+interface RefusedConfig extends Attempts {
   readonly settings: Readonly<Record<string, string>>;
-  readonly count: number;
-  readonly at: number;
   readonly message: string;
 }
 
@@ -167,7 +166,7 @@ export interface NodeMemory extends WitnessMemory {
   /** Whether its host could run the group's programs, as their checks have it. */
   readonly rehearsal?: RehearsalMemory | undefined;
   /** Starts of units there behind their gates, in a short time, and when the last one was (ms). */
-  readonly warmUps?: { readonly count: number; readonly at: number } | undefined;
+  readonly warmUps?: Attempts | undefined;
   /** When checks were last begun there (ms). */
   readonly rehearsedAt?: number | undefined;
   /** How its units have fared. */
@@ -179,13 +178,11 @@ export interface NodeMemory extends WitnessMemory {
   /** Which version of their files its warm programs have loaded. */
   readonly loadedCode?: Readonly<Record<string, LoadedCode>> | undefined;
   /** Starts of units by us that did not last. */
-  readonly unitStarts?:
-    | { readonly count: number; readonly at: number; readonly refusal?: string }
-    | undefined;
+  readonly unitStarts?: (Attempts & { readonly refusal?: string }) | undefined;
   /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
   readonly aliveThereAt?: number | undefined;
   /** Starts of its Redis by us, and when the last one was (ms). */
-  readonly redisStarts?: { readonly count: number; readonly at: number } | undefined;
+  readonly redisStarts?: Attempts | undefined;
   /** When another machine was last asked to switch it on again (ms). */
   readonly switchedOnAt?: number | undefined;
   /** When (ms) another machine was last asked whether the node is off, and whether the answer was yes. */

@@ -1,6 +1,6 @@
+import type { RestoreJob } from '../../crd/requests/restore-request.ts';
 import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
 import type { Finding } from '../reasons.ts';
-import type { RestoreJob } from './replication/restoring.ts';
 import type { GuardView } from './replication/resync-guard.ts';
 import type { LastDue } from './schedule-in-force.ts';
 import type { Absence } from './time/watched-time.ts';
@@ -280,6 +280,11 @@ export type HostView =
     }
   /** The spec names no way to reach the machine: only its Redis is known. */
   | { readonly state: 'none' };
+
+/** The group's units on a host; none if it is unreachable. */
+export const unitsOn = (host: HostView): readonly UnitView[] => (host.state === 'answers' ? host.units : []);
+
+export const isUnitDown = ({ state }: UnitView): boolean => state === 'stopped' || state === 'failed';
 
 /** A disk that holds preserved snapshots of one node. */
 export type SnapshotDisk = Pick<

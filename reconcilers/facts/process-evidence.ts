@@ -1,4 +1,4 @@
-import type { HostView, UnitView } from './observation.ts';
+import { type HostView, isUnitDown, type NodeObservation, type UnitView } from './observation.ts';
 
 /**
  * The host's report on its Redis process. `stopping`: told to stop, it still saves its data; if that fails, it goes on and
@@ -51,4 +51,10 @@ function unitEvidence(unit: UnitView): ProcessEvidence {
   if (unit.state === 'stopping') return 'stopping';
   if (unit.state !== 'starting') return 'stoppedCleanly';
   return unit.restarts > 0 ? 'crashed' : 'processThere';
+}
+
+/** Redis's unit, if that is down and the port is closed. */
+export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host'>): UnitView | undefined {
+  const unit = host.state === 'answers' ? host.redisUnit : undefined;
+  return redis.state === 'refused' && unit !== undefined && isUnitDown(unit) ? unit : undefined;
 }

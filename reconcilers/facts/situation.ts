@@ -1,3 +1,4 @@
+import type { NodeAtEpoch } from '../../crd/annotations.ts';
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { DrillRequest } from '../../crd/requests/drill-request.ts';
 import type { PasswordRequest } from '../../crd/requests/password-request.ts';
@@ -8,17 +9,12 @@ import type { Finding } from '../reasons.ts';
 import type { Memory } from './memory.ts';
 import type { Observation } from './observation.ts';
 
-/** An operator's statement about a node. It counts only for the epoch that it names. */
-export interface Override {
-  readonly node: string;
-  readonly epoch: number;
-}
-
 /** What an operator overrules by annotations, already parsed. */
 export interface Overrides {
   readonly failbackEpoch?: number;
-  readonly confirmedFenced?: Override;
-  readonly acceptDataOf?: Override;
+  /** These two statements about a node count only for the epoch that they name. */
+  readonly confirmedFenced?: NodeAtEpoch;
+  readonly acceptDataOf?: NodeAtEpoch;
   /** Units that an operator keeps stopped, and until when (ms); absent: until they are released. */
   readonly holds?: readonly { readonly unit: string; readonly until?: number }[];
   readonly drill?: DrillRequest;
@@ -56,4 +52,12 @@ export function epochOf(status: Status): number {
 export function isCurrentOverride(status: Status, epoch: number): boolean {
   const present = epochOf(status);
   return epoch <= present && epoch >= (status.transition?.fromEpoch ?? present);
+}
+
+/** Whether an operator has accepted the data of this node, and that still counts. */
+export function isDataAccepted(
+  { overrides, status }: Pick<Situation, 'overrides' | 'status'>,
+  node: string,
+): boolean {
+  return overrides.acceptDataOf?.node === node && isCurrentOverride(status, overrides.acceptDataOf.epoch);
 }

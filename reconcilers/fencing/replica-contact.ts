@@ -1,5 +1,6 @@
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { Reception, ReplicaContact } from '../facts/memory.ts';
+import { endedUnit } from '../facts/process-evidence.ts';
 import type { History } from '../lineage/history.ts';
 
 /** A replica that heard its primary less than this long ago (ms) may still acknowledge writes. */
@@ -51,11 +52,8 @@ function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): numbe
 }
 
 /** Whether the node is silent and its Redis may still be running. */
-export function isMissing({ data, redis, host, off }: NodeFacts): boolean {
-  if (data !== undefined) return false;
-  const unit = host.state === 'answers' ? host.redisUnit?.state : undefined;
-  if (redis.state === 'refused' && (unit === 'stopped' || unit === 'failed')) return false;
-  return off === undefined;
+export function isMissing(node: NodeFacts): boolean {
+  return node.data === undefined && endedUnit(node) === undefined && node.off === undefined;
 }
 
 /** A silent node that may be a replica of another one, and keep that accepting writes; undefined when there is none. */

@@ -1,13 +1,11 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { NodeStatus } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
-import type { UnitView } from '../facts/observation.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { isBehindGate } from '../facts/programs/gate.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 
 /** A unit that `understudy node install` did not name on a node: the controller may not start or stop it there. */
 interface Unmanaged {
@@ -78,7 +76,7 @@ export function whyNotSetUp(group: GroupFacts, node: NodeFacts): Finding | undef
 }
 
 function scriptTooOld(group: GroupFacts, { name, host }: NodeFacts): Finding | undefined {
-  const timer = host.state === 'answers' ? host.units.find((unit) => unit.needsNewerScript) : undefined;
+  const timer = unitsOn(host).find((unit) => unit.needsNewerScript);
   if (timer === undefined) return undefined;
   const advice = say`The node script on ${name} is too old for timers. It cannot see or stop ${timer.name}, so the controller starts that on no node. To update the script, run: ${installNode(group, name)}`;
   return { reason: Reason.UnitNotSetUp, ...advice };

@@ -23,7 +23,7 @@ export function compare(ledger: Ledger, node: History, reference: History): Rela
   return { kind: bytesBeyond(ledger, reference, node) === 0 ? 'contains' : 'diverged', extraBytes };
 }
 
-type Position = { readonly replicationId?: string | undefined; readonly offset: number };
+export type Position = { readonly replicationId?: string | undefined; readonly offset: number };
 
 /** Whether `holder` is at the position, or later in the same history. */
 export const hasReached = (holder: Position, position: Position): boolean =>

@@ -1,7 +1,7 @@
 import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { closedIds, copyHolding } from '../facts/replication/kept-copies.ts';
+import { closedData, copyHolding } from '../facts/replication/kept-copies.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
@@ -128,7 +128,7 @@ function demotion(
     ...(data === undefined || isGivenUp ? {} : { expectedOffset: data.offset }),
     // Its clients come back to it before its settings are compared again.
     ...(data?.config['replica-read-only'] === 'no' ? { makeReadOnly: true } : {}),
-    ...(data !== undefined && closedIds(group.nodes, data) !== undefined ? { closed: true } : {}),
+    ...(data !== undefined && closedData(group.nodes, data) !== undefined ? { closed: true } : {}),
   };
 }
 

@@ -1,18 +1,15 @@
 import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
 import { say } from '../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
-import type { HostView, ServerView, SnapshotDisk } from '../facts/observation.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
+import type { ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
-import type { Preserving } from '../facts/replication/preserving.ts';
-import { retryAt } from '../facts/replication/preserving.ts';
+import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { mostCompressed, pruningFor } from './snapshot-retention.ts';
 
 type Preserve = EffectOf<'preserve'>;
@@ -31,25 +28,18 @@ export interface Keeping {
  * operator gives it up. undefined: one of the two is done, or there is no such data.
  */
 export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): Keeping | undefined {
-  const { name, data: view, host } = node;
+  const { name, data: view } = node;
   if (view === undefined || copyHolding(group, view) !== undefined) return undefined;
   const under = underWay(group, node, view);
   const disk = diskFor(node);
-  const why = whyNoCopy(name, { host, disk, view, under });
+  const why = whyNoCopy(node, view, under);
   if (why !== undefined && isAccepted(group, primary)) return undefined;
-  const finding =
-    why === undefined ? copying(group, node, primary) : notCopied(group, { node: name, primary, why });
+  const finding = why === undefined ? copying(group, node, primary) : notCopied(group, name, primary, why);
   if (disk === undefined || lacksRoom(disk, view)) return { finding };
   const pauseMs = under?.step === 'failed' ? retryAt(under) - group.now : 0;
   if (pauseMs > 0) return { finding, retryInMs: pauseMs };
-  const step = nextStep({
-    view,
-    host,
-    disk,
-    under,
-    heldUntil: under?.heldUntil ?? pauseEnd(node, view),
-    now: group.now,
-  });
+  const heldMs = (under?.heldUntil ?? pauseEnd(node, view)) - group.now;
+  const step = nextStep(node, view, under, heldMs);
   if (step === undefined) return { finding, retryInMs: lookAgainInMs(group.now, under) };
   // Extending the pause of writes does not change which data is being copied.
   const { runId, replicationId, offset } = step === 'hold' ? (under ?? view) : view;
@@ -85,26 +75,16 @@ const pauseEnd = (
 /** The pause of writes is extended when less than this (ms) is left of it. */
 const renewMs = 20_000;
 
-function nextStep({
-  view,
-  host,
-  disk,
-  under,
-  heldUntil,
-  now,
-}: {
-  readonly view: ServerView;
-  readonly host: HostView;
-  readonly disk: SnapshotDisk;
-  readonly under: Preserving | undefined;
-  readonly heldUntil: number;
-  readonly now: number;
-}): Preserve['step'] | undefined {
-  if (view.isSaving === true || disk.copying?.state === 'running') {
-    const isHeld = heldUntil - now > renewMs;
-    return isHeld || isStill(view) ? undefined : 'hold';
-  }
-  if (host.state === 'none') return 'pull';
+/** `heldMs`: what is left of that pause. */
+function nextStep(
+  node: NodeFacts,
+  view: ServerView,
+  under: Preserving | undefined,
+  heldMs: number,
+): Preserve['step'] | undefined {
+  if (view.isSaving === true || diskFor(node)?.copying?.state === 'running')
+    return heldMs > renewMs || isStill(view) ? undefined : 'hold';
+  if (node.host.state === 'none') return 'pull';
   return under?.step === 'saving' ? 'copy' : 'save';
 }
 
@@ -116,24 +96,13 @@ function lookAgainInMs(now: number, under: Preserving | undefined): number {
   return under === undefined ? 1000 : Math.min(1000, Math.max(50, (now - under.at) / 4));
 }
 
-function whyNoCopy(
-  node: string,
-  {
-    host,
-    disk,
-    view,
-    under,
-  }: {
-    readonly host: HostView;
-    readonly disk: SnapshotDisk | undefined;
-    readonly view: ServerView;
-    readonly under: Preserving | undefined;
-  },
-): string | undefined {
+function whyNoCopy(node: NodeFacts, view: ServerView, under: Preserving | undefined): string | undefined {
+  const { name, host } = node;
+  const disk = diskFor(node);
   if (disk === undefined) {
     const remedy =
       host.state === 'none' ? 'Run BGSAVE there and copy the file yourself.' : 'Bring that host back.';
-    return `${hostTrouble(node, host)}, so its data cannot be copied there. ${remedy}`;
+    return `${hostTrouble(name, host)}, so its data cannot be copied there. ${remedy}`;
   }
   if (lacksRoom(disk, view))
     return `${host.state === 'none' ? "the controller's" : "its host's"} disk has no room for a copy. Free space there (df -h), or dismiss its older snapshots.`;
@@ -179,10 +148,7 @@ const copying = ({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, prima
   message: `${node} has data that ${primary} does not have. ${whyIdle === undefined ? `The controller copies that data ${host.state === 'none' ? 'to its state directory' : `on ${node}'s host`}, then makes ${node} a replica of ${primary}.` : `Nobody copies it: ${whyIdle}.`}`,
 });
 
-function notCopied(
-  group: GroupFacts,
-  { node, primary, why }: { readonly node: string; readonly primary: string; readonly why: string },
-): Finding {
+function notCopied(group: GroupFacts, node: string, primary: string, why: string): Finding {
   const advice = say`${node} has data that ${primary} does not have, and ${why} The controller tries again. To give that data up instead, run: ${acceptDataOf(group, primary)}`;
   return { reason: Reason.PreserveImpossible, ...advice, asksForData: true };
 }

@@ -1,5 +1,6 @@
 import type { Effect, Repairing } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { endedUnit } from '../facts/process-evidence.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { isNeverStarted, isRestarted } from '../primary/remedy.ts';
 
@@ -11,10 +12,8 @@ const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
 
 /** A fence of ours stopped it, or its first start is up to the controller. */
 function isOursToStart({ status }: GroupFacts, node: NodeFacts): boolean {
-  const { name, redis, host } = node;
-  const state = host.state === 'answers' ? host.redisUnit?.state : undefined;
-  const isDown = redis.state === 'refused' && (state === 'stopped' || state === 'failed');
-  return isNeverStarted(node) || (isDown && status.stoppedRedis?.includes(name) === true);
+  const isFenced = endedUnit(node) !== undefined && status.stoppedRedis?.includes(node.name) === true;
+  return isFenced || isNeverStarted(node);
 }
 
 /** Starts each Redis that has crashed. That waits for the end of a change of primary, which its record would delay. */

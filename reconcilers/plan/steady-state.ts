@@ -2,6 +2,7 @@ import type { Effect } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { unitsOn } from '../facts/observation.ts';
 import { hungPrograms } from '../primary/hung-programs.ts';
 import { resumedWrites } from '../primary/writes/blocked-writes.ts';
 import { Reason } from '../reasons.ts';
@@ -100,7 +101,7 @@ function toEnd(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;
   // One that we have asked to end, and that does not.
-  const ending = (host.state === 'answers' ? host.units : []).filter(
+  const ending = unitsOn(host).filter(
     ({ name, state }) => state === 'stopping' && memory.unitRuns?.[name]?.isAsked === true,
   );
   return [...group.held, ...hung, ...ending].map(({ name }) => name);

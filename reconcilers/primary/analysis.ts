@@ -258,11 +258,8 @@ export const analysisTable: readonly Row[] = [
   },
 ];
 
-export interface Analysis extends Advice {
-  readonly reason: Reason;
-  readonly verdict: 'alive' | 'dead' | 'wait';
+export interface Analysis extends Advice, Pick<Row, 'reason' | 'verdict'> {
   readonly fence: FenceNeed;
-  readonly message: string;
   /** How long (ms) the evidence must still last before the verdict turns to dead. */
   readonly decidesInMs?: number;
 }

@@ -8,7 +8,7 @@ import { lastSightOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
-import { isCurrentOverride } from '../facts/situation.ts';
+import { isDataAccepted } from '../facts/situation.ts';
 import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
 import { compare, hasReached } from '../lineage/compare.ts';
@@ -164,8 +164,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
       reason: Reason.NodeStopping,
       message: `${name} is shutting down, or its Redis is about to stop. It can take over when it is back.`,
     };
-  const answer = group.overrides.acceptDataOf;
-  const accepted = answer?.node === name && isCurrentOverride(group.status, answer.epoch);
+  const accepted = isDataAccepted(group, name);
   const lost = isStale(group, from) ? from.primary : undefined;
   const hasLostData =
     lost !== undefined && (mayLoseData(ledgerOf(group), data, lost) || holdsLostData(group, node, from));

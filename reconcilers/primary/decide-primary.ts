@@ -169,7 +169,7 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
   const script = scriptToEnd(from);
   if (script !== undefined) return { blocked: endingScript(group, from.name), remedy: script };
   const best = successor(group, from);
-  if ('refusals' in best) return nobody(group, from, { analysis, refusals: best.refusals });
+  if ('refusals' in best) return nobody(group, from, analysis, best.refusals);
   const open = group.status.transition;
   const continues = open !== undefined && open.to === best.name;
   // If the old primary dies during a planned change, before it was demoted, the change is a failover: data may be lost.
@@ -211,7 +211,8 @@ const endingScript = ({ whyIdle }: GroupFacts, from: string): Finding => ({
 function nobody(
   group: GroupFacts,
   from: NodeFacts,
-  { analysis, refusals }: { readonly analysis: Analysis; readonly refusals: readonly Finding[] },
+  analysis: Analysis,
+  refusals: readonly Finding[],
 ): Answer {
   const why = joined(refusals, '\n');
   const remedy = redisToStart(group, from);

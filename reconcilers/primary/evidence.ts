@@ -1,6 +1,6 @@
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { longestUnseenMs, type NodeMemory } from '../facts/memory.ts';
-import { addressOf, type ReplicaView } from '../facts/observation.ts';
+import { addressOf, type RedisView, type ReplicaView, type ServerView } from '../facts/observation.ts';
 import { type ProcessEvidence, processEvidence } from '../facts/process-evidence.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { branchedOff, isStale } from './stale-primary.ts';
@@ -8,15 +8,7 @@ import { whyUnverified } from './unverified-primary.ts';
 
 /** The reports of the three witnesses (port, host, replicas) on a node that should be the primary. */
 export interface Evidence {
-  readonly port:
-    | 'primary'
-    | 'replica'
-    | 'refused'
-    | 'silent'
-    | 'loading'
-    | 'busy'
-    | 'unauthorised'
-    | 'unusable';
+  readonly port: ServerView['role'] | Exclude<RedisView['state'], 'answers'>;
   /** `processWorks`: the process is running and uses the processor, though its port is silent. */
   readonly host: ProcessEvidence | 'processWorks' | 'silent';
   /** The other nodes' replication links to it; unknown when no replica of it answers, unless the node is proved off. */

@@ -13,7 +13,7 @@ import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
 import { programCauses } from '../transition/change.ts';
 import { whyNotSwitchOver } from './guards.ts';
-import type { Request } from './request.ts';
+import { begunRequest, type Request } from './request.ts';
 
 /** A program that runs beside the primary and has given no sign of life for too long. */
 export interface HungProgram {
@@ -128,10 +128,8 @@ export function failedPrograms({ spec, status, now }: GroupFacts, primary: NodeF
 
 /** Restarts did not help: a switchover to a node that is ready for it, once for each program. undefined while there is none. */
 export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request | undefined {
-  const open = group.status.transition;
-  const begun = programCauses.find((cause) => cause === open?.cause);
-  if (begun !== undefined && open?.from === from.name)
-    return { kind: 'Switchover', to: open.to, cause: begun };
+  const begun = begunRequest(group.status, from, programCauses);
+  if (begun !== undefined) return begun;
   if (group.spec.paused) return undefined;
   const moveTo = (nodes: readonly NodeFacts[], cause: Reason): Request | undefined => {
     const to = nodes.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined);

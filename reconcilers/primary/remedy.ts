@@ -1,8 +1,8 @@
-import { backoffMs } from '../backoff.ts';
+import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import type { UnitView } from '../facts/observation.ts';
+import { endedUnit } from '../facts/process-evidence.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
 import type { Advice } from '../reasons.ts';
@@ -18,9 +18,6 @@ export function scriptToEnd({ name, redis, memory }: NodeFacts): Remedy | undefi
   const canEnd = redis.state === 'busy' && memory.scriptStays !== true;
   return canEnd ? { kind: 'endScript', node: name } : undefined;
 }
-
-/** Longest wait between two starts of a Redis that does not stay up (ms). */
-const longestPauseMs = 60_000;
 
 /**
  * When no node can take over from a dead primary: starts a Redis that crashed or that a fence of ours stopped, the last
@@ -96,9 +93,7 @@ export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): R
   return node === undefined ? undefined : { kind: 'startRedis', node: node.name };
 }
 
-function isPausing({ memory: { redisStarts: starts } }: NodeFacts, now: number): boolean {
-  return starts !== undefined && now < starts.at + backoffMs(starts.count, 1000, longestPauseMs);
-}
+const isPausing = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs(memory.redisStarts, now) > 0;
 
 /**
  * Whether starting the primary could destroy newer data on a replica. Without an append-only file the primary comes back
@@ -148,18 +143,11 @@ export function howToWake({ name, redis, host, spec }: NodeFacts): Advice | unde
   return say`Its machine answers, so Redis hangs or a firewall drops its packets. If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
 }
 
-function endedUnit({ redis, host }: NodeFacts): UnitView | undefined {
-  const unit = host.state === 'answers' ? host.redisUnit : undefined;
-  const isEnded = redis.state === 'refused' && (unit?.state === 'failed' || unit?.state === 'stopped');
-  return isEnded ? unit : undefined;
-}
-
 /**
  * Whether Redis is a unit on the controller's own machine that was never started since that booted. No systemd does that
  * there: the controller does (spec.nodes[].local).
  */
-export function isNeverStarted({ spec, redis, host }: Pick<NodeFacts, 'spec' | 'redis' | 'host'>): boolean {
-  const unit = host.state === 'answers' ? host.redisUnit : undefined;
-  if (spec?.local === undefined || redis.state !== 'refused' || unit === undefined) return false;
-  return unit.state === 'stopped' && unit.result === 'success' && unit.endedSeconds === undefined;
+export function isNeverStarted(node: NodeFacts): boolean {
+  const unit = node.spec?.local === undefined ? undefined : endedUnit(node);
+  return unit?.state === 'stopped' && unit.result === 'success' && unit.endedSeconds === undefined;
 }

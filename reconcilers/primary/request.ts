@@ -1,4 +1,5 @@
 import { nextOpenTime } from '../../crd/spec/window-spec.ts';
+import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -6,7 +7,7 @@ import { isLeftByRollout, isLoaded, programsExcept } from '../facts/programs/rol
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
-import { wasMovedForProgram } from '../transition/change.ts';
+import { programCauses } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { cooldownEnd } from './cooldown.ts';
 
@@ -39,9 +40,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   if (status.transition?.kind === 'Failback' && status.transition.to === to)
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
-  if (wasMovedForProgram(status) || isLeftForRefusing(status)) return undefined;
-  // A rollout moves the primary itself, and only to programs that have loaded.
-  if (!mayStart(group, 'automaticFailback') || isLeftByRollout(status, to)) return undefined;
+  if (isFailbackUpToPerson(status, to) || !mayStart(group, 'automaticFailback')) return undefined;
   if (isDrained(group, { name: to })) return undefined;
   const since = memory.nodes[to]?.inSyncSince;
   const stable = since !== undefined && now - since >= spec.failback.stableSeconds * 1000;
@@ -50,9 +49,15 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
     : undefined;
 }
 
-/** A restart of Redis hides a failing disk until the next save, so only a person can say that the node is mended. */
-export const isLeftForRefusing = ({ lastTransition }: GroupFacts['status']): boolean =>
-  lastTransition?.cause === Reason.PrimaryRefusesWrites;
+/** Whether the primary left `node` for a cause that an automatic failback would return to. */
+export function isFailbackUpToPerson(status: Status, node: string): boolean {
+  const { transition, lastTransition: last } = status;
+  if (programCauses.some((cause) => cause === transition?.cause || cause === last?.cause)) return true;
+  // A restart of Redis hides a failing disk until the next save, so only a person can say that the node is mended.
+  if (last?.cause === Reason.PrimaryRefusesWrites) return true;
+  // A rollout moves the primary itself, and only to programs that have loaded.
+  return isLeftByRollout(status, node);
+}
 
 /** The node that a person requests in place of the present primary, by a new spec.primary or by a failback. */
 export function askedInstead(
@@ -101,13 +106,24 @@ export function requestForDrill(
 
 /** The switchover that the open rollout needs next. Running programs are stopped only while their successors wait, loaded. */
 export function requestForRollout(group: GroupFacts, current: NodeFacts): Request | undefined {
-  const { transition, rollouts } = group.status;
   const cause = Reason.Rollout;
   // The old programs may have stopped already, so a recorded switchover continues even if the rollout has ended.
-  if (transition?.cause === cause && transition.from === current.name)
-    return { kind: 'Switchover', to: transition.to, cause };
-  const open = rollouts?.open;
+  const begun = begunRequest(group.status, current, [cause]);
+  if (begun !== undefined) return begun;
+  const open = group.status.rollouts?.open;
   if (open?.step !== 'Switchover' || open.node === current.name) return undefined;
   const isReady = programsExcept(group, nodeOf(group, open.node), isLoaded).length === 0;
   return isReady ? { kind: 'Switchover', to: open.node, cause } : undefined;
+}
+
+/** The open switchover away from this node, if it has one of these causes. It continues even if the cause is gone. */
+export function begunRequest(
+  { transition: open }: Status,
+  from: NodeFacts,
+  causes: readonly Reason[],
+): Request | undefined {
+  const cause = causes.find((one) => one === open?.cause);
+  return cause !== undefined && open?.from === from.name
+    ? { kind: 'Switchover', to: open.to, cause }
+    : undefined;
 }

@@ -1,13 +1,12 @@
 import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf, othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { endedHistories, sightOnRecord } from '../facts/last-seen.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
-import { isCurrentOverride } from '../facts/situation.ts';
+import { isDataAccepted } from '../facts/situation.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { compare } from '../lineage/compare.ts';
 import { missingBytes } from '../lineage/estimate.ts';
@@ -22,13 +21,12 @@ const standbyWaitSeconds = { evident: 90, possible: 15, none: 0 } as const;
 
 /** Why a primary that has just restarted is not used yet. Both waits count from the first answer of its new process. */
 export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
-  const { status, overrides } = group;
+  const { status } = group;
   const { name, primary, memory } = node;
   if (primary === undefined || memory.run === undefined || status.currentPrimary !== name) return undefined;
   const { primaryReplicationId: own = primary.replicationId } = status;
   if (own === primary.replicationId || status.transition !== undefined) return undefined;
-  const answer = overrides.acceptDataOf;
-  if (answer?.node === name && isCurrentOverride(status, answer.epoch)) return undefined;
+  if (isDataAccepted(group, name)) return undefined;
   const waitedMs = watchedMs(group, memory.run.since);
   const others = othersThan(group.nodes, node);
   // Without the guard, a replica that waits would resync.

@@ -5,13 +5,12 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
 import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
-import { failbackWait, isLeftForRefusing } from '../primary/request.ts';
+import { failbackWait, isFailbackUpToPerson } from '../primary/request.ts';
 import type { Advice, Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
-import { isPlanned, wasMovedForProgram } from '../transition/change.ts';
+import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 
 const inProgress: Readonly<Record<string, Reason>> = {
@@ -85,10 +84,7 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
       ? say`To make ${wanted} primary again, ${again}`
       : say`${wanted} cannot be primary again yet: ${hindrance}\nOnce it can, ${again}`;
   const how =
-    spec.failback.policy === 'Automatic' &&
-    !isLeftByRollout(status, wanted) &&
-    !isLeftForRefusing(status) &&
-    !wasMovedForProgram(status)
+    spec.failback.policy === 'Automatic' && !isFailbackUpToPerson(status, wanted)
       ? automaticFailback(group)
       : byCommand;
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;

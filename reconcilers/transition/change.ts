@@ -1,4 +1,4 @@
-import type { Status, TransitionKind } from '../../crd/status.ts';
+import type { TransitionKind } from '../../crd/status.ts';
 import { Reason } from '../reasons.ts';
 
 /**
@@ -28,10 +28,6 @@ export const ownCauses: readonly string[] = [
   Reason.Rollout,
   Reason.PrimaryRefusesWrites,
 ];
-
-/** Whether the primary last moved because of a program. An automatic failback would return to where it did not work. */
-export const wasMovedForProgram = ({ transition, lastTransition }: Status): boolean =>
-  programCauses.some((cause) => cause === transition?.cause || cause === lastTransition?.cause);
 
 export function isPlanned({ kind }: { readonly kind: TransitionKind }): boolean {
   return kind === 'Switchover' || kind === 'Failback';

@@ -70,13 +70,11 @@ function better(known: LostBytes, other: LostBytes | undefined): LostBytes {
 }
 
 /** The new primary's history when it took over. After a restart it shows another one, so the one at its promotion counts. */
-function baseOf({ lastSeen }: Lost, current: History, progress: Progress | undefined): History {
+function baseOf({ lastSeen }: Counted, current: History, progress: Progress | undefined): History {
   const isRestarted = lastSeen !== undefined && compare(noLedger, lastSeen, current).kind === 'unknown';
   // safeguard: history-at-promotion
   return (isRestarted ? progress?.promotedWith : undefined) ?? current;
 }
-
-type Lost = Pick<Transition, 'lastSeen'>;
 
 /** Adds the time after the change began, if the old primary may still have run then: it accepted writes until its end was proved. */
 function unreplicatedInAll(group: GroupFacts, open: Transition): Pick<Transition, 'unreplicatedSeconds'> {
@@ -156,18 +154,8 @@ function recountedAfter(group: GroupFacts): Status {
   return { ...status, lastTransition: record, history: [record, ...(status.history ?? []).slice(1)] };
 }
 
-type Counted = Pick<
-  Transition,
-  | 'kind'
-  | 'from'
-  | 'to'
-  | 'cause'
-  | 'startTime'
-  | 'lastSeen'
-  | 'unreplicatedSeconds'
-  | 'lostBytes'
-  | 'lostBytesExact'
->;
+/** What an open change and a finished one have in common. */
+type Counted = Omit<Transition, 'epoch' | 'fromEpoch' | 'step'>;
 
 /** Whether the new primary answers as a primary, and the old one answers with data that is not a copy of the new one's. */
 function isBack(group: GroupFacts, { kind, from, to, lastSeen }: Counted): boolean {

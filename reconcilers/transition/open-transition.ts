@@ -7,7 +7,7 @@ import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-see
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { fastestPace } from '../facts/pace.ts';
-import { epochOf, isCurrentOverride } from '../facts/situation.ts';
+import { epochOf, isDataAccepted } from '../facts/situation.ts';
 import { compare } from '../lineage/compare.ts';
 import { missingBytes } from '../lineage/estimate.ts';
 import { isMovedByPings, isOnlyProtocol } from '../lineage/history.ts';
@@ -100,8 +100,7 @@ function knownLoss(
   const missing = recorded === undefined ? 0 : (missingBytes(ledgerOf(group), recorded, data) ?? 0);
   if (missing > 0 && lastSeen?.replicationId !== recorded?.replicationId)
     return { lostBytes: missing, lostBytesExact: false };
-  const answer = group.overrides.acceptDataOf;
-  const isGivenUp = answer?.node === to && isCurrentOverride(group.status, answer.epoch);
+  const isGivenUp = isDataAccepted(group, to);
   const isUnrelated = compare(noLedger, seen, data).kind === 'unknown';
   return isGivenUp && isUnrelated ? { lostBytes: seen.offset, lostBytesExact: false } : {};
 }

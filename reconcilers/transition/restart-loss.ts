@@ -1,7 +1,6 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
 import type { PrimaryView } from '../facts/observation.ts';
@@ -31,7 +30,7 @@ export function lossFound(
   const { name, primary: view } = current;
   if (view === undefined) return {};
   const recorded = sightsOfRecorded(group);
-  const isItself = isOnRecord(group, current);
+  const isItself = group.status.currentPrimary === name;
   const own = [...heldByReplicas(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
   const losses = [
     ...recorded.map((seen) => lossOf(group, seen, view, isItself ? seen.offset : replicatedOffset(seen))),
@@ -94,9 +93,6 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
   return [{ lastSeen, lostBytes: data.offset - held.offset }];
 }
 
-const isOnRecord = ({ status }: Pick<GroupFacts, 'status'>, { name }: NodeFacts): boolean =>
-  status.currentPrimary === name;
-
 /**
  * The loss when the recorded primary restarted with older data and no other node has the rest. `dropped`: a failover to a node
  * that still had the rest, but copied the older data before it could be promoted.
@@ -114,7 +110,7 @@ export function lossByRestart(
   // planned change, which loses nothing by itself.
   const isReplaced =
     dropped === undefined && open !== undefined && open.to !== current.name && !isPlanned(open);
-  if (!isOnRecord(group, current) || isReplaced) return undefined;
+  if (status.currentPrimary !== current.name || isReplaced) return undefined;
   return restarted || isFoundLater(group, current) ? restartRecord(group, current, dropped) : undefined;
 }
 

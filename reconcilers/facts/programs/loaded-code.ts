@@ -2,7 +2,7 @@ import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { isoTime } from '../iso-time.ts';
-import type { UnitView } from '../observation.ts';
+import { type UnitView, unitsOn } from '../observation.ts';
 import { isBehindGate } from './gate.ts';
 import type { LoadedCode, RehearsalMemory } from './rehearsal.ts';
 
@@ -34,7 +34,7 @@ export function loadedCodeAfter(
   const probe = { now: group.now, isHashed: view !== undefined && 'files' in view };
   const loaded = group.spec.units.filter(hasWatchedCode).flatMap((spec): [string, LoadedCode][] => {
     const { name } = spec;
-    const unit = host.state === 'answers' ? host.units.find((one) => one.name === name) : undefined;
+    const unit = unitsOn(host).find((one) => one.name === name);
     // Past its gate it is no waiting copy, and is about to be stopped.
     if (unit !== undefined && unit.state === 'running' && !isBehindGate(unit)) return [];
     const instance = host.state === 'answers' ? processOf(host.bootId, unit) : undefined;

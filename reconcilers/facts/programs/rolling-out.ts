@@ -5,7 +5,7 @@ import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { Status } from '../../../crd/status.ts';
 import { Reason } from '../../reasons.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
-import type { CheckView, UnitView } from '../observation.ts';
+import { type CheckView, type UnitView, unitsOn } from '../observation.ts';
 import { clockErrorMs } from './rehearsal.ts';
 
 /** The open rollout, if it is at this step on this node. */
@@ -28,10 +28,9 @@ export function programsExcept(
   { host }: NodeFacts,
   isWanted: (unit: UnitView) => boolean,
 ): string[] {
-  const seen = host.state === 'answers' ? host.units : [];
   return programsOf(spec)
     .map(({ name }) => name)
-    .filter((name) => !seen.some((unit) => unit.name === name && isWanted(unit)));
+    .filter((name) => !unitsOn(host).some((unit) => unit.name === name && isWanted(unit)));
 }
 
 export const isLoaded = ({ state, gate }: UnitView): boolean => state === 'running' && gate === 'waiting';

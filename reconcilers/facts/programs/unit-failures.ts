@@ -1,6 +1,6 @@
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import type { UnitView } from '../observation.ts';
+import { isUnitDown, type UnitView } from '../observation.ts';
 import { isBehindGate } from './gate.ts';
 import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
@@ -17,7 +17,7 @@ const failedStarts = 3;
 /** More on a standby, where the controller also stops waiting programs itself. */
 const failedWarmUps = 5;
 /** Starts are retried sooner than this (ms), so an older one has lasted. */
-const retriedWithinMs = 120_000;
+export const retriedWithinMs = 120_000;
 
 /** The failures on a node after this probe. `runs` already includes it. */
 export function failuresAfter(
@@ -47,7 +47,7 @@ function fails(
 ): boolean {
   if (unit.notSetUp === true || unit.runsOnce === true) return false;
   if (unit.state === 'unknownUnit') return true;
-  const isDown = unit.state === 'stopped' || unit.state === 'failed';
+  const isDown = isUnitDown(unit);
   if (isLoop(run) && (run?.lastedMs ?? 0) < calmMs && (isDown || run?.exitedWith !== undefined)) return true;
   if (isDown && recentCount(warmUps, now) >= (unit.state === 'failed' ? failedStarts : failedWarmUps))
     return true;

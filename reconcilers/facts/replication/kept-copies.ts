@@ -1,5 +1,5 @@
 import type { PreservedSnapshot } from '../../../crd/status.ts';
-import { hasReached } from '../../lineage/compare.ts';
+import { hasReached, type Position } from '../../lineage/compare.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { HostCopy, ServerView, SnapshotDisk } from '../observation.ts';
@@ -52,20 +52,17 @@ export function isWithin(
   return isMovedByPings(offset, closed.offset, closingMs) && isMovedByPings(offset, view.offset, now - at);
 }
 
-const isReplicaWithin = (
-  view: ServerView,
-  { replicationId, offset }: { readonly replicationId?: string | undefined; readonly offset: number },
-): boolean => view.role === 'replica' && hasReached({ replicationId, offset }, view);
+const isReplicaWithin = (view: ServerView, position: Position): boolean =>
+  view.role === 'replica' && hasReached(position, view);
 
 /** So long (ms) after its data was saved a primary may first be seen to refuse writes. */
 const closingMs = 5_000;
 
-/** All replication ids of this server's data, if the primary of its history refuses writes; undefined otherwise. */
-export function closedIds(nodes: readonly NodeFacts[], view: ServerView): readonly string[] | undefined {
-  return closedData(nodes, view)?.ids;
-}
-
-function closedData(nodes: readonly NodeFacts[], { replicationId }: ServerView): ClosedData | undefined {
+/** This server's data under all its replication ids, if the primary of its history refuses writes; undefined otherwise. */
+export function closedData(
+  nodes: readonly NodeFacts[],
+  { replicationId }: ServerView,
+): ClosedData | undefined {
   return nodes.find(({ primary }) => primary?.replicationId === replicationId)?.memory.closed;
 }
 

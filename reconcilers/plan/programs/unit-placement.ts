@@ -1,10 +1,11 @@
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Effect, EffectOf } from '../../action.ts';
-import { backoffMs } from '../../backoff.ts';
+import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { joined, say } from '../../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
+import { isUnitDown } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
 import { isBehindGate } from '../../facts/programs/gate.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
@@ -51,7 +52,7 @@ function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
       const seen = host.units.find((unit) => unit.name === name);
       if (seen === undefined || seen.runsOnce === true) return false;
       if (seen.onlyJobRuns === true) return true;
-      return seen.state === 'stopped' || seen.state === 'failed' || isBehindGate(seen);
+      return isUnitDown(seen) || isBehindGate(seen);
     });
 }
 
@@ -60,9 +61,6 @@ export interface UnitStart {
   /** Why some unit does not start, even if others do. */
   readonly blocked?: Finding;
 }
-
-/** Longest wait between two starts of units that do not stay up (ms). */
-const maxStartBackoffMs = 60_000;
 
 /**
  * Starts the units that do not run on the primary's node, once they are proved stopped on every other node: in a failover,
@@ -85,8 +83,7 @@ export function startBeside(
   if (late !== undefined) return { actions: [], blocked: late };
   if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
   const starts = node.memory.unitStarts;
-  const backoff = starts === undefined ? 0 : backoffMs(starts.count, 1000, maxStartBackoffMs);
-  const retryInMs = starts === undefined ? 0 : starts.at + backoff - group.now;
+  const retryInMs = backoffLeftMs(starts, group.now);
   if (retryInMs > 0) {
     const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
     const finding = loop ?? doNotStay(node, units, starts?.refusal);

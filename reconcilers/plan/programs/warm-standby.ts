@@ -1,17 +1,14 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Effect } from '../../action.ts';
-import { backoffMs } from '../../backoff.ts';
+import { backoffLeftMs } from '../../backoff.ts';
 import { isDrained } from '../../facts/drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { othersThan } from '../../facts/group-facts.ts';
-import type { UnitView } from '../../facts/observation.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
+import { isUnitDown, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { isBehindGate } from '../../facts/programs/gate.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { rolloutAt } from '../../facts/programs/rolling-out.ts';
 import { watchedMs } from '../../facts/time/watched-time.ts';
 
-/** The longest wait between two starts of programs that do not stay up (ms). */
-const longestPauseMs = 60_000;
 /** How long a program may load where its heartbeat does not say (s). */
 export const usualStartupSeconds = 120;
 /** A debugger may hold a program for a moment: then nothing shows that it waits (ms). */
@@ -27,8 +24,7 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
     const ignoring = units.filter((unit) => ignoresItsGate(group, node, unit));
     const keepsNone = isDrained(group, node) || rolloutAt(group.status, 'Stop', node.name) !== undefined;
     const unwanted = units.filter((unit) => isBehindGate(unit) && (keepsNone || !isWarm(group, unit.name)));
-    const { count = 0, at = 0 } = node.memory.warmUps ?? {};
-    const isTime = count === 0 || group.now - at >= backoffMs(count, 1000, longestPauseMs);
+    const isTime = backoffLeftMs(node.memory.warmUps, group.now) === 0;
     const cold =
       isTime && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
     return [
@@ -55,12 +51,8 @@ export function withWaitingRestarted(
   if (!rotation.some((action) => action.kind === 'rotatePassword' && action.stage === 'retire'))
     return rotation;
   const stops = othersThan(group.nodes, primary).flatMap((node) => {
-    const units = node.host.state === 'answers' ? node.host.units : [];
-    return order(
-      'beginStop',
-      node,
-      units.filter((unit) => isBehindGate(unit) && unit.state !== 'stopping'),
-    );
+    const waiting = unitsOn(node.host).filter((unit) => isBehindGate(unit) && unit.state !== 'stopping');
+    return order('beginStop', node, waiting);
   });
   return [...stops, ...rotation];
 }
@@ -72,11 +64,8 @@ const specOf = ({ spec }: Pick<GroupFacts, 'spec'>, name: string): UnitSpec | un
   spec.units.find((unit) => unit.name === name);
 
 /** It is down, and its host has a gate for it. */
-const canWait = ({ state, gate, runsOnce }: UnitView): boolean =>
-  gate !== undefined &&
-  gate !== 'ignored' &&
-  runsOnce !== true &&
-  (state === 'stopped' || state === 'failed');
+const canWait = (unit: UnitView): boolean =>
+  unit.gate !== undefined && unit.gate !== 'ignored' && unit.runsOnce !== true && isUnitDown(unit);
 
 /** It has had time to load, and has not asked to pass. Who knows what it does. */
 function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate }: UnitView): boolean {

@@ -1,8 +1,9 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Action, Effect, EffectOf } from '../../action.ts';
-import { backoffMs } from '../../backoff.ts';
+import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { closedToWrites, isClosedToWrites, refusesAlone } from '../../facts/closed-to-writes.ts';
+import { conditionOf } from '../../facts/condition-of.ts';
 import { hasNoHeir } from '../../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
@@ -147,15 +148,12 @@ function isPassing(primary: NodeFacts, settings: Readonly<Record<string, string>
   return settings[alone] === '0' || isUnsettled(primary, now);
 }
 
-/** Longest wait between two tries of settings that a server refused (ms). */
-const longestPutOffMs = 60_000;
-
 /** Whether the setting waits because the server has just refused it, or one before it. The controller's own settings never wait. */
 function isPutOff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
   const refused = memory.refusedConfig;
   if (refused === undefined || Object.hasOwn(ownSettings, name) || refused.settings[name] !== value)
     return false;
-  return now < refused.at + backoffMs(refused.count, 1000, longestPutOffMs);
+  return backoffLeftMs(refused, now) > 0;
 }
 
 /** A setting of the spec that a server refuses or does not know. Everything else goes on without it. */
@@ -172,7 +170,7 @@ export function refusedSetting(group: GroupFacts): Finding | undefined {
 
 /** What the controller was told. Who has not tried itself, such as `understudy status`, sees only that the setting is not there. */
 function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
-  const recorded = status.conditions?.find(({ type }) => type === 'Ready');
+  const recorded = conditionOf(status, 'Ready');
   if (recorded?.reason !== Reason.SettingRefused || status.observedGeneration !== generation)
     return undefined;
   const isOpen = nodes.some(

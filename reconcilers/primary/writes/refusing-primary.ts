@@ -1,10 +1,9 @@
-import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { othersThan } from '../../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { isRepairOn } from '../../facts/repairs.ts';
 import { Reason } from '../../reasons.ts';
 import { waitsForPerson } from '../../transition/failed-attempt.ts';
 import { whyNotSwitchOver } from '../guards.ts';
-import type { Request } from '../request.ts';
+import { begunRequest, type Request } from '../request.ts';
 import { lastingBlock } from './blocked-writes.ts';
 
 const cause = Reason.PrimaryRefusesWrites;
@@ -26,11 +25,7 @@ export function requestForRefusing(
   asked: Request | undefined,
 ): Request | undefined {
   const { spec, status } = group;
-  const open = status.transition;
-  if (open !== undefined)
-    return open.cause === cause && open.from === from.name
-      ? { kind: 'Switchover', to: open.to, cause }
-      : undefined;
+  if (status.transition !== undefined) return begunRequest(status, from, [cause]);
   const block = lastingBlock(from, group, spec.failover.unreachableAfterSeconds);
   if ((block !== 'disk' && block !== 'memory') || !mayMove(group)) return undefined;
   const attempt = status.failedAttempt;
