@@ -40,15 +40,13 @@ export const lastSeenSchema = z
   })
   .describe('Last observation of the old primary; lost bytes are counted from it');
 
-const offset = z.int().min(0);
-
 const restartSchema = z
   .strictObject({
     replicationId: z.string().describe('The replication ID that the node had before'),
-    offset: offset.describe('Its offset at the last probe'),
-    lostBytes: offset.describe('An estimate of how much of that data it lacked when it was back'),
-    aofBytes: offset.optional().describe('Size of its AOF when it was back'),
-    keys: offset.optional().describe('Number of its keys when it was back'),
+    offset: bytes.describe('Its offset at the last probe'),
+    lostBytes: bytes.describe('An estimate of how much of that data it lacked when it was back'),
+    aofBytes: bytes.optional().describe('Size of its AOF when it was back'),
+    keys: z.int().min(0).optional().describe('Number of its keys when it was back'),
   })
   .describe('The restart that began this ID, if Redis does not name the previous one. It proves nothing');
 
@@ -59,7 +57,7 @@ const entrySchema = z
     parent: z
       .strictObject({
         replicationId: z.string().describe('The previous replication ID'),
-        offset: offset.describe('The last offset that both share'),
+        offset: bytes.describe('The last offset that both share'),
       })
       .optional()
       .describe('Where it branched off by a promotion or a restart. Its offsets continue from there'),
@@ -68,8 +66,8 @@ const entrySchema = z
         z
           .strictObject({
             replicationId: z.string().describe('The other replication ID'),
-            offset: offset.describe('Up to which offset its data is included'),
-            since: offset.describe('From which offset of this ID on'),
+            offset: bytes.describe('Up to which offset its data is included'),
+            since: bytes.describe('From which offset of this ID on'),
           })
           .describe('Data of another replication ID'),
       )

@@ -2,7 +2,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts
 import { sightsNow } from './facts/last-seen.ts';
 import { longestUnseenMs, type Memory, type NodeMemory, roleName, withRole } from './facts/memory.ts';
 import { addressOf, type UnitView } from './facts/observation.ts';
-import { hasUnitEnded, processEvidence } from './facts/process-evidence.ts';
+import { cpuNow, hasUnitEnded, processEvidence, processNow } from './facts/process-evidence.ts';
 import { type HeartbeatMemory, heartbeatAfter } from './facts/programs/heartbeat.ts';
 import { isHeld } from './facts/programs/held-units.ts';
 import { loadedCodeAfter } from './facts/programs/loaded-code.ts';
@@ -13,7 +13,6 @@ import { runAfter, runWhileHeld } from './facts/programs/unit-run.ts';
 import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { absentMs } from './facts/time/watched-time.ts';
-import { cpuNow, processNow } from './facts/witness-memory.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
 import { lastRenewalNow, watchDoubtNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
@@ -21,9 +20,9 @@ import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastOutOfMemory } from './findings/redis-limits.ts';
 import { processAfter } from './lineage/run.ts';
+import { writeBlockNow } from './primary/blocked-writes.ts';
 import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
-import { writeBlockNow } from './primary/writes/blocked-writes.ts';
 
 /** Updates memory after one look: since when each state has lasted, and how each node was last seen. */
 export function noteLook(probed: GroupFacts): Memory {

@@ -1,13 +1,7 @@
 import type { Action, Effect, EffectOf, Outcome } from './action.ts';
 import type { Attempts } from './backoff.ts';
-import {
-  type Memory,
-  type NodeMemory,
-  nodeMemory,
-  roleName,
-  withNodeMemory,
-  withRole,
-} from './facts/memory.ts';
+import type { Memory, NodeMemory } from './facts/memory.ts';
+import { nodeMemory, roleName, withNodeMemory, withRole } from './facts/memory.ts';
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { runAsked, runBegun } from './facts/programs/unit-run.ts';
 import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';

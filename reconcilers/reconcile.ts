@@ -14,7 +14,7 @@ import { withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
-import { withNewPassword } from './plan/settings/new-password.ts';
+import { withNewPassword } from './plan/settings/password-rotation.ts';
 import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
 import { withBackup } from './report/backup-findings.ts';

@@ -3,7 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { refusesAlone } from '../../reconcilers/facts/closed-to-writes.ts';
 import { derive } from '../../reconcilers/facts/derive.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
-import { isBehindGate } from '../../reconcilers/facts/programs/gate.ts';
+import { isBehindGate } from '../../reconcilers/facts/observation.ts';
 import { mayRun } from '../../reconcilers/fencing/units-set-up.ts';
 import { releaseGuard } from '../../reconcilers/plan/admission.ts';
 import { admitReplicas, applyConfig, setGuard } from '../execute/roles.ts';

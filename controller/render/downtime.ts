@@ -1,5 +1,5 @@
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
-import { type WorstDowntime, worstDowntime } from '../../reconcilers/fencing/worst-downtime.ts';
+import { type WorstDowntime, worstDowntime } from '../../reconcilers/fencing/watchdog-times.ts';
 import { accountOf } from './conditions.ts';
 import type { Look } from './look.ts';
 

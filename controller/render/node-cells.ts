@@ -1,6 +1,5 @@
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
-import type { HostView, NodeObservation } from '../../reconcilers/facts/observation.ts';
-import { isBehindGate } from '../../reconcilers/facts/programs/gate.ts';
+import { type HostView, isBehindGate, type NodeObservation } from '../../reconcilers/facts/observation.ts';
 import { heldUnits } from '../../reconcilers/facts/programs/held-units.ts';
 import { formatBytes } from '../../reconcilers/report/quantities.ts';
 import type { Look } from './look.ts';

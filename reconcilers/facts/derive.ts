@@ -5,6 +5,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from './group-facts.ts';
 import type { Memory } from './memory.ts';
 import {
   type HostView,
+  isBehindGate,
   isItsRole,
   type NodeObservation,
   type Observation,
@@ -13,7 +14,6 @@ import {
   type UnitView,
 } from './observation.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
-import { isBehindGate } from './programs/gate.ts';
 import { heldUnits } from './programs/held-units.ts';
 import { integrityAfter } from './replication/integrity.ts';
 import { hears, isIdle, isInSync } from './replication/replication-link.ts';

@@ -1,9 +1,5 @@
-import {
-  acceptDataOfAnnotation,
-  confirmFencedAnnotation,
-  formatNodeAtEpoch,
-  type NodeAtEpoch,
-} from '../../crd/annotations.ts';
+import type { NodeAtEpoch } from '../../crd/annotations.ts';
+import { acceptDataOfAnnotation, confirmFencedAnnotation, formatNodeAtEpoch } from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
 import { Reason } from '../reasons.ts';
 import { isTrue } from './condition-of.ts';

@@ -1,7 +1,7 @@
 import type { NodeSpec } from '../../crd/failover-group.ts';
 import type { Fence, FencingProof, LastSeen, NodeStatus } from '../../crd/status.ts';
 import type { ContentComparison } from '../lineage/content.ts';
-import { type Ledger, noLedger } from '../lineage/ledger.ts';
+import { type Ledger, noLedger } from '../lineage/history.ts';
 import type { Finding } from '../reasons.ts';
 import type { DrainedNode } from './drained-nodes.ts';
 import type { NodeMemory, Progress } from './memory.ts';

@@ -1,15 +1,12 @@
 import type { LastSeen, Status } from '../../crd/status.ts';
 import { isShortOf } from '../lineage/compare.ts';
-import { type History, historyOf } from '../lineage/history.ts';
-import { entryOf } from '../lineage/ledger.ts';
+import { entryOf, type History, historyOf } from '../lineage/history.ts';
 import { idleFrom, type Run } from '../lineage/run.ts';
 import { refusesAlone } from './closed-to-writes.ts';
-import type { GroupFacts, NodeFacts } from './group-facts.ts';
-import { ledgerOf } from './group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
 import { isoTime } from './iso-time.ts';
-import type { NodeMemory } from './memory.ts';
+import type { Memory, NodeMemory, Pace } from './memory.ts';
 import type { PrimaryView, ServerView } from './observation.ts';
-import { measured } from './pace.ts';
 
 /** The position of the recorded primary, if that is the node. It may be hours old. */
 export function sightOnRecord(status: Status, node: string): LastSeen | undefined {
@@ -104,4 +101,34 @@ export function probeOf(view: ServerView, run: Run | undefined, now: number): La
     ...(idle === undefined ? {} : { idleFrom: idle }),
     time: isoTime(now),
   };
+}
+
+/** How long (ms) a measured speed counts. The newest one may be too low: clients often pause, and servers hang, before a failure. */
+const paceCountsMs = 60_000;
+
+/** Speed is not measured between two looks that are closer together than this (ms). */
+export const shortestMeasureMs = 500;
+
+/** The highest write speed (bytes/s) measured on any node, in the last minute or ever; undefined when there is none. */
+export function fastestPace(memory: Memory, since: 'lately' | 'ever', now: number): number | undefined {
+  const speeds = Object.values(memory.nodes).flatMap(({ pace }) => {
+    const isLate = pace?.measuredAt !== undefined && now - pace.measuredAt <= paceCountsMs;
+    return since === 'ever' || isLate ? (pace?.bytesPerSecond ?? []) : [];
+  });
+  return speeds.length === 0 ? undefined : Math.max(...speeds);
+}
+
+export function measured(
+  before: Pace | undefined,
+  { replicationId, offset }: PrimaryView,
+  now: number,
+): Pace {
+  if (before?.replicationId !== replicationId) return { replicationId, offset, at: now };
+  const elapsedMs = now - before.at;
+  if (elapsedMs < shortestMeasureMs) return before;
+  const grown = Math.max(0, offset - before.offset);
+  const measure = { bytesPerSecond: Math.round((grown * 1000) / elapsedMs), measuredAt: now };
+  const { bytesPerSecond = 0, measuredAt = Number.NEGATIVE_INFINITY } = before;
+  const stands = bytesPerSecond > measure.bytesPerSecond && now - measuredAt <= paceCountsMs;
+  return { replicationId, offset, at: now, ...(stands ? { bytesPerSecond, measuredAt } : measure) };
 }

@@ -1,17 +1,16 @@
 import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import type { Attempts } from '../backoff.ts';
-import type { History } from '../lineage/history.ts';
+import type { History, Ledger } from '../lineage/history.ts';
 import type { KeyCounts } from '../lineage/key-collapse.ts';
-import type { Ledger } from '../lineage/ledger.ts';
 import type { Run } from '../lineage/run.ts';
 import type { ServerView, WriteBlock } from './observation.ts';
+import type { WitnessMemory } from './process-evidence.ts';
 import type { HeartbeatMemory } from './programs/heartbeat.ts';
 import type { LoadedCode, RehearsalMemory } from './programs/rehearsal.ts';
 import type { UnitFailure, UnitRun } from './programs/unit-run.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import type { ClosedData, Preserving } from './replication/preserving.ts';
-import type { WitnessMemory } from './witness-memory.ts';
 
 /** The progress of a started change of primary. If the controller dies, this is lost, and the steps are done again. */
 export interface Progress {

@@ -286,6 +286,10 @@ export const unitsOn = (host: HostView): readonly UnitView[] => (host.state === 
 
 export const isUnitDown = ({ state }: UnitView): boolean => state === 'stopped' || state === 'failed';
 
+/** Whether the unit runs and has certainly done nothing yet: its gate has been shut for all of its life. */
+export const isBehindGate = ({ state, gate }: UnitView): boolean =>
+  (gate === 'closed' || gate === 'waiting') && state !== 'stopped' && state !== 'failed';
+
 /** A disk that holds preserved snapshots of one node. */
 export type SnapshotDisk = Pick<
   Extract<HostView, { state: 'answers' }>,

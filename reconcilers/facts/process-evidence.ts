@@ -1,4 +1,5 @@
-import { type HostView, isUnitDown, type NodeObservation, type UnitView } from './observation.ts';
+import type { HostView, NodeObservation, RedisView, UnitView } from './observation.ts';
+import { isUnitDown } from './observation.ts';
 
 /**
  * The host's report on its Redis process. `stopping`: told to stop, it still saves its data; if that fails, it goes on and
@@ -57,4 +58,75 @@ function unitEvidence(unit: UnitView): ProcessEvidence {
 export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host'>): UnitView | undefined {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   return redis.state === 'refused' && unit !== undefined && isUnitDown(unit) ? unit : undefined;
+}
+
+/** The host's report on the Redis of its node, and since when it has been the same. */
+export interface WitnessMemory {
+  /** When the last look that the host answered began (ms). */
+  readonly hostHeardAt?: number | undefined;
+  /** The host's latest report, and since when (ms) it has been the same. A host that is silent for a moment changes nothing. */
+  readonly redisProcess?: ProcessWord | undefined;
+  /** The run of Redis that answered the latest look, where the host said of its unit that no process was left. */
+  readonly runBesideEndedUnit?: string | undefined;
+  /** Processor time (s) of the Redis process at an earlier look (ms), and whether it computed between two looks. */
+  readonly cpu?: CpuMeasure | undefined;
+}
+
+interface ProcessWord {
+  readonly says: ProcessEvidence;
+  readonly since: number;
+}
+
+interface CpuMeasure {
+  readonly seconds: number;
+  readonly at: number;
+  readonly works: boolean;
+  /** Redis answered that look, so its long work had not begun. */
+  readonly answered?: boolean;
+  /** Since when (ms) a silent Redis has been idle. After it had computed, that means that its long command has ended. */
+  readonly idleSince?: number | undefined;
+  /** When (ms) a silent Redis began to compute, if it was idle or out of sight before. Until then it was not blocked. */
+  readonly worksSince?: number | undefined;
+}
+
+/** How busy a Redis is cannot be measured in less time than this (ms): the kernel counts in steps of 10. */
+const shortestMeasureMs = 300;
+/** A process that computes takes a core, or its share of one; a stopped process, or one that waits for a disk, takes nothing. */
+const leastShare = 0.1;
+/** One that waits for its disk may be idle for shorter times (ms) in the middle of its work. */
+const longIdleMs = 5_000;
+
+export function processNow(
+  before: ProcessWord | undefined,
+  says: ProcessEvidence | undefined,
+  begunAt: number,
+): ProcessWord | undefined {
+  if (says === undefined || before?.says === says) return before;
+  // Redis was told to stop a while ago and has stopped now: both reports are about the same stop.
+  const isSameStop = before?.says === 'stopping' && says === 'stoppedCleanly';
+  return { says, since: isSameStop ? before.since : begunAt };
+}
+
+export function cpuNow(
+  before: CpuMeasure | undefined,
+  { host, redis }: { readonly host: HostView; readonly redis: RedisView },
+  now: number,
+): CpuMeasure | undefined {
+  const seconds = host.state === 'answers' ? host.redisUnit?.cpuSeconds : undefined;
+  if (seconds === undefined) return before;
+  // While Redis answers, only the newest figure is kept: its work before it fell silent does not matter later.
+  if (redis.state === 'answers') return { seconds, at: now, works: false, answered: true };
+  if (before === undefined || seconds < before.seconds) return { seconds, at: now, works: false };
+  const elapsedMs = now - before.at;
+  if (elapsedMs < shortestMeasureMs) return before;
+  // safeguard: busy-not-hung
+  const works = (seconds - before.seconds) * 1000 >= leastShare * elapsedMs;
+  const { idleSince = before.at, worksSince } = before;
+  const measured = { seconds, at: now, works, worksSince };
+  if (!works) return { ...measured, idleSince: before.works ? now : idleSince };
+  if (before.works) return measured;
+  // Nobody saw when it began, but it cannot have worked for less long than that took (seed 400977).
+  if (before.answered === true && elapsedMs >= longIdleMs)
+    return { ...measured, worksSince: now - (seconds - before.seconds) * 1000 };
+  return before.at - idleSince >= longIdleMs ? { ...measured, worksSince: before.at } : measured;
 }

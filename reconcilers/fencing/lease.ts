@@ -2,23 +2,13 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import {
-  type LastRenewal,
-  longestUnseenMs,
-  type Memory,
-  type NodeMemory,
-  nodeMemory,
-} from '../facts/memory.ts';
+import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
+import { longestUnseenMs, nodeMemory } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { lastReception, lastReplicaContact } from './replica-contact.ts';
-import {
-  endingMs,
-  killAfterSecondsOf,
-  leaseTimes,
-  replicaPatienceMs,
-  type Watchdog,
-} from './watchdog-times.ts';
+import type { Watchdog } from './watchdog-times.ts';
+import { endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
 
 export interface LeaseRenewal {
   readonly seconds: number;

@@ -35,12 +35,11 @@ function contactWith(
  * min-replicas-to-write), and its watch allows them. A node that does not answer may be such a replica: the same network
  * failure may have cut off both.
  */
-export function lastReplicaContact({ memory }: NodeFacts, now: number): number {
-  const { replicaContact } = memory;
-  return replicaContact === undefined
-    ? now
-    : Math.max(...Object.values(replicaContact).map(({ until }) => until));
-}
+export const lastReplicaContact = ({ memory }: NodeFacts, now: number): number =>
+  latestOf(memory.replicaContact, now);
+
+const latestOf = (byNode: ReplicaContact | Reception | undefined, now: number): number =>
+  byNode === undefined ? now : Math.max(...Object.values(byNode).map(({ until }) => until));
 
 /** The last time (ms) that `other` may have heard the node; undefined when it is certainly not its replica now. */
 function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): number | undefined {
@@ -52,7 +51,7 @@ function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): numbe
 }
 
 /** Whether the node is silent and its Redis may still be running. */
-export function isMissing(node: NodeFacts): boolean {
+function isMissing(node: NodeFacts): boolean {
   return node.data === undefined && endedUnit(node) === undefined && node.off === undefined;
 }
 
@@ -97,6 +96,4 @@ function hasStood(before: Known['position'], data: History | undefined, now: His
 }
 
 /** The last time (ms) that any other node may have received something from the node. */
-export function lastReception({ memory: { reception } }: NodeFacts, now: number): number {
-  return reception === undefined ? now : Math.max(...Object.values(reception).map(({ until }) => until));
-}
+export const lastReception = ({ memory }: NodeFacts, now: number): number => latestOf(memory.reception, now);

@@ -2,9 +2,8 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { NodeStatus } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { type UnitView, unitsOn } from '../facts/observation.ts';
+import { isBehindGate, type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
-import { isBehindGate } from '../facts/programs/gate.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** A unit that `understudy node install` did not name on a node: the controller may not start or stop it there. */

@@ -2,7 +2,7 @@ import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
-import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/writes/blocked-writes.ts';
+import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/blocked-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** The controller's own pauses and write fences are usually over within this time (s). */

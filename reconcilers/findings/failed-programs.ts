@@ -1,6 +1,6 @@
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { unitLog } from '../facts/programs/unit-log.ts';
+import { unitLog } from '../facts/programs/unit-failures.ts';
 import { type FailedProgram, failedPrograms } from '../primary/hung-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 

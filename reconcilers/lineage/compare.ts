@@ -1,5 +1,4 @@
-import type { History } from './history.ts';
-import { entryOf, type Ledger } from './ledger.ts';
+import { entryOf, type History, type Ledger } from './history.ts';
 
 /** How the data of a node relates to that of a reference. `extraBytes`: what only the node has. */
 export type Relation =

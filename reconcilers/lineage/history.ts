@@ -1,3 +1,4 @@
+import type { LineageEntry } from '../../crd/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 /**
  * A position in a replication history: one ID and an offset, and the ID that it continued from up to `previousEndOffset`
@@ -88,3 +89,12 @@ export const hasNoPosition = ({ role, offset }: Pick<Server, 'role' | 'offset'>)
 /** A replica that has had no link since its start has copied nothing: its data is from its own files. */
 export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean =>
   role === 'replica' && link === 'down' && linkDownSeconds === undefined;
+
+/** Where replication IDs came from and how they ended, newest first. Its proofs stay true for good, so an old or lost ledger only knows less. */
+export type Ledger = readonly LineageEntry[];
+
+/** For a comparison by the two IDs that each server names itself. */
+export const noLedger: Ledger = [];
+
+export const entryOf = (ledger: Ledger, id: string): LineageEntry | undefined =>
+  ledger.find(({ replicationId }) => replicationId === id);

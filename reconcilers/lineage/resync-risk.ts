@@ -1,7 +1,6 @@
 import { compare, extraBytesOf } from './compare.ts';
 import { missingBytes, restartsBehind } from './estimate.ts';
-import { branchOf, isOnlyProtocol, mayBeFlushed, pingBytes, type Server } from './history.ts';
-import type { Ledger } from './ledger.ts';
+import { branchOf, isOnlyProtocol, type Ledger, mayBeFlushed, pingBytes, type Server } from './history.ts';
 
 /**
  * Whether a resync from `source` may destroy data that only `node` has. Every admission and REPLICAOF asks this, and only a

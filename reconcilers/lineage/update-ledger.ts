@@ -2,8 +2,7 @@ import type { LineageEntry } from '../../crd/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import { compare } from './compare.ts';
 import type { ContentComparison } from './content.ts';
-import type { History, Server } from './history.ts';
-import { entryOf, type Ledger } from './ledger.ts';
+import { entryOf, type History, type Ledger, type Server } from './history.ts';
 import { type BeforeRestart, restartOf } from './restart.ts';
 import type { Run } from './run.ts';
 

@@ -1,7 +1,6 @@
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { addressAndPrograms, withoutActive } from '../facts/programs/part-of-units.ts';
 import { isWatched } from '../fencing/lease.ts';
 import { historyOf } from '../lineage/history.ts';
 import type { Analysis } from '../primary/analysis.ts';
@@ -12,7 +11,7 @@ import { fenceOldPrimary } from './fence-old-primary.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
 import type { UnitStart } from './programs/unit-placement.ts';
-import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
+import { addressAndPrograms, startBeside, stopElsewhere, withoutActive } from './programs/unit-placement.ts';
 
 interface Terms {
   readonly from: NodeFacts;

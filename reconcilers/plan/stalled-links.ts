@@ -1,8 +1,8 @@
 import type { EffectOf } from '../action.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { fastestPace } from '../facts/last-seen.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
-import { fastestPace } from '../facts/pace.ts';
 import { isStalled, lagBytes } from '../facts/replication/replication-link.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 

@@ -2,13 +2,12 @@ import type { Effect } from '../action.ts';
 import { firstAmong } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { addressAndPrograms } from '../facts/programs/part-of-units.ts';
 import { briefSilence } from '../primary/guards.ts';
 import type { Finding } from '../reasons.ts';
 import { admitForSwitchover } from './admission.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
-import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
+import { addressAndPrograms, startBeside, stopElsewhere } from './programs/unit-placement.ts';
 import { stillStopping } from './programs/unit-stop.ts';
 
 /**

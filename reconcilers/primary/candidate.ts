@@ -15,15 +15,8 @@ import { compare, hasReached } from '../lineage/compare.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { handedTo } from '../transition/progress.ts';
-import {
-  appliedEveryWrite,
-  type Candidacy,
-  heardEnough,
-  isCloseBehind,
-  orGiveUp,
-  type Succession,
-  wasNotEmptied,
-} from './enough-data.ts';
+import type { Candidacy, Succession } from './enough-data.ts';
+import { appliedEveryWrite, heardEnough, isCloseBehind, orGiveUp, wasNotEmptied } from './enough-data.ts';
 import { hasLostLeast } from './newer-standby.ts';
 import { howToStart, howToWake, standbyWayBack } from './remedy.ts';
 import { branchedOff, followsOlderData, holdsLostData, isStale } from './stale-primary.ts';

@@ -11,17 +11,18 @@ import { redisTrouble } from '../facts/why-silent.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { blocker } from '../requests/exclusions.ts';
 import { type Change, isPlanned } from '../transition/change.ts';
+import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { type Analysis, analyse } from './analysis.ts';
+import { requestForRefusing } from './blocked-writes.ts';
 import { chooseSuccessor } from './choose-successor.ts';
-import { requestForDrained } from './drained-primary.ts';
 import { evidenceOf } from './evidence.ts';
 import { expectedPrimary } from './expected-primary.ts';
 import { whyNotFailOver, whyNotSwitchOver } from './guards.ts';
 import { requestForPrograms } from './hung-programs.ts';
 import { firstStart, type Remedy, redisToStart, scriptToEnd, wayBack } from './remedy.ts';
-import { askedInstead, requestForDrill, requestForRollout, requestOf } from './request.ts';
-import { whyUnverified } from './unverified-primary.ts';
-import { requestForRefusing } from './writes/refusing-primary.ts';
+import type { Request } from './request.ts';
+import { askedInstead, begunRequest, requestForDrill, requestForRollout, requestOf } from './request.ts';
+import { whyUnverified } from './stale-primary.ts';
 
 /** Which node is primary, which should be, and what stands in the way. */
 export interface PrimaryVerdict {
@@ -224,4 +225,23 @@ function nobody(
 /** Extra primaries: nodes that answer as a primary, and are not the recorded one. */
 export function extraPrimaries(nodes: readonly NodeFacts[], current: string): NodeFacts[] {
   return nodes.filter(({ name, primary }) => name !== current && primary !== undefined);
+}
+
+/**
+ * The primary's node is to be switched off, or its Redis is about to stop: a switchover to a node that can take over, or to
+ * the one that should.
+ */
+function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefined {
+  const begun = begunRequest(group.status, from, [Reason.NodeDrained, Reason.NodeStopping]);
+  if (begun !== undefined) return begun;
+  if (!isDrained(group, from) && !from.isLeaving) return undefined;
+  const cause = isDrained(group, from) ? Reason.NodeDrained : Reason.NodeStopping;
+  const attempt = group.status.failedAttempt;
+  // Where its programs did not stay up, only a person can help.
+  const isGivenUp = ({ name }: NodeFacts) => attempt?.to === name && waitsForPerson(attempt);
+  const others = othersThan(group.nodes, from).filter(
+    (node) => !isDrained(group, node) && !node.isLeaving && !isGivenUp(node),
+  );
+  const to = others.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined) ?? others[0];
+  return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
 }

@@ -3,8 +3,7 @@ import { longestUnseenMs, type NodeMemory } from '../facts/memory.ts';
 import { addressOf, type RedisView, type ReplicaView, type ServerView } from '../facts/observation.ts';
 import { type ProcessEvidence, processEvidence } from '../facts/process-evidence.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
-import { branchedOff, isStale } from './stale-primary.ts';
-import { whyUnverified } from './unverified-primary.ts';
+import { branchedOff, isStale, whyUnverified } from './stale-primary.ts';
 
 /** The reports of the three witnesses (port, host, replicas) on a node that should be the primary. */
 export interface Evidence {

@@ -1,9 +1,7 @@
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { sightBeforeRestart } from '../facts/last-seen.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
-import { appendOnlySurplus } from '../lineage/append-only-estimate.ts';
-import { hasMoreKeys, missingBytes, seemsFurther } from '../lineage/estimate.ts';
+import { appendOnlySurplus, hasMoreKeys, missingBytes, seemsFurther } from '../lineage/estimate.ts';
 import { type History, hasOnlyItsDisk, mayBeFlushed } from '../lineage/history.ts';
 
 /**

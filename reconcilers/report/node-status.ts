@@ -6,8 +6,7 @@ import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { integrityOnRecord } from '../facts/replication/integrity.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
-import { holdsLostData } from '../primary/stale-primary.ts';
-import { whyUnverified } from '../primary/unverified-primary.ts';
+import { holdsLostData, whyUnverified } from '../primary/stale-primary.ts';
 
 /** The nodes as status shows them. `inSync` is updated only while the primary is alive and has lost no data. */
 export function nodeStatuses(group: GroupFacts, current: string | undefined): NodeStatus[] {

@@ -4,7 +4,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { UnitView } from '../facts/observation.ts';
 import { isLoaded, programsExcept, rolloutChecks } from '../facts/programs/rolling-out.ts';
-import { unitLog } from '../facts/programs/unit-log.ts';
+import { unitLog } from '../facts/programs/unit-failures.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { usualStartupSeconds } from '../plan/programs/warm-standby.ts';

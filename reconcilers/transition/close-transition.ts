@@ -10,7 +10,7 @@ import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';
 import { withRecord } from './history.ts';
 import { countedLosses } from './lost-writes.ts';
-import { isOnTrial } from './unit-trial.ts';
+import { isOnTrial } from './roll-back.ts';
 
 /** The steps that remain of a change once its new node is primary. It is closed when none is left. */
 interface UnfinishedSteps {

@@ -1,11 +1,11 @@
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import type { NodeFacts } from '../facts/group-facts.ts';
-import { shortestMeasureMs } from '../facts/pace.ts';
+import { shortestMeasureMs } from '../facts/last-seen.ts';
 import { maxLagSeconds } from '../fencing/isolated-writes.ts';
 import { compare, extraBytesOf, isShortOf } from '../lineage/compare.ts';
 import { missingBytes } from '../lineage/estimate.ts';
-import { branchOf, type History, hasNoPosition, isOnlyProtocol } from '../lineage/history.ts';
-import { type Ledger, noLedger } from '../lineage/ledger.ts';
+import type { History, Ledger } from '../lineage/history.ts';
+import { branchOf, hasNoPosition, isOnlyProtocol, noLedger } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
 /** The part of an old primary's stream that the new primary never got. */

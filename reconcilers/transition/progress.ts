@@ -5,8 +5,7 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { type Memory, nodeMemory, type Progress } from '../facts/memory.ts';
 import { compare } from '../lineage/compare.ts';
 import { seemsFurther } from '../lineage/estimate.ts';
-import type { History } from '../lineage/history.ts';
-import { noLedger } from '../lineage/ledger.ts';
+import { type History, noLedger } from '../lineage/history.ts';
 
 /** When an action ended (ms, of the same clock as `now`), and the epoch that it was done under. */
 export interface Deed {

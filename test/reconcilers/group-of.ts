@@ -14,7 +14,7 @@ import type {
 } from '../../reconcilers/facts/observation.ts';
 import type { Overrides } from '../../reconcilers/facts/situation.ts';
 import type { ContentResult } from '../../reconcilers/lineage/content.ts';
-import type { Ledger } from '../../reconcilers/lineage/ledger.ts';
+import type { Ledger } from '../../reconcilers/lineage/history.ts';
 import { ledgerAfter } from '../../reconcilers/lineage/update-ledger.ts';
 import { plainUnit } from '../support/world/plain-unit.ts';
 import { serverView } from '../support/world/server-view.ts';

@@ -1,6 +1,6 @@
 import type { Status } from '../../../crd/status.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
-import { unitLog } from '../../../reconcilers/facts/programs/unit-log.ts';
+import { unitLog } from '../../../reconcilers/facts/programs/unit-failures.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { type Rehearsal, type Result, rehearseStandbys } from '../../operations/rehearse.ts';

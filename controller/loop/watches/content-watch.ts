@@ -1,7 +1,7 @@
 import type { NodeObservation, Observation } from '../../../reconcilers/facts/observation.ts';
 import { compare } from '../../../reconcilers/lineage/compare.ts';
 import type { ContentComparison, ContentResult } from '../../../reconcilers/lineage/content.ts';
-import type { Ledger } from '../../../reconcilers/lineage/ledger.ts';
+import type { Ledger } from '../../../reconcilers/lineage/history.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
 /** A disconnected replica and its primary, whose histories do not show how their data relates. */

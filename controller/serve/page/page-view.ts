@@ -1,8 +1,7 @@
 import type { RecordedEvent } from '../../../crd/event-status.ts';
 import type { ReportedFinding } from '../../../crd/finding-status.ts';
 import type { TransitionRecord } from '../../../crd/status.ts';
-import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
-import { isBehindGate } from '../../../reconcilers/facts/programs/gate.ts';
+import { isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';

@@ -2,8 +2,7 @@ import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { isoTime } from '../iso-time.ts';
-import { type UnitView, unitsOn } from '../observation.ts';
-import { isBehindGate } from './gate.ts';
+import { isBehindGate, type UnitView, unitsOn } from '../observation.ts';
 import type { LoadedCode, RehearsalMemory } from './rehearsal.ts';
 
 /** The files changed around the start, so the process may have either version. It equals no version. */

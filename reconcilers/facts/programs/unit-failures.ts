@@ -1,9 +1,11 @@
+import type { Advice } from '../../reasons.ts';
+import { runOn, say } from '../advice.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import { isUnitDown, type UnitView } from '../observation.ts';
-import { isBehindGate } from './gate.ts';
+import { isBehindGate, isUnitDown, type UnitView } from '../observation.ts';
 import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
+import { logFile } from './unit-folders.ts';
 import { isLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
 
 type Failures = Readonly<Record<string, UnitFailure>>;
@@ -86,4 +88,11 @@ export function failingPrograms(node: NodeFacts, now: number): ({ readonly name:
 /** Whether a unit keeps crashing. A single look cannot tell: it may find the unit starting, running or failed. */
 export function isCrashLooping({ memory }: Pick<NodeFacts, 'memory'>, unit: string): boolean {
   return isLoop(memory.unitRuns?.[unit]);
+}
+
+/** Where to read why a unit ended. It ends with a command, so it ends the message, too. */
+export function unitLog({ spec }: Pick<NodeFacts, 'spec'>, unit: string): Advice {
+  if (spec?.local === undefined)
+    return say`Look at its log there: ${runOn(spec?.name ?? 'that node', 'journalctl', '-u', unit)}`;
+  return say`Look at its log: ${runOn(spec.name, 'tail', logFile(spec.local.directory, unit))}`;
 }

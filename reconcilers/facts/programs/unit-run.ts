@@ -1,5 +1,4 @@
-import type { UnitView } from '../observation.ts';
-import { isBehindGate } from './gate.ts';
+import { isBehindGate, type UnitView } from '../observation.ts';
 
 /** How one unit has fared on one node, as its host's supervisor shows it. */
 export interface UnitRun {

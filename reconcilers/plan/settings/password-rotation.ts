@@ -1,8 +1,84 @@
+import type { NewPassword } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Effect } from '../../action.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { isoTime } from '../../facts/iso-time.ts';
-import { mayStart } from '../../requests/exclusions.ts';
+import { watchedMs } from '../../facts/time/watched-time.ts';
+import { hasExpired } from '../../requests/accept.ts';
+import { blocker, mayStart, works } from '../../requests/exclusions.ts';
+
+/** Time limit for adding or removing the password, in ms. */
+const stepMs = 20_000;
+
+/** The node's reply to the current step, if this process has one. Sending the command again is harmless. */
+function replyOf({ memory: { newPassword: reply } }: NodeFacts, { hash, step }: NewPassword) {
+  return reply?.hash === hash && reply.isAccepted === (step === 'Adding') ? reply : undefined;
+}
+
+const isRunning = ({ step }: NewPassword): boolean => step === 'Adding' || step === 'Removing';
+
+/**
+ * Every node accepts a new password before the secret changes, so that no crash locks the controller out. Once it is Added,
+ * only a cancellation removes it: the secret may already have changed where the controller cannot see it yet.
+ */
+export function withNewPassword(group: GroupFacts): Status {
+  const { status, overrides, now } = group;
+  const { newPassword: known, ...rest } = status;
+  const request = overrides.newPassword;
+  const isOwn = ({ hash }: NewPassword): boolean => request?.hash === hash;
+  // The next request must not displace a password that is about to be written to the secret.
+  const isAwaited = ({ step }: NewPassword): boolean =>
+    step === 'Added' && works.password.isRunning(status, now);
+  if (known !== undefined && (isRunning(known) || isOwn(known) || isAwaited(known))) {
+    const next = advanced(group, known);
+    return next === undefined
+      ? status
+      : { ...rest, newPassword: { ...known, ...next, stepTime: isoTime(now) } };
+  }
+  if (request === undefined || hasExpired(request.at, now)) return known === undefined ? status : rest;
+  const message = obstacle(group);
+  const first =
+    message === undefined ? ({ step: 'Adding' } as const) : ({ step: 'Removed', message } as const);
+  return { ...rest, newPassword: { hash: request.hash, stepTime: isoTime(now), ...first } };
+}
+
+function obstacle(group: GroupFacts): string | undefined {
+  const { spec, nodes } = group;
+  if (spec.redis.auth === undefined) return 'Redis has no password in this group (spec.redis.auth).';
+  if (spec.paused) return 'The group is paused.';
+  const unreachable = nodes.find(({ data }) => data === undefined);
+  const running = blocker(group, 'password', 'refused');
+  return running?.message ?? (unreachable && `Redis on ${unreachable.name} is unreachable.`);
+}
+
+function advanced(group: GroupFacts, known: NewPassword): Partial<NewPassword> | undefined {
+  const { nodes, overrides, status } = group;
+  const { step, hash, stepTime } = known;
+  if (step === 'Removed' || step === 'InUse') return undefined;
+  if (step === 'Added' && status.passwordRotation !== undefined) return { step: 'InUse' };
+  const pending = nodes.find((node) => replyOf(node, known) === undefined);
+  const isLate = watchedMs(group, Date.parse(stepTime)) > stepMs;
+  if (step === 'Removing') return pending === undefined || isLate ? { step: 'Removed' } : undefined;
+  if (overrides.newPassword?.hash === hash && overrides.newPassword.isCancelled)
+    return { step: 'Removing', message: 'The request was cancelled.' };
+  if (step === 'Added') return undefined;
+  for (const node of nodes) {
+    const refusal = replyOf(node, known)?.refusal;
+    if (refusal !== undefined)
+      return { step: 'Removing', message: `Redis on ${node.name} does not take a new password: ${refusal}` };
+  }
+  if (pending === undefined) return { step: 'Added' };
+  const message = `Redis on ${pending.name} did not take the new password within ${stepMs / 1000} s.`;
+  return isLate ? { step: 'Removing', message } : undefined;
+}
+
+export function newPasswordActions({ nodes, status: { newPassword: known } }: GroupFacts): Effect[] {
+  if (known === undefined || !isRunning(known)) return [];
+  const { hash, step } = known;
+  return nodes
+    .filter((node) => node.data !== undefined && replyOf(node, known) === undefined)
+    .map(({ name }) => ({ kind: 'setPasswordHash', node: name, hash, isAccepted: step === 'Adding' }));
+}
 
 type Nodes = readonly NodeFacts[];
 

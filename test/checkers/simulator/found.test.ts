@@ -10,7 +10,7 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { isCurrentOverride } from '../../../reconcilers/facts/situation.ts';
-import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
+import { noLedger } from '../../../reconcilers/lineage/history.ts';
 import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';

@@ -5,7 +5,7 @@ import { ContentWatch } from '../../../controller/loop/watches/content-watch.ts'
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
-import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
+import { noLedger } from '../../../reconcilers/lineage/history.ts';
 import { primaryView, replicaOf } from '../../reconcilers/group-of.ts';
 
 const restarted = primaryView({ runId: 'second', replicationId: 'id-2', offset: 0 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
-import { endedHistories, sightsNow } from '../../../reconcilers/facts/last-seen.ts';
-import type { NodeTerms } from '../group-of.ts';
-import { ago, crashed, groupOf, primaryView, replicaOf } from '../group-of.ts';
+import { endedHistories, fastestPace, measured, sightsNow } from '../../../reconcilers/facts/last-seen.ts';
+import type { Pace } from '../../../reconcilers/facts/memory.ts';
+import { ago, crashed, groupOf, type NodeTerms, now, primaryView, replicaOf } from '../group-of.ts';
 
 const before = { replicationId: 'id-0', offset: 9_000, keys: 10, aofBytes: 700, time: ago(1) };
 const seen = (node: NodeTerms) => {
@@ -38,4 +38,53 @@ test('after a restart, its last probe counts until status has a later one of ano
     return endedHistories(groupOf({ nodes, status: { primaryLastSeen } }), 'ct100');
   };
   assert.deepEqual([endedWith(2), endedWith(0)], [[before], []]);
+});
+
+const at = (offset: number, replicationId = 'id-1') => primaryView({ offset, replicationId });
+const first: Pace = { replicationId: 'id-1', offset: 1_000, at: now };
+const fast: Pace = { ...first, bytesPerSecond: 900, measuredAt: now };
+
+const cases: readonly (readonly [string, Pace | undefined, ReturnType<typeof at>, number, Pace])[] = [
+  ['the first look at a history measures nothing', undefined, at(1_000), 0, first],
+  [
+    'nor does the first look after a restart',
+    fast,
+    at(1_000, 'id-2'),
+    0,
+    { ...first, replicationId: 'id-2' },
+  ],
+  ['two looks 400 ms apart are too close', first, at(9_000), 400, first],
+  [
+    '2,000 bytes in 4 s are 500 a second',
+    first,
+    at(3_000),
+    4_000,
+    { ...first, offset: 3_000, at: now + 4_000, bytesPerSecond: 500, measuredAt: now + 4_000 },
+  ],
+  [
+    'a pause does not hide how fast clients wrote in the minute before',
+    fast,
+    at(1_000),
+    60_000,
+    { ...fast, at: now + 60_000 },
+  ],
+  [
+    'after more than a minute it does',
+    fast,
+    at(1_000),
+    60_001,
+    { ...first, at: now + 60_001, bytesPerSecond: 0, measuredAt: now + 60_001 },
+  ],
+];
+
+for (const [sentence, before, view, later, pace] of cases)
+  test(sentence, () => assert.deepEqual(measured(before, view, now + later), pace));
+
+test('the fastest of all nodes counts, and lately means the last minute', () => {
+  const slow: Pace = { ...fast, bytesPerSecond: 100, measuredAt: now + 50_000 };
+  const memory = { nodes: { ct100: { pace: fast }, ct101: { pace: slow }, ct102: {} }, poweredOff: [] };
+  assert.equal(fastestPace(memory, 'lately', now + 60_000), 900);
+  assert.equal(fastestPace(memory, 'lately', now + 60_001), 100);
+  assert.equal(fastestPace(memory, 'ever', now + 900_000), 900);
+  assert.equal(fastestPace({ nodes: { ct102: {} }, poweredOff: [] }, 'ever', now), undefined);
 });

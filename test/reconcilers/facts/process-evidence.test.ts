@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
-import { processEvidence, runsOutsideUnit } from '../../../reconcilers/facts/process-evidence.ts';
+import {
+  cpuNow,
+  processEvidence,
+  processNow,
+  runsOutsideUnit,
+} from '../../../reconcilers/facts/process-evidence.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
+import { machine, primaryView } from '../group-of.ts';
 
 const host = (unit: Partial<UnitView>): HostView => ({
   state: 'answers',
@@ -72,3 +78,63 @@ for (const [sentence, view, run, runBesideEndedUnit, wasOutside, expected] of ou
   test(sentence, () =>
     assert.equal(runsOutsideUnit(view, run, { runBesideEndedUnit, wasOutside }), expected),
   );
+
+test('what the host says of the process counts from when it first said so', () => {
+  const stopped = { says: 'stoppedCleanly', since: 1_000 } as const;
+  assert.deepEqual(processNow(undefined, 'stoppedCleanly', 1_000), stopped);
+  assert.deepEqual(processNow(stopped, 'stoppedCleanly', 5_000), stopped);
+  assert.deepEqual(processNow(stopped, 'processThere', 5_000), { says: 'processThere', since: 5_000 });
+});
+
+test('a host that is silent for a moment takes nothing back', () => {
+  const crashed = { says: 'crashed', since: 1_000 } as const;
+  assert.deepEqual(processNow(crashed, undefined, 5_000), crashed);
+});
+
+test('a Redis that saves for 3 s and then ends was stopped once, 3 s ago', () => {
+  const stopping = processNow(undefined, 'stopping', 1_000);
+  assert.deepEqual(processNow(stopping, 'stoppedCleanly', 4_000), { says: 'stoppedCleanly', since: 1_000 });
+});
+
+const uses = (cpuSeconds: number, redis = false) => ({
+  host: machine('running', { redisUnit: { ...plainUnit('redis-server.service', 'running'), cpuSeconds } }),
+  redis: redis ? primaryView() : ({ state: 'silent' } as const),
+});
+const idle = { seconds: 10, at: 1_000, works: false };
+
+test('a silent process that used half a core for a second works', () => {
+  assert.equal(cpuNow(idle, uses(10.5), 2_000)?.works, true);
+});
+
+test('one that uses nothing hangs, since it was first found so after its work', () => {
+  const worked = { ...idle, works: true };
+  const hangs = cpuNow(worked, uses(10), 2_000);
+  assert.equal(hangs?.works, false);
+  assert.equal(hangs.idleSince, 2_000);
+  assert.equal(cpuNow(hangs, uses(10), 3_000)?.idleSince, 2_000);
+});
+
+/** A silent Redis that is looked at once a second, and uses this much processor time (s) between two looks. */
+const silentFor = (...used: readonly number[]) =>
+  used.reduce<NonNullable<ReturnType<typeof cpuNow>>>(
+    (before, more) => cpuNow(before, uses(before.seconds + more), before.at + 1_000) ?? before,
+    idle,
+  );
+
+test('one that was long idle before it began to compute was not blocked until then', () => {
+  assert.equal(silentFor(0, 0, 0, 0, 0, 0, 1, 1).worksSince, 7_000);
+  assert.equal(silentFor(1, 1).worksSince, undefined);
+  assert.equal(silentFor(1, 0, 0, 1).worksSince, undefined, 'it waited for its disk');
+});
+
+test('one whose host was silent for a while was blocked for no less time than its work took (seed 400977)', () => {
+  const answered = cpuNow(undefined, uses(10, true), 1_000);
+  assert.equal(cpuNow(answered, uses(15), 11_000)?.worksSince, 6_000);
+  // It was silent already: what it did before counts, too.
+  assert.equal(cpuNow(idle, uses(15), 11_000)?.worksSince, undefined);
+});
+
+test('two looks that are too close measure nothing, nor does a process that answers', () => {
+  assert.equal(cpuNow(idle, uses(11), 1_299), idle);
+  assert.equal(cpuNow(idle, uses(11, true), 2_000)?.works, false);
+});

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Server } from '../../../reconcilers/lineage/history.ts';
-import type { Ledger } from '../../../reconcilers/lineage/ledger.ts';
+import type { Ledger, Server } from '../../../reconcilers/lineage/history.ts';
 import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 
 const end = { replicationId: 'old', offset: 2_500 };

@@ -5,7 +5,7 @@ import { derive } from '../../../reconcilers/facts/derive.ts';
 import { emptyMemory, type Memory, type Progress } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
+import { noLedger } from '../../../reconcilers/lineage/history.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
 import {
   estimateLoss,

@@ -1,12 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Transition } from '../../../crd/status.ts';
+import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
+import type { UnitView } from '../../../reconcilers/facts/observation.ts';
 import type { UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
-import { withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
-import { units } from '../../support/world/sim-group.ts';
-import type { GroupTerms } from '../group-of.ts';
-import { ago, groupOf, machine, now, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
+import { isOnTrial, withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
+import { simAddressUnit } from '../../support/world/held-address.ts';
+import { plainUnit } from '../../support/world/plain-unit.ts';
+import { SimGroup, units } from '../../support/world/sim-group.ts';
+import {
+  ago,
+  type GroupTerms,
+  groupOf,
+  machine,
+  now,
+  openSwitchover,
+  primaryView,
+  replicaOf,
+} from '../group-of.ts';
 
 const open = (change: Partial<Transition> = {}) => ({ status: openSwitchover(change) });
 const refused = (reason: string) => ({ refusal: { reason, message: 'ct101 did not catch up.' } });
@@ -111,4 +123,38 @@ test('each attempt that fails makes the next one wait for longer, up to 5 minute
     return (Date.parse(failedAttempt?.retryTime ?? '') - now) / 1000;
   };
   assert.deepEqual([0, 1, 2, 9].map(retryAfter), [5, 10, 20, 300]);
+});
+
+const ended: UnitView = {
+  name: 'report.service',
+  state: 'stopped',
+  result: 'success',
+  restarts: 0,
+  enabledAtBoot: false,
+  restartsItself: false,
+};
+
+/** Whether a switchover still waits an hour after the last change where the host also has this unit, and the spec wants it. */
+async function waitsWith(unit: UnitView): Promise<boolean> {
+  const sim = new SimGroup(['a', 'b']);
+  assert.ok(await sim.settle());
+  const seen = await sim.situation();
+  const nodes = seen.observation.nodes.map((node) =>
+    node.host.state === 'answers'
+      ? { ...node, host: { ...node.host, units: [...node.host.units, unit] } }
+      : node,
+  );
+  const spec = { ...seen.spec, units: [...seen.spec.units, { name: unit.name }] };
+  const group = derive({ ...seen, spec, observation: { nodes }, now: seen.now + 3_600_000 });
+  return isOnTrial(nodeOf(group, 'a'), group);
+}
+
+test('a switchover does not wait until a unit runs that only runs once', async () => {
+  assert.equal(await waitsWith(ended), true);
+  assert.equal(await waitsWith({ ...ended, runsOnce: true }), false);
+});
+
+test('a switchover does not wait until the clients’ address has proved itself, only for programs', async () => {
+  assert.equal(await waitsWith(plainUnit('new.service', 'running')), true);
+  assert.equal(await waitsWith(plainUnit(simAddressUnit, 'running')), false);
 });

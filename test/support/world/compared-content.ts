@@ -2,7 +2,7 @@ import { pairOf } from '../../../controller/loop/watches/content-watch.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { ContentComparison } from '../../../reconcilers/lineage/content.ts';
-import { noLedger } from '../../../reconcilers/lineage/ledger.ts';
+import { noLedger } from '../../../reconcilers/lineage/history.ts';
 import type { SimData } from './sim-redis.ts';
 
 /** The comparisons of a world whose data sets are so small that each is done within the probe. */

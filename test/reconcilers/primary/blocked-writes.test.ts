@@ -1,9 +1,62 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
-import type { Situation } from '../../../../reconcilers/facts/situation.ts';
-import { reconcile } from '../../../../reconcilers/reconcile.ts';
-import { SimGroup, simSpec } from '../../../support/world/sim-group.ts';
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
+import { takesWrites } from '../../support/world/sim-redis.ts';
+import { blockWrites } from '../../support/world/write-faults.ts';
+
+async function withPause(edit: Partial<FailoverGroupSpec> = {}): Promise<SimGroup> {
+  const group = new SimGroup(['a', 'b']);
+  assert.ok(await group.settle());
+  group.edit(edit);
+  blockWrites(group.world.get('a'), 'forgetPause', group.world.now);
+  return group;
+}
+
+async function run(group: SimGroup, seconds: number): Promise<void> {
+  for (let second = 0; second < seconds; second += 1) {
+    await group.pass();
+    group.world.advance(1_000);
+  }
+}
+
+const accepts = ({ world }: SimGroup): boolean => takesWrites(world.get('a'), world.now);
+
+test('a forgotten pause is reported, and ended once it has outlasted any handover', async () => {
+  const group = await withPause();
+  await run(group, 12);
+  assert.equal(group.condition('Ready')?.reason, 'WritesPaused');
+  assert.ok(!accepts(group));
+  await run(group, 8);
+  assert.ok(accepts(group));
+  assert.equal(group.condition('Ready')?.status, 'True');
+  assert.deepEqual(
+    group.status.repairs?.map(({ kind, attempts }) => [kind, attempts]),
+    [['pausedWrites', 1]],
+  );
+});
+
+const stays: readonly (readonly [string, Partial<FailoverGroupSpec>])[] = [
+  ['spec.repair.pausedWrites is false', { repair: { pausedWrites: false } }],
+  ['the group is paused', { paused: true }],
+];
+for (const [why, edit] of stays)
+  test(`a pause is only reported if ${why}`, async () => {
+    const group = await withPause(edit);
+    await run(group, 30);
+    assert.ok(!accepts(group));
+    assert.match(group.condition('Ready')?.message ?? '', new RegExp(`because ${why}.*CLIENT UNPAUSE$`));
+  });
+
+test('a pause stays while another node is a primary too', async () => {
+  const group = await withPause();
+  group.world.refuseRoles.add('b');
+  group.world.promote(group.world.get('b'));
+  await run(group, 30);
+  assert.ok(group.world.get('a').pausedUntil > group.world.now);
+});
 
 const { failover } = simSpec([]);
 
@@ -14,7 +67,7 @@ async function healthy(edit: Partial<FailoverGroupSpec> = {}, names = ['a', 'b']
   return group;
 }
 
-async function run(group: SimGroup, seconds: number): Promise<void> {
+async function runPasses(group: SimGroup, seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
     group.world.write();
     await group.pass();
@@ -29,15 +82,15 @@ function fill({ world }: SimGroup, ...names: string[]): void {
 
 test('a primary that cannot save hands over every write, and gets no automatic failback', async () => {
   const group = await healthy({ failback: { policy: 'Automatic', stableSeconds: 5 } });
-  await run(group, 3);
+  await runPasses(group, 3);
   const { log } = group.world.get('a').data;
   fill(group, 'a');
-  await run(group, 40);
+  await runPasses(group, 40);
   const { kind, cause, to } = group.status.lastTransition ?? {};
   assert.deepEqual([kind, cause, to], ['Switchover', 'PrimaryRefusesWrites', 'b']);
   assert.deepEqual(group.world.get('b').data.log.slice(0, log.length), log);
   fill(group);
-  await run(group, 30);
+  await runPasses(group, 30);
   assert.equal(group.status.currentPrimary, 'b');
   assert.match(group.condition('PrimaryAsRequested')?.message ?? '', /run: understudy failback/);
 });
@@ -45,22 +98,22 @@ test('a primary that cannot save hands over every write, and gets no automatic f
 test('a refusal that ends within seconds moves nothing', async () => {
   const group = await healthy();
   fill(group, 'a');
-  await run(group, 4);
+  await runPasses(group, 4);
   fill(group);
-  await run(group, 10);
+  await runPasses(group, 10);
   assert.equal(group.status.currentPrimary, 'a');
 });
 
-const stays: readonly (readonly [string, Partial<FailoverGroupSpec>, string[]])[] = [
+const unmoved: readonly (readonly [string, Partial<FailoverGroupSpec>, string[]])[] = [
   ['the standby cannot save either', {}, ['a', 'b']],
   ['the mode is Manual', { failover: { ...failover, mode: 'Manual' } }, ['a']],
   ['the repair is off', { repair: { refusedWrites: false } }, ['a']],
 ];
-for (const [why, edit, full] of stays)
+for (const [why, edit, full] of unmoved)
   test(`a primary that cannot save stays, and is reported, if ${why}`, async () => {
     const group = await healthy(edit);
     fill(group, ...full);
-    await run(group, 20);
+    await runPasses(group, 20);
     assert.equal(group.status.currentPrimary, 'a');
     assert.equal(group.condition('Ready')?.reason, 'PrimaryDiskFailing');
   });
@@ -69,7 +122,7 @@ test('nodes that fail only as the primary exchange it twice in an hour, not more
   const group = await healthy();
   for (let round = 0; round < 4; round += 1) {
     fill(group, group.status.currentPrimary ?? '');
-    await run(group, 35);
+    await runPasses(group, 35);
   }
   assert.equal(group.status.history?.filter(({ cause }) => cause === 'PrimaryRefusesWrites').length, 2);
 });
@@ -78,7 +131,7 @@ test('a request for a node that cannot take over does not keep the primary from 
   const group = await healthy({}, ['a', 'b', 'c']);
   fill(group, 'a', 'b');
   group.edit({ primary: 'b' });
-  await run(group, 15);
+  await runPasses(group, 15);
   assert.equal(group.status.currentPrimary, 'c');
 });
 

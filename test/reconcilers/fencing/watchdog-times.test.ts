@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
-import { worstDowntime } from '../../../reconcilers/fencing/worst-downtime.ts';
+import { worstDowntime } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { groupOf } from '../group-of.ts';
 

@@ -1,0 +1,104 @@
+import type { Repairing } from '../action.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import type { NodeMemory } from '../facts/memory.ts';
+import type { WriteBlock } from '../facts/observation.ts';
+import { isRepairOn, mayRepair, type Repair } from '../facts/repairs.ts';
+import { watchedMs } from '../facts/time/watched-time.ts';
+import { Reason } from '../reasons.ts';
+import { waitsForPerson } from '../transition/failed-attempt.ts';
+import { whyNotSwitchOver } from './guards.ts';
+import { begunRequest, type Request } from './request.ts';
+
+/** Since when the same cause has kept this node from accepting writes as a primary. */
+export function writeBlockNow({ primary, memory }: NodeFacts, now: number): NodeMemory['writeBlock'] {
+  const cause = primary?.writeBlock;
+  if (cause === undefined) return undefined;
+  return memory.writeBlock?.cause === cause ? memory.writeBlock : { cause, since: now };
+}
+
+/** What blocks the node's writes, if it has done so for at least this long. */
+export function lastingBlock(
+  { memory }: NodeFacts,
+  group: Pick<GroupFacts, 'now' | 'absences'>,
+  seconds: number,
+): WriteBlock | undefined {
+  const block = memory.writeBlock;
+  return block !== undefined && watchedMs(group, block.since) >= seconds * 1000 ? block.cause : undefined;
+}
+
+/** A pause is stuck when it outlasts any handover, and the time for which a BUSY primary is tolerated. */
+export const stuckAfterSeconds = ({ spec }: Pick<GroupFacts, 'spec'>): number =>
+  Math.max(spec.failover.blockedAfterSeconds / 2, spec.switchover.catchUpTimeoutSeconds);
+
+/** Why the controller leaves a pause alone, however long it lasts. */
+export function whyPauseStays(group: GroupFacts, primary: NodeFacts): string | undefined {
+  if (group.spec.paused) return 'the group is paused';
+  if (!isRepairOn(group.spec, 'pausedWrites')) return 'spec.repair.pausedWrites is false';
+  if (primary.isLeaving) return 'its Redis is about to stop';
+  // A person may be half way through a switchover by hand.
+  const rival = othersThan(group.nodes, primary).find((node) => node.primary !== undefined);
+  return rival === undefined ? undefined : `${rival.name} is a primary too`;
+}
+
+/** Ends a stuck CLIENT PAUSE or FAILOVER on the primary. */
+export function resumedWrites(group: GroupFacts, primary: NodeFacts): Repairing {
+  const heldBy = lastingBlock(primary, group, stuckAfterSeconds(group));
+  const repair: Repair = { kind: 'pausedWrites', node: primary.name };
+  const isStuck = heldBy === 'pause' || heldBy === 'failover';
+  return isStuck && whyPauseStays(group, primary) === undefined && mayRepair(group, repair)
+    ? { actions: [{ kind: 'resumeWrites', node: primary.name, heldBy }], repairs: [repair] }
+    : { actions: [], repairs: [] };
+}
+
+const cause = Reason.PrimaryRefusesWrites;
+
+/** A restart hides a failing disk until the next save, so two broken nodes could take turns for ever. */
+const mostMoves = 2;
+const withinMs = 3_600_000;
+
+/** A standby must stay below this part of its maxmemory, or it would soon refuse writes too. */
+const roomyShare = 0.9;
+
+/**
+ * The primary refuses writes for a cause of its own node: a switchover to a standby that would accept them. `asked` goes
+ * first if it is possible, since it moves the primary as well.
+ */
+export function requestForRefusing(
+  group: GroupFacts,
+  from: NodeFacts,
+  asked: Request | undefined,
+): Request | undefined {
+  const { spec, status } = group;
+  if (status.transition !== undefined) return begunRequest(status, from, [cause]);
+  const block = lastingBlock(from, group, spec.failover.unreachableAfterSeconds);
+  if ((block !== 'disk' && block !== 'memory') || !mayMove(group)) return undefined;
+  const attempt = status.failedAttempt;
+  const able = othersThan(group.nodes, from).filter(
+    (node) => whyNotSwitchOver({ group, from, to: node }) === undefined,
+  );
+  if (able.some(({ name }) => name === asked?.to)) return undefined;
+  // The guards have checked the standby's disk.
+  const to = able.find(
+    (node) =>
+      !(attempt?.to === node.name && waitsForPerson(attempt)) &&
+      (block === 'disk' || hasMoreMemory(group, node, from)),
+  );
+  return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
+}
+
+function mayMove({ spec, status, now }: GroupFacts): boolean {
+  if (spec.paused || spec.failover.mode !== 'Automatic' || !isRepairOn(spec, 'refusedWrites')) return false;
+  const moves = (status.history ?? []).filter((record) => {
+    const ageMs = now - Date.parse(record.completionTime);
+    return record.cause === cause && ageMs >= 0 && ageMs < withinMs;
+  });
+  return moves.length < mostMoves;
+}
+
+/** A limit in the spec is about to be the same on both nodes. */
+function hasMoreMemory({ spec }: GroupFacts, { data }: NodeFacts, from: NodeFacts): boolean {
+  if (data === undefined || Object.hasOwn(spec.redis.config, 'maxmemory')) return false;
+  const limit = data.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
+  const present = from.data?.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
+  return limit > present && data.usedMemoryBytes < limit * roomyShare;
+}
