@@ -4,8 +4,8 @@ import type { Status, TransitionRecord } from '../../crd/status.ts';
 /**
  * A drill tries a switchover, or ends something on purpose, and puts everything back. Its way through the code: an operator or
  * the schedule asks for one (due-drill.ts), and it is recorded before its first step. Each pass decides whether the step under
- * way is done (drill-progress.ts). What it wants done is a request for a primary (primary/drill-request.ts) or a strike
- * (plan/strike.ts); everything else is what the controller does anyway.
+ * way is done (drill-progress.ts). What it wants done is a request for a primary (primary/request.ts) or a strike
+ * (plan/plan-for.ts); everything else is what the controller does anyway.
  */
 const withFailover: readonly DrillStep[] = ['Watch', 'Strike', 'TakeOver', 'Restore', 'Return'];
 

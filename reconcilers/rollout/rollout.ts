@@ -14,7 +14,7 @@ import { judgeStep } from './rollout-steps.ts';
  *
  * A rollout restarts warm programs where they wait, and moves the primary to them. Its steps are recorded when it begins
  * (open-rollout.ts), and each pass judges the current one (rollout-steps.ts). It has no action of its own: the step makes
- * plan/programs stop waiting programs or run checks, or requests a switchover (primary/rollout-request.ts). Only that
+ * plan/programs stop waiting programs or run checks, or requests a switchover (primary/request.ts). Only that
  * switchover opens a gate, after the usual proofs. When a rollout ends early, the primary stays where it is.
  */
 export function withRollout(group: GroupFacts): Status {
