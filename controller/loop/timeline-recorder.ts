@@ -3,17 +3,21 @@ import type { Status } from '../../crd/status.ts';
 import type { Action, Outcome } from '../../reconcilers/action.ts';
 import { isSame } from '../../reconcilers/facts/is-same.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
+import { findingId } from '../../reconcilers/findings/reported.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import {
   actionEvent,
   type EventContext,
   eventsOf,
-  findingId,
-  type GroupEvent,
   skipEvent,
   startEvent,
 } from '../../reconcilers/report/events.ts';
-import { foldedInto, timelineLimits, withEvents } from '../../reconcilers/report/timeline/timeline.ts';
+import {
+  foldedInto,
+  type GroupEvent,
+  timelineLimits,
+  withEvents,
+} from '../../reconcilers/report/timeline/timeline.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import type { PassEvent, PassResult } from './reconcile-pass.ts';

@@ -5,7 +5,7 @@ import { type Account, accountOf, recordedAccount } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
 import { headlines } from './headline.ts';
 import type { LastRecord, Look } from './look.ts';
-import { nodeTable } from './node-table.ts';
+import { type Cell, cellNames, nodeCells } from './node-cells.ts';
 import type { Paint } from './paint.ts';
 import { changeSections, programSections, type Section } from './sections.ts';
 import { widthFor, wrap } from './wrap.ts';
@@ -108,3 +108,19 @@ const sectionLines = (sections: readonly Section[], { columns, paint }: Page): s
     paint.dim(title),
     ...lines.flatMap((line) => wrap(line, columns, indent)),
   ]);
+
+/** A row for every node, as just seen. */
+function nodeTable(look: Look, paint: Paint): string[] {
+  const head = cellNames.map((name): Cell => ({ text: name.toUpperCase() }));
+  const rows = look.situation.observation.nodes.map((node) => nodeCells(look, node));
+  const widths = head.map((_, at) => Math.max(...[head, ...rows].map((row) => row[at]?.text.length ?? 0)));
+  const line = (row: readonly Cell[], shown: (cell: Cell) => string): string =>
+    row.map((cell, at) => shown(cell) + ' '.repeat((widths[at] ?? 0) - cell.text.length)).join('  ');
+  const lines = rows.map((row) => line(row, (cell) => painted(cell, paint)));
+  return [line(head, ({ text }) => paint.dim(text)), ...lines].map((one) => one.trimEnd());
+}
+
+function painted({ text, tone }: Cell, paint: Paint): string {
+  if (tone === undefined) return text;
+  return { strong: paint.bold, warn: paint.yellow, bad: paint.red }[tone](text);
+}

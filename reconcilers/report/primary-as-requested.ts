@@ -1,19 +1,18 @@
+import type { TransitionKind } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { hasNoHeir, howToUndrain, isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { failbackWait, isFailbackUpToPerson } from '../primary/request.ts';
-import type { Advice, Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 
-const inProgress: Readonly<Record<string, Reason>> = {
+export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Switchover: Reason.SwitchoverInProgress,
   Failover: Reason.FailoverInProgress,
   Failback: Reason.FailbackInProgress,
@@ -58,7 +57,7 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
   const { current, change } = verdict;
   const wanted = spec.primary;
   if (change !== undefined) {
-    const reason = inProgress[change.kind] ?? Reason.SwitchoverInProgress;
+    const reason = inProgress[change.kind];
     const message = `${change.to} is taking over from ${change.from}.`;
     return pausedChange(pass) ?? aboutNode(pass, plan.blocked) ?? { reason, message };
   }
