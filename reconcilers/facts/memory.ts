@@ -1,16 +1,16 @@
 import type { KeyCollapse } from '../../crd/key-collapse-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
-import type { History } from '../lineage/history.ts';
+import type { Attempts } from '../backoff.ts';
+import type { History, Ledger } from '../lineage/history.ts';
 import type { KeyCounts } from '../lineage/key-collapse.ts';
-import type { Ledger } from '../lineage/ledger.ts';
 import type { Run } from '../lineage/run.ts';
 import type { ServerView, WriteBlock } from './observation.ts';
+import type { WitnessMemory } from './process-evidence.ts';
 import type { HeartbeatMemory } from './programs/heartbeat.ts';
 import type { LoadedCode, RehearsalMemory } from './programs/rehearsal.ts';
 import type { UnitFailure, UnitRun } from './programs/unit-run.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import type { ClosedData, Preserving } from './replication/preserving.ts';
-import type { WitnessMemory } from './witness-memory.ts';
 
 /** The progress of a started change of primary. If the controller dies, this is lost, and the steps are done again. */
 export interface Progress {
@@ -46,10 +46,8 @@ export interface AcceptedSetting {
   readonly shown?: string;
 }
 
-interface RefusedConfig {
+interface RefusedConfig extends Attempts {
   readonly settings: Readonly<Record<string, string>>;
-  readonly count: number;
-  readonly at: number;
   readonly message: string;
 }
 
@@ -167,7 +165,7 @@ export interface NodeMemory extends WitnessMemory {
   /** Whether its host could run the group's programs, as their checks have it. */
   readonly rehearsal?: RehearsalMemory | undefined;
   /** Starts of units there behind their gates, in a short time, and when the last one was (ms). */
-  readonly warmUps?: { readonly count: number; readonly at: number } | undefined;
+  readonly warmUps?: Attempts | undefined;
   /** When checks were last begun there (ms). */
   readonly rehearsedAt?: number | undefined;
   /** How its units have fared. */
@@ -179,13 +177,11 @@ export interface NodeMemory extends WitnessMemory {
   /** Which version of their files its warm programs have loaded. */
   readonly loadedCode?: Readonly<Record<string, LoadedCode>> | undefined;
   /** Starts of units by us that did not last. */
-  readonly unitStarts?:
-    | { readonly count: number; readonly at: number; readonly refusal?: string }
-    | undefined;
+  readonly unitStarts?: (Attempts & { readonly refusal?: string }) | undefined;
   /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
   readonly aliveThereAt?: number | undefined;
   /** Starts of its Redis by us, and when the last one was (ms). */
-  readonly redisStarts?: { readonly count: number; readonly at: number } | undefined;
+  readonly redisStarts?: Attempts | undefined;
   /** When another machine was last asked to switch it on again (ms). */
   readonly switchedOnAt?: number | undefined;
   /** When (ms) another machine was last asked whether the node is off, and whether the answer was yes. */
@@ -275,3 +271,16 @@ export function withNodeMemory(memory: Memory, name: string, change: Partial<Nod
 
 /** The longest time (ms) between two looks of an idle loop: a second, plus the wait for a silent Redis. */
 export const longestUnseenMs = 1_500;
+
+/** A role as memory keeps it. `of` is the name of a replica's primary, or its address if it is not in the group. */
+export const roleName = (of?: string): string => (of === undefined ? 'primary' : `replica of ${of}`);
+
+/** The role that a look found or an action gave. If it is a new one, the config file counts as outdated until it is written. */
+export function withRole(
+  { knownRole, isRoleWritten, saved }: NodeMemory,
+  role: string,
+): Pick<NodeMemory, 'knownRole' | 'isRoleWritten' | 'saved'> {
+  return (knownRole ?? role) === role
+    ? { knownRole: role, isRoleWritten, saved }
+    : { knownRole: role, isRoleWritten: false, saved: false };
+}

@@ -6,8 +6,7 @@ import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
 import { longestUnseenMs, nodeMemory } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
-import { lastReception } from './reception.ts';
-import { lastReplicaContact } from './replica-contact.ts';
+import { lastReception, lastReplicaContact } from './replica-contact.ts';
 import type { Watchdog } from './watchdog-times.ts';
 import { endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
 

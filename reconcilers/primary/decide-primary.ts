@@ -3,32 +3,26 @@ import { joined, runOn, say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { HostView } from '../facts/observation.ts';
 import { confirmOff } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
-import type { Finding } from '../reasons.ts';
-import { type Advice, Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { blocker } from '../requests/exclusions.ts';
-import type { Change } from '../transition/change.ts';
-import { isPlanned } from '../transition/change.ts';
-import type { Analysis } from './analysis.ts';
-import { analyse } from './analysis.ts';
+import { type Change, isPlanned } from '../transition/change.ts';
+import { waitsForPerson } from '../transition/failed-attempt.ts';
+import { type Analysis, analyse } from './analysis.ts';
+import { requestForRefusing } from './blocked-writes.ts';
 import { chooseSuccessor } from './choose-successor.ts';
-import { requestForDrained } from './drained-primary.ts';
-import { requestForDrill } from './drill-request.ts';
 import { evidenceOf } from './evidence.ts';
 import { expectedPrimary } from './expected-primary.ts';
 import { whyNotFailOver, whyNotSwitchOver } from './guards.ts';
 import { requestForPrograms } from './hung-programs.ts';
-import type { Remedy } from './remedy.ts';
-import { firstStart, redisToStart, scriptToEnd, wayBack } from './remedy.ts';
-import { askedInstead, requestOf } from './request.ts';
-import { requestForRollout } from './rollout-request.ts';
-import { whyUnverified } from './unverified-primary.ts';
-import { requestForRefusing } from './writes/refusing-primary.ts';
+import { firstStart, type Remedy, redisToStart, scriptToEnd, wayBack } from './remedy.ts';
+import type { Request } from './request.ts';
+import { askedInstead, begunRequest, requestForDrill, requestForRollout, requestOf } from './request.ts';
+import { whyUnverified } from './stale-primary.ts';
 
 /** Which node is primary, which should be, and what stands in the way. */
 export interface PrimaryVerdict {
@@ -176,7 +170,7 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
   const script = scriptToEnd(from);
   if (script !== undefined) return { blocked: endingScript(group, from.name), remedy: script };
   const best = successor(group, from);
-  if ('refusals' in best) return nobody(group, from, { analysis, refusals: best.refusals });
+  if ('refusals' in best) return nobody(group, from, analysis, best.refusals);
   const open = group.status.transition;
   const continues = open !== undefined && open.to === best.name;
   // If the old primary dies during a planned change, before it was demoted, the change is a failover: data may be lost.
@@ -218,7 +212,8 @@ const endingScript = ({ whyIdle }: GroupFacts, from: string): Finding => ({
 function nobody(
   group: GroupFacts,
   from: NodeFacts,
-  { analysis, refusals }: { readonly analysis: Analysis; readonly refusals: readonly Finding[] },
+  analysis: Analysis,
+  refusals: readonly Finding[],
 ): Answer {
   const why = joined(refusals, '\n');
   const remedy = redisToStart(group, from);
@@ -230,4 +225,23 @@ function nobody(
 /** Extra primaries: nodes that answer as a primary, and are not the recorded one. */
 export function extraPrimaries(nodes: readonly NodeFacts[], current: string): NodeFacts[] {
   return nodes.filter(({ name, primary }) => name !== current && primary !== undefined);
+}
+
+/**
+ * The primary's node is to be switched off, or its Redis is about to stop: a switchover to a node that can take over, or to
+ * the one that should.
+ */
+function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefined {
+  const begun = begunRequest(group.status, from, [Reason.NodeDrained, Reason.NodeStopping]);
+  if (begun !== undefined) return begun;
+  if (!isDrained(group, from) && !from.isLeaving) return undefined;
+  const cause = isDrained(group, from) ? Reason.NodeDrained : Reason.NodeStopping;
+  const attempt = group.status.failedAttempt;
+  // Where its programs did not stay up, only a person can help.
+  const isGivenUp = ({ name }: NodeFacts) => attempt?.to === name && waitsForPerson(attempt);
+  const others = othersThan(group.nodes, from).filter(
+    (node) => !isDrained(group, node) && !node.isLeaving && !isGivenUp(node),
+  );
+  const to = others.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined) ?? others[0];
+  return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
 }

@@ -1,12 +1,15 @@
+import { nextOpenTime } from '../../crd/spec/window-spec.ts';
+import type { Status } from '../../crd/status.ts';
+import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { isLeftByRollout, isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
-import { wasMovedForProgram } from '../transition/change.ts';
+import { programCauses } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { failbackWait } from './policy/failback-wait.ts';
+import { cooldownEnd } from './cooldown.ts';
 
 /** A change of primary that somebody, or the policy, asks for. */
 export interface Request {
@@ -37,9 +40,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   if (status.transition?.kind === 'Failback' && status.transition.to === to)
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
-  if (wasMovedForProgram(status) || isLeftForRefusing(status)) return undefined;
-  // A rollout moves the primary itself, and only to programs that have loaded.
-  if (!mayStart(group, 'automaticFailback') || isLeftByRollout(status, to)) return undefined;
+  if (isFailbackUpToPerson(status, to) || !mayStart(group, 'automaticFailback')) return undefined;
   if (isDrained(group, { name: to })) return undefined;
   const since = memory.nodes[to]?.inSyncSince;
   const stable = since !== undefined && now - since >= spec.failback.stableSeconds * 1000;
@@ -48,9 +49,15 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
     : undefined;
 }
 
-/** A restart of Redis hides a failing disk until the next save, so only a person can say that the node is mended. */
-export const isLeftForRefusing = ({ lastTransition }: GroupFacts['status']): boolean =>
-  lastTransition?.cause === Reason.PrimaryRefusesWrites;
+/** Whether the primary left `node` for a cause that an automatic failback would return to. */
+export function isFailbackUpToPerson(status: Status, node: string): boolean {
+  const { transition, lastTransition: last } = status;
+  if (programCauses.some((cause) => cause === transition?.cause || cause === last?.cause)) return true;
+  // A restart of Redis hides a failing disk until the next save, so only a person can say that the node is mended.
+  if (last?.cause === Reason.PrimaryRefusesWrites) return true;
+  // A rollout moves the primary itself, and only to programs that have loaded.
+  return isLeftByRollout(status, node);
+}
 
 /** The node that a person requests in place of the present primary, by a new spec.primary or by a failback. */
 export function askedInstead(
@@ -66,4 +73,57 @@ export function isPrimaryRequested(group: GroupFacts): boolean {
   const { spec, status } = group;
   const isEdited = spec.primary !== (status.lastRequestedPrimary ?? spec.primary);
   return isEdited || askedInstead(group, status.currentPrimary ?? spec.primary) !== undefined;
+}
+
+interface FailbackWait {
+  readonly cause: 'cooldown' | 'window';
+  /** The earliest time (ms) at which the failback may begin. */
+  readonly until: number;
+}
+
+/** What an automatic failback waits for, apart from a stable standby. A failback that a person requests does not wait. */
+export function failbackWait(group: GroupFacts): FailbackWait | undefined {
+  const { window } = group.spec.failback;
+  const cooled = cooldownEnd(group);
+  const earliest = cooled ?? group.now;
+  const open = window === undefined ? earliest : nextOpenTime(window, earliest);
+  if (open > earliest) return { cause: 'window', until: open };
+  return cooled === undefined ? undefined : { cause: 'cooldown', until: cooled };
+}
+
+/** The switchover that the drill under way needs next. */
+export function requestForDrill(
+  { status }: Pick<GroupFacts, 'status'>,
+  current: NodeFacts,
+): Request | undefined {
+  const drill = status.drills?.open;
+  if (drill === undefined) return undefined;
+  const isAway = drill.kind === 'switchover' && drill.step === 'TakeOver';
+  const to = isAway ? drill.to : drill.step === 'Return' ? drill.from : undefined;
+  if (to === undefined || to === current.name) return undefined;
+  return { kind: 'Switchover', to, cause: Reason.Drill };
+}
+
+/** The switchover that the open rollout needs next. Running programs are stopped only while their successors wait, loaded. */
+export function requestForRollout(group: GroupFacts, current: NodeFacts): Request | undefined {
+  const cause = Reason.Rollout;
+  // The old programs may have stopped already, so a recorded switchover continues even if the rollout has ended.
+  const begun = begunRequest(group.status, current, [cause]);
+  if (begun !== undefined) return begun;
+  const open = group.status.rollouts?.open;
+  if (open?.step !== 'Switchover' || open.node === current.name) return undefined;
+  const isReady = programsExcept(group, nodeOf(group, open.node), isLoaded).length === 0;
+  return isReady ? { kind: 'Switchover', to: open.node, cause } : undefined;
+}
+
+/** The open switchover away from this node, if it has one of these causes. It continues even if the cause is gone. */
+export function begunRequest(
+  { transition: open }: Status,
+  from: NodeFacts,
+  causes: readonly Reason[],
+): Request | undefined {
+  const cause = causes.find((one) => one === open?.cause);
+  return cause !== undefined && open?.from === from.name
+    ? { kind: 'Switchover', to: open.to, cause }
+    : undefined;
 }

@@ -6,9 +6,8 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { UnitView } from '../facts/observation.ts';
-import { isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
-import { rolloutChecks } from '../facts/programs/rollout-checks.ts';
-import { unitLog } from '../facts/programs/unit-log.ts';
+import { isLoaded, programsExcept, rolloutChecks } from '../facts/programs/rolling-out.ts';
+import { unitLog } from '../facts/programs/unit-failures.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
@@ -26,7 +25,7 @@ import { lastingChecks, plannedSteps, whyNoRollout } from './open-rollout.ts';
  *
  * A rollout restarts warm programs where they wait, and moves the primary to them. Its steps are recorded when it begins
  * (open-rollout.ts), and each pass judges the current one. It has no action of its own: the step makes
- * plan/programs stop waiting programs or run checks, or requests a switchover (primary/rollout-request.ts). Only that
+ * plan/programs stop waiting programs or run checks, or requests a switchover (primary/request.ts). Only that
  * switchover opens a gate, after the usual proofs. When a rollout ends early, the primary stays where it is.
  */
 export function withRollout(group: GroupFacts): Status {

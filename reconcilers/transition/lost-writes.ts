@@ -1,20 +1,16 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import type { Progress } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { copyHolding } from '../facts/replication/kept-copies.ts';
 import { epochOf } from '../facts/situation.ts';
 import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicated-writes.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
-import type { History } from '../lineage/history.ts';
-import { noLedger } from '../lineage/ledger.ts';
+import { type History, noLedger } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
-import type { Change } from './change.ts';
-import { isPlanned } from './change.ts';
-import { estimateLoss, mayWriteOn, recountLoss, returnedOf } from './loss-estimate.ts';
-import type { LostBytes } from './lost-bytes.ts';
+import { type Change, isPlanned } from './change.ts';
+import { estimateLoss, type LostBytes, mayWriteOn, recountLoss, returnedOf } from './loss-estimate.ts';
 
 /** How long the old primary may have accepted writes that the new one did not get; undefined when that cannot be known. */
 export function unreplicatedSeconds(
@@ -73,13 +69,11 @@ function better(known: LostBytes, other: LostBytes | undefined): LostBytes {
 }
 
 /** The new primary's history when it took over. After a restart it shows another one, so the one at its promotion counts. */
-function baseOf({ lastSeen }: Lost, current: History, progress: Progress | undefined): History {
+function baseOf({ lastSeen }: Counted, current: History, progress: Progress | undefined): History {
   const isRestarted = lastSeen !== undefined && compare(noLedger, lastSeen, current).kind === 'unknown';
   // safeguard: history-at-promotion
   return (isRestarted ? progress?.promotedWith : undefined) ?? current;
 }
-
-type Lost = Pick<Transition, 'lastSeen'>;
 
 /** Adds the time after the change began, if the old primary may still have run then: it accepted writes until its end was proved. */
 function unreplicatedInAll(group: GroupFacts, open: Transition): Pick<Transition, 'unreplicatedSeconds'> {
@@ -159,18 +153,8 @@ function recountedAfter(group: GroupFacts): Status {
   return { ...status, lastTransition: record, history: [record, ...(status.history ?? []).slice(1)] };
 }
 
-type Counted = Pick<
-  Transition,
-  | 'kind'
-  | 'from'
-  | 'to'
-  | 'cause'
-  | 'startTime'
-  | 'lastSeen'
-  | 'unreplicatedSeconds'
-  | 'lostBytes'
-  | 'lostBytesExact'
->;
+/** What an open change and a finished one have in common. */
+type Counted = Omit<Transition, 'epoch' | 'fromEpoch' | 'step'>;
 
 /** Whether the new primary answers as a primary, and the old one answers with data that is not a copy of the new one's. */
 function isBack(group: GroupFacts, { kind, from, to, lastSeen }: Counted): boolean {

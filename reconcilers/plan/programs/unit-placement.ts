@@ -1,23 +1,20 @@
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Effect, EffectOf } from '../../action.ts';
-import { backoffMs } from '../../backoff.ts';
+import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { joined, say } from '../../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { othersThan } from '../../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
+import { isBehindGate, isUnitDown } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
-import { isCrashLooping } from '../../facts/programs/crash-loop.ts';
-import { isBehindGate } from '../../facts/programs/gate.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
-import { unitLog } from '../../facts/programs/unit-log.ts';
+import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
 import { hostTrouble } from '../../facts/why-silent.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
 import { whyNotRunUnits } from '../../primary/candidate.ts';
-import type { Finding } from '../../reasons.ts';
-import { Reason } from '../../reasons.ts';
+import { type Finding, Reason } from '../../reasons.ts';
 import { isOrAre, stillStopping } from './unit-stop.ts';
 
 /** Stops the group's units on every node except `keep`. A node whose units are already stopping gets no further order. */
@@ -53,7 +50,7 @@ function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
       const seen = host.units.find((unit) => unit.name === name);
       if (seen === undefined || seen.runsOnce === true) return false;
       if (seen.onlyJobRuns === true) return true;
-      return seen.state === 'stopped' || seen.state === 'failed' || isBehindGate(seen);
+      return isUnitDown(seen) || isBehindGate(seen);
     });
 }
 
@@ -62,9 +59,6 @@ export interface UnitStart {
   /** Why some unit does not start, even if others do. */
   readonly blocked?: Finding;
 }
-
-/** Longest wait between two starts of units that do not stay up (ms). */
-const maxStartBackoffMs = 60_000;
 
 /**
  * Starts the units that do not run on the primary's node, once they are proved stopped on every other node: in a failover,
@@ -87,8 +81,7 @@ export function startBeside(
   if (late !== undefined) return { actions: [], blocked: late };
   if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
   const starts = node.memory.unitStarts;
-  const backoff = starts === undefined ? 0 : backoffMs(starts.count, 1000, maxStartBackoffMs);
-  const retryInMs = starts === undefined ? 0 : starts.at + backoff - group.now;
+  const retryInMs = backoffLeftMs(starts, group.now);
   if (retryInMs > 0) {
     const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
     const finding = loop ?? doNotStay(node, units, starts?.refusal);
@@ -191,4 +184,47 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
         reason: Reason.UnitsNotRunning,
         message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.`,
       };
+}
+
+type Wanted = (unit: string) => boolean;
+
+const nodeWith = (node: NodeFacts, isWanted: Wanted): NodeFacts => {
+  const { host, activeUnits } = node;
+  return {
+    ...node,
+    activeUnits: activeUnits?.filter(isWanted),
+    host:
+      host.state === 'answers' ? { ...host, units: host.units.filter(({ name }) => isWanted(name)) } : host,
+  };
+};
+
+/** The group as if it had some of its units only. */
+const groupWith = (group: GroupFacts, isWanted: Wanted): GroupFacts => ({
+  ...group,
+  spec: { ...group.spec, units: group.spec.units.filter(({ name }) => isWanted(name)) },
+  nodes: group.nodes.map((node) => nodeWith(node, isWanted)),
+});
+
+/** The group as it is once the units on that node have been stopped. */
+export const withoutActive = (group: GroupFacts, name: string): GroupFacts => ({
+  ...group,
+  nodes: group.nodes.map((node) => (node.name === name ? stopped(node) : node)),
+});
+
+const stopped = (node: NodeFacts): NodeFacts => {
+  const { host } = node;
+  if (host.state !== 'answers') return node;
+  const units = host.units.map((unit) => ({ ...unit, state: 'stopped' as const }));
+  return { ...node, activeUnits: [], host: { ...host, units } };
+};
+
+/**
+ * The unit that holds the clients' address, and the programs: in a change of primary the address does not wait until programs
+ * have stopped. The first is undefined where the group has no address.
+ */
+export function addressAndPrograms(
+  group: GroupFacts,
+): readonly [address: GroupFacts | undefined, programs: GroupFacts] {
+  if (!group.spec.units.some(({ name }) => isAddressUnit(name))) return [undefined, group];
+  return [groupWith(group, isAddressUnit), groupWith(group, (unit) => !isAddressUnit(unit))];
 }
