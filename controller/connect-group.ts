@@ -4,12 +4,11 @@ import { managedSettings } from '../reconcilers/plan/settings/redis-config.ts';
 import { LocalHost } from './hosts/local/local-host.ts';
 import { PulledSnapshots } from './hosts/local/pulled-snapshots.ts';
 import type { SshReach } from './hosts/ssh/transport/connect-ssh.ts';
-import { isOwnNode } from './leadership/own-node.ts';
 import type { ConnectGroup } from './loop/connected-groups.ts';
+import { isOwnNode } from './loop/own-machine.ts';
 import type { GroupNode } from './ports/group-nodes.ts';
 import type { SecretsPort } from './ports/secrets.ts';
-import { acceptedSpelling } from './redis/accepted-spelling.ts';
-import { directClient } from './redis/direct-client.ts';
+import { acceptedSpelling, directClient } from './redis/direct-client.ts';
 import type { RedisNodeOptions } from './redis/options.ts';
 import { OrdinaryClient } from './redis/ordinary-client.ts';
 import { presenceAt } from './redis/presence.ts';
@@ -18,7 +17,7 @@ import { openRdbStream } from './redis/rdb-stream.ts';
 import { RedisNode } from './redis/redis-node.ts';
 import { BulkConnection } from './redis/transport/bulk-connection.ts';
 import { readRedisSecrets } from './secrets/redis-secrets.ts';
-import { spellingsOf } from './secrets/saved-secret.ts';
+import { spellingsOf } from './secrets/secret-text.ts';
 
 /** The options that all connections of a group share. */
 type Common = Omit<RedisNodeOptions, 'host' | 'port'>;

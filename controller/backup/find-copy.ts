@@ -5,11 +5,10 @@ import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../reconcilers/report/quantities.ts';
 import { type GroupNode, holderOf } from '../ports/group-nodes.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { backupsIn } from './backups.ts';
+import { backupsIn, readBackup } from './backups.ts';
 import { failureAt } from './failures.ts';
 import { inStore, type StoreTerms, storeOf } from './in-store.ts';
 import { type Backup, isGood, isRestorable } from './manifest.ts';
-import { readBackup } from './read-backup.ts';
 import type { Dataset } from './temporary-server.ts';
 
 /** A backup or a preserved snapshot. */

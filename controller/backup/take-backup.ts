@@ -8,15 +8,22 @@ import { formatBytes } from '../../reconcilers/report/quantities.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
-import { backupsIn, removeOld } from './backups.ts';
+import { backupsIn, readBackup, removeOld } from './backups.ts';
 import { oneChunk, watched } from './chunks.ts';
-import { failureAt } from './failures.ts';
-import type { Backup, Manifest } from './manifest.ts';
-import { dataName, isRestorable, manifestName, manifestText, stampOf } from './manifest.ts';
+import { Damaged, failureAt } from './failures.ts';
+import {
+  type Backup,
+  dataName,
+  isRestorable,
+  type Manifest,
+  manifestName,
+  manifestText,
+  stampOf,
+} from './manifest.ts';
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
-import { readBackup } from './read-backup.ts';
 import { hasShrunk } from './retention.ts';
-import { verify } from './verify.ts';
+import { keyspaceOf } from './server-facts.ts';
+import { type Dataset, withTemporaryServer } from './temporary-server.ts';
 
 export interface BackupTerms {
   readonly group: string;
@@ -153,4 +160,49 @@ async function sourceOf({ nodes, from }: BackupTerms): Promise<Source> {
     'BackupFailed',
     `No Redis ${from === undefined ? 'of the group' : `on ${from}`} answers.`,
   );
+}
+
+type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
+
+interface Options {
+  /** The programs are stopped for this backup, so loading it would add to their downtime. */
+  readonly isUrgent: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/**
+ * Reads a stored backup back, and loads it if this machine's server can. It is verified if its checksums match and either the
+ * RDB reader or that server got through every key. Live data is no reference, since it changes and expires meanwhile.
+ */
+async function verify(
+  stored: Dataset,
+  { keys, databases }: RdbSummary,
+  { isUrgent, signal }: Options,
+): Promise<Verdict> {
+  let isReadBack = false;
+  async function* open(): AsyncGenerator<Buffer> {
+    yield* stored.open();
+    isReadBack = true;
+  }
+  try {
+    const loaded = isUrgent
+      ? 'It was made during a restore.'
+      : await withTemporaryServer({ ...stored, open }, keyspaceOf, { databases, signal }).catch(
+          (cause: unknown) => {
+            if (cause instanceof Damaged) throw cause;
+            return failureAt('It cannot be loaded', cause).message;
+          },
+        );
+    if (typeof loaded !== 'string')
+      return { keys: keys ?? [...loaded.values()].reduce((sum, count) => sum + count, 0) };
+    if (!isReadBack) for await (const _chunk of open());
+    if (keys !== undefined) return { keys, notLoaded: loaded };
+    return {
+      damaged: false,
+      problem: `Its checksums match, but its format is new to this version of Understudy. ${loaded}`,
+    };
+  } catch (cause) {
+    const problem = failureAt('It cannot be read back', cause).message;
+    return { ...(keys === undefined ? {} : { keys }), damaged: cause instanceof Damaged, problem };
+  }
 }

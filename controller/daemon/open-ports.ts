@@ -1,13 +1,14 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { ControllerEvent } from '../loop/controller.ts';
 import type { GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { GroupDocument, Look } from '../render/look.ts';
 import type { Directory, ListedGroup } from '../serve/clients/directory.ts';
 import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
+import { describeFault } from '../telemetry/event-log.ts';
 import type { Log } from '../telemetry/log.ts';
 import { certificateLog } from './certificate-file.ts';
 import type { HttpOptions } from './http-side.ts';
-import { openPort } from './open-port.ts';
 import type { SentinelOptions } from './sentinel-side.ts';
 
 /** Without `http` there is no web UI and no metrics, and without `sentinel` no Sentinel port. */
@@ -106,4 +107,33 @@ async function sentinelFor(options: PortOptions, terms: PortTerms, shared: Group
     feed,
     side: sentinelSide({ ...options, sentinel }, { directory: terms.directory, failover, warn }),
   };
+}
+
+const openAgainMs = 10_000;
+
+/** Opens a port. Whatever is in its way does not keep the controller from its work: it is logged, and tried again. */
+export async function openPort(
+  { open }: { readonly open: () => Promise<number> },
+  what: string,
+  { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
+): Promise<void> {
+  const attempt = async (): Promise<string | undefined> => {
+    try {
+      await open();
+      return undefined;
+    } catch (cause) {
+      return describeFault(cause);
+    }
+  };
+  let problem = await attempt();
+  if (problem === undefined) return;
+  log.write('error', `${what} not served as asked`, { detail: problem });
+  const goOn = async (): Promise<void> => {
+    while (problem !== undefined) {
+      await delay(openAgainMs, undefined, { signal: ending });
+      problem = await attempt();
+    }
+    log.write('info', `${what} served`);
+  };
+  goOn().catch(() => undefined);
 }

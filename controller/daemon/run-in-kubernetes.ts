@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { operatorCommand } from '../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../reconcilers/facts/shell-word.ts';
-import { logElection } from '../leadership/election-log.ts';
+import { logElection } from '../leadership/election.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { performTask } from '../operations/tasks/perform-task.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -16,20 +16,17 @@ import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
 import { mayNamePrimary, whyNotReady } from '../stores/kubernetes/readiness.ts';
 import { Replica, type ReplicaTerms } from '../stores/kubernetes/replica.ts';
 import { leaseName, shardedName, shardOf } from '../stores/kubernetes/shards/shard.ts';
-import type { Log, LogFormat, LogLevel } from '../telemetry/log.ts';
-import { stderrLog } from '../telemetry/log.ts';
+import { type Log, type LogFormat, type LogLevel, stderrLog } from '../telemetry/log.ts';
 import { Metrics } from '../telemetry/metrics.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
-import { certificateLog } from './certificate-file.ts';
-import { certificateFindings } from './certificate-findings.ts';
+import { certificateFindings, certificateLog } from './certificate-file.ts';
 import { type HttpOptions, type HttpSide, httpSide } from './http-side.ts';
-import { openPort } from './open-port.ts';
+import { openPort } from './open-ports.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
 import type { SentinelOptions, SentinelSide } from './sentinel-side.ts';
 import { allowForManyGroups } from './small-heap.ts';
 import { StandbyPage } from './standby-page.ts';
-import { StoreAlarm } from './store-alarm.ts';
-import { LeaseProbe } from './store-probes.ts';
+import { LeaseProbe, StoreAlarm } from './store-alarm.ts';
 
 export interface ClusterRunOptions
   extends Partial<Omit<HttpOptions, 'httpTokenFrom'>>,

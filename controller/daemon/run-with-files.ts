@@ -1,28 +1,30 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
+import { formatProblem } from '../../crd/parse.ts';
 import { connectGroups, controllerPrefix } from '../connect-group.ts';
 import { heartbeatsFrom } from '../heartbeats/read-heartbeat.ts';
 import { Controller } from '../loop/controller.ts';
 import { Notifier } from '../notify/notifier.ts';
 import { performTask } from '../operations/tasks/perform-task.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
 import { fileAdvice } from '../render/controller-advice.ts';
 import { FileSecrets } from '../secrets/file-secrets.ts';
 import { passwordFindings } from '../secrets/password-findings.ts';
 import { Directory } from '../serve/clients/directory.ts';
 import type { FindDocument } from '../serve/page/group-feed.ts';
-import { FileStore } from '../stores/file/file-store.ts';
-import { skippedFileFindings } from '../stores/file/skipped-files.ts';
+import { type ClaimedPath, claimPath } from '../stores/file/exclusive.ts';
+import { FileStore, skippedFileFindings } from '../stores/file/file-store.ts';
+import { KeptText } from '../stores/file/group-file.ts';
+import { readGroupFile, unreadablePath } from '../stores/file/group-text.ts';
+import { pruneTemporaryState } from '../stores/file/state-dir.ts';
 import { stateDiskFindings } from '../stores/file/state-disk.ts';
 import { EventLog } from '../telemetry/event-log.ts';
-import type { LogFormat, LogLevel } from '../telemetry/log.ts';
-import { stderrLog } from '../telemetry/log.ts';
+import { type LogFormat, type LogLevel, stderrLog } from '../telemetry/log.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
-import { certificateFindings } from './certificate-findings.ts';
-import { claimGroups } from './claim-groups.ts';
+import { certificateFindings } from './certificate-file.ts';
 import { checkPortOptions, openPorts, type PortOptions } from './open-ports.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
-import { StoreAlarm } from './store-alarm.ts';
-import { whyNotWritable } from './store-probes.ts';
+import { StoreAlarm, whyNotWritable } from './store-alarm.ts';
 
 export interface RunOptions extends PortOptions {
   readonly file: string;
@@ -119,3 +121,17 @@ const documentsIn =
     const { group, commandOptions } = stored;
     return { location: file, group, commandOptions, controllerAdvice: fileAdvice(file) };
   };
+
+/** Locks a file or folder for this controller. Throws UnderstudyError, also for a single file that was never valid. */
+async function claimGroups(path: string, stateDir: string | undefined): Promise<ClaimedPath> {
+  const claimed = await claimPath(path, stateDir).catch((cause: unknown) => {
+    throw cause instanceof UnderstudyError ? cause : unreadablePath(path, cause);
+  });
+  const parsed = claimed.folder === path ? undefined : await readGroupFile(path);
+  if (parsed?.ok === false && (await new KeptText(path, claimed.dirs).lastValid()) === undefined) {
+    await claimed.release();
+    throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
+  }
+  void pruneTemporaryState();
+  return claimed;
+}

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { codeOf } from '../ports/error-code.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { decodeSecret, withoutBom } from '../secrets/saved-secret.ts';
 import { readablePath } from '../secrets/secret-path.ts';
+import { decodeSecret, withoutBom } from '../secrets/secret-text.ts';
 
 /** The text of a file that an option of the command line names. Throws UnderstudyError. */
 export async function textIn(file: string, option: string): Promise<string> {

@@ -4,11 +4,9 @@ import { handOver } from './hand-over.ts';
 import { refused } from './outcomes.ts';
 import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
 import { preserve } from './preserve.ts';
-import { reconnectReplica } from './reconnect-replica.ts';
+import { reconnectReplica, resumeWrites, saveSnapshot } from './repairs.ts';
 import { loadBackup, promoteRestored } from './restore.ts';
-import { resumeWrites } from './resume-writes.ts';
 import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
-import { saveSnapshot } from './save-snapshot.ts';
 import {
   fence,
   moveAddress,

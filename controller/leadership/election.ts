@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Leadership } from './leadership.ts';
+import type { Log } from '../telemetry/log.ts';
+import { type Leadership, Stopwatch } from './leadership.ts';
 import type { LeasePort, LeaseRecord, SeenLease } from './lease-port.ts';
-import { Stopwatch } from './stopwatch.ts';
 
 export interface ElectionTimes {
   readonly leaseMs: number;
@@ -252,4 +252,11 @@ export class Election<Fault> {
 interface Held {
   readonly seen: SeenLease;
   readonly since: Stopwatch;
+}
+
+/** Faults are left to the store, which knows their remedy. */
+export function logElection(log: Log, event: ElectionEvent<unknown>, fields: { group?: string } = {}): void {
+  if (event.kind === 'leading') log.write('info', 'leading', fields);
+  if (event.kind === 'lost') log.write('warn', 'no longer leading', { ...fields, detail: event.why });
+  if (event.kind === 'following') log.write('info', 'following', { ...fields, detail: event.leader });
 }

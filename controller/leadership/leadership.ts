@@ -2,3 +2,16 @@
 export interface Leadership {
   leftMs(): number;
 }
+
+/**
+ * Elapsed time, by whichever clock shows more: the monotonic clock stands still while a machine sleeps, and the wall
+ * clock can be set back. An error makes the time too long, never too short.
+ */
+export class Stopwatch {
+  readonly #monotonic = performance.now();
+  readonly #wall = Date.now();
+
+  get elapsedMs(): number {
+    return Math.max(performance.now() - this.#monotonic, Date.now() - this.#wall);
+  }
+}

@@ -1,9 +1,7 @@
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
-import type { Memory } from '../../reconcilers/facts/memory.ts';
-import { emptyMemory } from '../../reconcilers/facts/memory.ts';
-import type { Finding } from '../../reconcilers/reasons.ts';
-import { Reason } from '../../reconcilers/reasons.ts';
+import { emptyMemory, type Memory } from '../../reconcilers/facts/memory.ts';
+import { type Finding, Reason } from '../../reconcilers/reasons.ts';
 import type { Rest } from '../../reconcilers/rest/skip-pass.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
@@ -20,7 +18,6 @@ import { PathProbes } from './path-probes.ts';
 import { phaseOf } from './probe-phase.ts';
 import { recordUnconnected } from './record-unconnected.ts';
 import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
-import { refuseSharedHosts } from './shared-hosts.ts';
 import { BackupWatch } from './watches/backup-watch.ts';
 import { ContentWatch } from './watches/content-watch.ts';
 import { DrillWatch } from './watches/drill-watch.ts';
@@ -249,4 +246,28 @@ function wiringOf({ spec }: FailoverGroup): string {
   // safeguard: rewire-units
   const names = units.map(({ name }) => name);
   return JSON.stringify([nodes, redis, ssh, names, failover.leaseSeconds, failover.killAfterSeconds]);
+}
+
+/**
+ * Refuses a group that shares a host with another group of the same name. Hosts keep a group's epoch and lease under its
+ * name alone, so that a group can move between a file and a cluster. Two groups of one name, in two namespaces, would
+ * overwrite each other's. Throws UnderstudyError for the later one.
+ */
+export function refuseSharedHosts(
+  key: string,
+  group: FailoverGroup,
+  held: Iterable<readonly [string, { readonly group: FailoverGroup }]>,
+): void {
+  const own = hostsOf(group);
+  for (const [otherKey, other] of held) {
+    if (otherKey === key || other.group.metadata.name !== group.metadata.name) continue;
+    const shared = hostsOf(other.group).find((host) => own.includes(host));
+    if (shared === undefined) continue;
+    const message = `The group ${otherKey} has the same name and also uses the host ${shared}, which knows groups only by name. Rename one of them.`;
+    throw new UnderstudyError('GroupInvalid', message);
+  }
+}
+
+function hostsOf({ spec }: FailoverGroup): string[] {
+  return spec.nodes.flatMap(({ ssh }) => (ssh === undefined ? [] : [`${ssh.host}:${ssh.port}`]));
 }

@@ -3,6 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP, SocketAddress } from 'node:net';
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { FailoverGroup, NodeSpec } from '../../crd/failover-group.ts';
 
 /** How long (ms) a name server that does not answer may hold up the connections of a group. */
 const longestLookUpMs = 500;
@@ -42,4 +43,13 @@ function addressesOf(host: string): Promise<readonly string[]> {
     () => [],
   );
   return Promise.race([found, delay(longestLookUpMs, [], { ref: false })]);
+}
+
+export const isOwnNode = async ({ redis, ssh }: NodeSpec): Promise<boolean> =>
+  (await isOwnMachine(redis.host)) || (ssh !== undefined && (await isOwnMachine(ssh.host)));
+
+/** The first node of the group that is this machine. */
+export async function ownNode({ spec }: FailoverGroup): Promise<NodeSpec | undefined> {
+  for (const node of spec.nodes) if (await isOwnNode(node)) return node;
+  return undefined;
 }

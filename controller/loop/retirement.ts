@@ -3,7 +3,7 @@ import { statusAtExit } from '../../reconcilers/report/primary-sight.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import type { Timers } from '../ports/timers.ts';
 import { type ConnectedGroups, type Connecting, closeNode } from './connected-groups.ts';
-import type { GroupOwners } from './group-owners.ts';
+import type { GroupOwners } from './ownership.ts';
 import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';
 
 /** How long an unreachable node may delay the deletion of its group (ms). */

@@ -1,6 +1,8 @@
 import { Redis } from 'ioredis';
 import type { DirectClient, OtherLogin } from '../ports/direct-client.ts';
-import type { RedisNodeOptions } from './options.ts';
+import type { Endpoint } from '../ports/redis-node.ts';
+import type { Secret } from '../ports/secret.ts';
+import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 
 /** What a person asks for may take a while (ms). */
@@ -23,4 +25,29 @@ export function directClient(options: RedisNodeOptions, other?: OtherLogin): Dir
   });
   client.on('error', () => undefined);
   return client;
+}
+
+/**
+ * The first of these spellings of one password that a server accepts. A new process cannot tell from the file whether
+ * white space or a byte order mark belongs to the password, or was added by an editor.
+ */
+export async function acceptedSpelling(
+  spellings: readonly Secret[],
+  servers: readonly Endpoint[],
+  options: Omit<RedisNodeOptions, 'host' | 'port'>,
+): Promise<Secret | undefined> {
+  for (const password of spellings) {
+    const clients = servers.map((server) => directClient({ ...options, ...server, password }));
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const timer = setTimeout(resolve, 2 * (options.commandTimeoutMs ?? defaultTimeoutMs), false);
+    Promise.any(clients.map((client) => client.callBuffer('PING'))).then(
+      () => resolve(true),
+      () => resolve(false),
+    );
+    const isAccepted = await promise;
+    clearTimeout(timer);
+    for (const client of clients) client.disconnect();
+    if (isAccepted) return password;
+  }
+  return undefined;
 }

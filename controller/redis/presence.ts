@@ -1,6 +1,5 @@
 import type { ControllerConnection, PresencePort } from '../ports/presence.ts';
-import { clientsIn } from './claims.ts';
-import { listClients } from './epoch-claim.ts';
+import { clientsIn, listClients } from './epoch-claim.ts';
 import type { RedisNodeOptions } from './options.ts';
 import { RedisNode } from './redis-node.ts';
 import { textOf } from './transport/connection.ts';

@@ -3,7 +3,6 @@ import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
 import { list } from './answers.ts';
-import { Demotion, killClients } from './demotion.ts';
 import { EpochClaim, failureOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/replication-login.ts';
@@ -13,16 +12,15 @@ import { NodePassword } from './node-password.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { positionIn, positionQuestions } from './position.ts';
 import { BriefLook } from './probe/brief-look.ts';
-import { LastLook } from './probe/last-look.ts';
 import { Look } from './probe/look.ts';
 import { WriteTrial } from './probe/write-trial.ts';
 import { RedisReason, refused, unknown } from './refusals.ts';
 import { dropLink, killReplica } from './replication-link.ts';
+import { Demotion, killClients, LastLook, readFirst } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import { type Answer, type Command, garbledView } from './transport/connection.ts';
 import { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
-import { readFirst } from './transport/unread-order.ts';
 
 /**
  * A Redis server (6.2 or later) over one lasting connection. No call rejects. A call that changes something takes at most

@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { jobKey } from '../../reconcilers/facts/replication/restoring.ts';
 import { formatBytes } from '../../reconcilers/report/quantities.ts';
@@ -11,12 +12,11 @@ import { isRestorable } from '../backup/manifest.ts';
 import { inspectRdb } from '../backup/rdb/read-rdb.ts';
 import { takeBackup } from '../backup/take-backup.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
+import type { RedisNodePort } from '../ports/redis-node.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
-import { feedAddress } from './feed-address.ts';
-import { patientNode } from './patient-node.ts';
-import { serveRdb } from './rdb-feed.ts';
+import { feedAddress, serveRdb } from './rdb-feed.ts';
 import type { RestoreContext } from './restore-work.ts';
 
 interface Job extends RestoreContext {
@@ -130,4 +130,22 @@ async function markUndo(job: Job): Promise<void> {
   if (id !== undefined && failure === undefined)
     await inStore(storeOf(job), (store) => noteRestored(store, { id, before }));
   job.report({});
+}
+
+const patienceMs = 20_000;
+const retryMs = 200;
+
+/** A node whose probes are retried for a while when they time out: a timeout does not show that Redis is down. */
+export function patientNode(node: GroupNode, signal: AbortSignal): GroupNode {
+  const observe: RedisNodePort['observe'] = async () => {
+    const deadline = performance.now() + patienceMs;
+    for (;;) {
+      const view = await node.redis.observe();
+      if (view.state !== 'silent' || signal.aborted || performance.now() > deadline) return view;
+      await delay(retryMs);
+    }
+  };
+  const get = (redis: RedisNodePort, name: keyof RedisNodePort) =>
+    name === 'observe' ? observe : redis[name]?.bind(redis);
+  return { ...node, redis: new Proxy(node.redis, { get }) };
 }

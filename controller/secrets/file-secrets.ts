@@ -2,12 +2,11 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../ports/secrets.ts';
-import type { SecretSurroundings } from './resolve-secret.ts';
-import { resolveSecret, withoutNewline } from './resolve-secret.ts';
-import { decodeSecret } from './saved-secret.ts';
+import { connectionSecrets } from './redis-secrets.ts';
+import { resolveSecret, type SecretSurroundings, withoutNewline } from './resolve-secret.ts';
 import { KeptPassword, SecretHistory } from './secret-history.ts';
 import { readablePath } from './secret-path.ts';
-import { connectionSecrets } from './secret-sources.ts';
+import { decodeSecret } from './secret-text.ts';
 
 /** How often (ms) a file is checked for changes. The time and size of a link's target count, so a swapped link is noticed. */
 const lookMs = 1_000;

@@ -1,4 +1,4 @@
-import type { FailoverGroup } from '../../crd/failover-group.ts';
+import type { FailoverGroup, FailoverGroupSpec, SecretSource } from '../../crd/failover-group.ts';
 import type { Secret } from '../ports/secret.ts';
 import type { SecretsPort, SecretValue } from '../ports/secrets.ts';
 
@@ -35,4 +35,15 @@ export async function readRedisSecrets(
     formerPasswords,
     ...(authority === undefined ? {} : { authority }),
   };
+}
+
+/** Every secret that connections use. When one changes, the connections are replaced. */
+export function connectionSecrets({ redis, ssh }: FailoverGroupSpec): SecretSource[] {
+  return [
+    redis.auth?.passwordFrom,
+    redis.auth?.formerPasswordFrom,
+    redis.tls?.caFrom,
+    ssh?.privateKeyFrom,
+    ssh?.knownHostsFrom,
+  ].filter((source) => source !== undefined);
 }

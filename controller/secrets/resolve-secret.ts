@@ -8,10 +8,8 @@ import { codeOf } from '../ports/error-code.ts';
 import { type Masker, Secret } from '../ports/secret.ts';
 import type { SecretPlace } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { decodeSecret, SavedSecret, withoutBom } from './saved-secret.ts';
-import { readablePath, secretOrigin } from './secret-path.ts';
-import { whyNoSecret } from './secret-text.ts';
-import { originOf, serviceOf, type UnitText } from './service-credentials.ts';
+import { originOf, readablePath, secretOrigin, serviceOf, type UnitText } from './secret-path.ts';
+import { decodeSecret, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
 
 /** Where secrets come from when there is no cluster. */
 export interface SecretSurroundings {

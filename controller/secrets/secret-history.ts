@@ -5,8 +5,7 @@ import { z } from 'zod';
 import { Secret } from '../ports/secret.ts';
 import type { SecretValue } from '../ports/secrets.ts';
 import { writeDurably } from '../stores/file/durable-write.ts';
-import { withoutBom } from './saved-secret.ts';
-import { whyNoSecret } from './secret-text.ts';
+import { whyNoSecret, withoutBom } from './secret-text.ts';
 
 /** How many former values are kept: the controller can still log in to a node that missed this many changes. */
 const maxFormer = 4;

@@ -1,5 +1,7 @@
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 
 const secretsFolder = '/etc/understudy/';
 const credentialsFolder = '/run/credentials/understudy.service/';
@@ -16,4 +18,25 @@ export function readablePath(file: string, env: NodeJS.ProcessEnv = process.env)
   const mirror = env.UNDERSTUDY_SECRETS_MIRROR;
   const isMirrored = mirror !== undefined && origin.startsWith(secretsFolder) && existsSync(mirror);
   return isMirrored ? join(mirror, origin.slice(secretsFolder.length)) : origin;
+}
+
+/** Gives the unit file of a service with its drop-ins, as `systemctl cat` does. Rejects where there is none. */
+export type UnitText = (service: string) => Promise<string>;
+
+/** As this machine's systemd has it. */
+export const unitText: UnitText = async (service) =>
+  (await promisify(execFile)('systemctl', ['cat', '--', service], { timeout: 5_000 })).stdout;
+
+const copied = /^\/run\/credentials\/([^/]+)\/([^/]+)$/;
+
+/** The service for which systemd copies a secret there when it starts (LoadCredential=). */
+export const serviceOf = (file: string): string | undefined => copied.exec(file)?.[1];
+
+/** The file that systemd copies the secret from, if a unit names one. Root can read it also while the service is stopped. */
+export async function originOf(file: string, textOf: UnitText): Promise<string | undefined> {
+  const [, service, name] = copied.exec(file) ?? [];
+  if (service === undefined || name === undefined) return undefined;
+  const text = await textOf(service).catch(() => '');
+  const sources = [...text.matchAll(/^\s*LoadCredential\s*=\s*([^:\s]+):(\/.*?)\s*$/gm)];
+  return sources.findLast(([, id]) => id === name)?.[2];
 }

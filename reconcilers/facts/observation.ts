@@ -352,7 +352,7 @@ export interface SinkReport {
   readonly failing?: { readonly since: number; readonly problem: string };
 }
 
-/** What the client of a drill saw (controller/loop/watches/drill-client.ts). */
+/** What the client of a drill saw (controller/loop/watches/drill-watch.ts). */
 export interface DrillProbe {
   /** The drill's, as status has it. */
   readonly startTime: string;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { KeptText } from '../../controller/stores/file/kept-text.ts';
+import { KeptText } from '../../controller/stores/file/group-file.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { until } from '../support/redis/until.ts';
 import { defaultLocations } from './default-locations.ts';

@@ -12,12 +12,10 @@ import type {
 } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { clusterAdvice } from '../../render/controller-advice.ts';
-import { ApiFault } from '../../stores/kubernetes/api-fault.ts';
+import { ApiFault, retryOnConflict } from '../../stores/kubernetes/api-fault.ts';
 import { readGroupObject, withSpec } from '../../stores/kubernetes/group-object.ts';
-import type { ApiCall } from '../../stores/kubernetes/kube-access.ts';
-import { KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
-import { retryOnConflict } from '../../stores/kubernetes/retry-on-conflict.ts';
-import { SecretReader } from '../../stores/kubernetes/secret-reader.ts';
+import { type ApiCall, KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
+import { SecretReader } from '../../stores/kubernetes/kubernetes-secrets.ts';
 import { revertingTool } from './gitops-tools.ts';
 import { mayHaveLeader } from './leader-probe.ts';
 

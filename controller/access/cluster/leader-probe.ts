@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { SeenLease } from '../../leadership/lease-port.ts';
 import { ApiFault } from '../../stores/kubernetes/api-fault.ts';
 import type { KubeAccess, KubeObject } from '../../stores/kubernetes/kube-access.ts';
-import { seen } from '../../stores/kubernetes/leader-lease.ts';
+import { seen } from '../../stores/kubernetes/leader-election.ts';
 import { claimOn } from '../../stores/kubernetes/shards/claim.ts';
 import { leaseName } from '../../stores/kubernetes/shards/shard.ts';
 

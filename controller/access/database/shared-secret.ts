@@ -2,7 +2,7 @@ import { access, constants } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../crd/failover-group.ts';
 import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
-import { ownNode } from '../../leadership/own-node.ts';
+import { ownNode } from '../../loop/own-machine.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import type { WritableSecret } from '../../ports/group-access.ts';
 import { Secret } from '../../ports/secret.ts';

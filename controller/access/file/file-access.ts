@@ -5,7 +5,7 @@ import { setPaused, setSpecPrimary } from '../../../crd/yaml/edit.ts';
 import type { GroupAccess, GroupChoice, SpecEdit } from '../../ports/group-access.ts';
 import { fileAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
-import { unitText } from '../../secrets/service-credentials.ts';
+import { unitText } from '../../secrets/secret-path.ts';
 import { findStateDir } from '../../stores/file/find-state.ts';
 import { changeRequest } from '../../stores/file/requests.ts';
 import { isLookedAfter, isUnresponsive } from './controller-probe.ts';

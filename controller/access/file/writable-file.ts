@@ -7,8 +7,7 @@ import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
 import { writeFailure } from '../../ports/error-code.ts';
 import type { WritableSecret } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { secretOrigin } from '../../secrets/secret-path.ts';
-import { originOf, serviceOf, unitText } from '../../secrets/service-credentials.ts';
+import { originOf, secretOrigin, serviceOf, unitText } from '../../secrets/secret-path.ts';
 import { writeDurably } from '../../stores/file/durable-write.ts';
 
 /** The file behind a secret. systemd copies credentials at start-up, so writing one restarts its service. */

@@ -1,6 +1,5 @@
 import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
-import { type Comparison, compareKeys } from '../../backup/keys/compare-keys.ts';
-import type { KeyNames } from '../../backup/keys/key-names.ts';
+import { type Comparison, compareKeys, type KeyNames } from '../../backup/keys/compare-keys.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type PagedList, printPaged } from '../paged-outcome.ts';

@@ -1,7 +1,12 @@
 import { appendFile, readFile } from 'node:fs/promises';
 import type { SecretSource } from '../../../crd/failover-group.ts';
-import { shownHostKey } from '../../hosts/ssh/transport/host-key-scan.ts';
-import { fingerprint, KnownHosts, keyType, knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
+import {
+  fingerprint,
+  KnownHosts,
+  keyType,
+  knownHostsName,
+  shownHostKey,
+} from '../../hosts/ssh/transport/known-hosts.ts';
 import type { SshLogin } from '../../hosts/ssh/transport/ssh-login.ts';
 import { writeFailure } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';

@@ -1,5 +1,10 @@
-import { shownHostKey } from '../../hosts/ssh/transport/host-key-scan.ts';
-import { fingerprint, KnownHosts, keyType, knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
+import {
+  fingerprint,
+  KnownHosts,
+  keyType,
+  knownHostsName,
+  shownHostKey,
+} from '../../hosts/ssh/transport/known-hosts.ts';
 import type { SshConfig } from '../../operations/survey/ssh-config.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { textOf } from './local-files.ts';

@@ -8,7 +8,7 @@ import { listDocuments, withGroup } from '../../access/open-group.ts';
 import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-config.ts';
 import type { GroupChoice, ListedDocument } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { originOf, serviceOf, unitText } from '../../secrets/service-credentials.ts';
+import { originOf, serviceOf, unitText } from '../../secrets/secret-path.ts';
 import { type AdminLogin, type Destination, destinationOf, logIn, type Session } from './admin-logins.ts';
 import { groupsFolder, secretsFolder } from './local-files.ts';
 import type { ChangeFlags, SetupFlags } from './setup-options.ts';

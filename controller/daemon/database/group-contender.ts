@@ -2,17 +2,19 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connectGroups, controllerPrefix } from '../../connect-group.ts';
-import { Election, type ElectionEvent, type Term } from '../../leadership/election.ts';
-import { logElection } from '../../leadership/election-log.ts';
-import { ownNode } from '../../leadership/own-node.ts';
+import { Election, type ElectionEvent, logElection, type Term } from '../../leadership/election.ts';
 import { ReplicaSightings } from '../../leadership/replica-sightings.ts';
 import { runTerm } from '../../leadership/run-term.ts';
 import { nodeElectionTimes, type Reach, reachOf, Succession } from '../../leadership/succession.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
+import { ownNode } from '../../loop/own-machine.ts';
+import { Looker } from '../../operations/look.ts';
 import { performTask } from '../../operations/tasks/perform-task.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
-import type { Look } from '../../render/look.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import type { GroupDocument, Look } from '../../render/look.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import type { FindDocument } from '../../serve/page/group-feed.ts';
 import type { DatabaseFault } from '../../stores/postgres/database.ts';
@@ -22,7 +24,6 @@ import { type Member, Roster } from '../../stores/postgres/roster.ts';
 import { RowLease } from '../../stores/postgres/row-lease.ts';
 import { describeFault, EventLog } from '../../telemetry/event-log.ts';
 import type { Log } from '../../telemetry/log.ts';
-import { confirmsPrimary, FollowerProbe } from './follower-probe.ts';
 import { expectingSilence } from './leader-nodes.ts';
 import { PeerFindings } from './peer-findings.ts';
 import { secretMismatch, secretReport } from './secret-check.ts';
@@ -213,4 +214,51 @@ export class GroupContender {
     this.#leadership = 'none';
     note({ kind: 'waiting', key });
   }
+}
+
+/** Probes a group read-only while another controller leads it, so that a broken follower is known before it is needed. */
+class FollowerProbe {
+  readonly #secrets: SecretsPort;
+  #looker: Looker | undefined;
+  /** The group and secrets that the looker was connected with. */
+  #version = '';
+  #stored: StoredGroup | undefined;
+  #hasLeader = false;
+
+  constructor(secrets: SecretsPort) {
+    this.#secrets = secrets;
+  }
+
+  /** One call at a time. Throws UnderstudyError. */
+  async look(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<Look> {
+    const { group } = stored;
+    [this.#stored, this.#hasLeader] = [stored, hasLeader];
+    const version = JSON.stringify([group, this.#secrets.version(group)]);
+    if (version !== this.#version) this.close();
+    this.#version = version;
+    this.#looker ??= await Looker.connect({
+      ...document,
+      hasPeers: true,
+      secrets: this.#secrets,
+      record: async () => ({
+        generation: group.metadata.generation ?? 0,
+        status: this.#stored?.status ?? {},
+      }),
+      isControllerRunning: async () => this.#hasLeader,
+    });
+    return this.#looker.look();
+  }
+
+  close(): void {
+    this.#looker?.close();
+    this.#looker = undefined;
+  }
+}
+
+/** The recorded primary is one, and every other node is a replica: nothing has moved, whatever the database says. */
+function confirmsPrimary({ situation: { observation, status } }: Look): boolean {
+  return observation.nodes.every(
+    ({ name, redis }) =>
+      redis.state === 'answers' && (redis.role === 'primary') === (name === status.currentPrimary),
+  );
 }

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { CheckView } from '../../../reconcilers/facts/observation.ts';
-import { uptimeSeconds } from './boot.ts';
+import { uptimeSeconds } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { lookAtUnit } from './unit-look.ts';
 

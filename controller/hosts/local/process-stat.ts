@@ -67,3 +67,12 @@ export function allPids(): number[] {
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
 }
+
+export function bootId(): string {
+  return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+}
+
+/** Seconds since boot, of a clock that no one sets. */
+export function uptimeSeconds(): number {
+  return Number.parseFloat(readFileSync('/proc/uptime', 'utf8'));
+}

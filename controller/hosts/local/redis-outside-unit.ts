@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { answersPlainly } from '../../redis/transport/answers-plainly.ts';
+import { answersPlainly } from '../../redis/transport/port-checks.ts';
 import type { UnitDefinition } from './unit-file.ts';
 
 const timeoutMs = 300;

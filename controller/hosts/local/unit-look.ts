@@ -1,11 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { UnitState } from '../../../reconcilers/facts/observation.ts';
-import { bootId } from './boot.ts';
-import type { ProcessId } from './process-stat.ts';
-import { livingProcess } from './process-stat.ts';
+import { bootId, livingProcess, type ProcessId } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
-import type { UnitRecord } from './unit-record.ts';
-import { readRecord } from './unit-record.ts';
+import { readRecord, type UnitRecord } from './unit-record.ts';
 
 /** The state of a unit, from its record and its main process. */
 export interface UnitLook {

@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process';
 import { accessSync, closeSync, constants, openSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { HostFault, wordsOf } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
 import { applyStartRecord } from './redis/start-record.ts';
-import { environmentOf, expandWords } from './unit-environment.ts';
-import type { UnitDefinition } from './unit-file.ts';
-import { parseUnitFile } from './unit-file.ts';
+import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
 import { processesOf } from './unit-processes.ts';
@@ -129,4 +128,69 @@ async function untilLaunched(place: UnitPlace, supervisor: number): Promise<void
 function rotate(log: string): void {
   const size = statSync(log, { throwIfNoEntry: false })?.size ?? 0;
   if (size > logBytes) renameSync(log, `${log}.1`);
+}
+
+/**
+ * The environment of a unit: the variables that systemd always sets, Environment= and EnvironmentFile=. The controller's
+ * own environment is left out, since it may hold passwords. Throws UnitInvalid when a file cannot be read.
+ */
+function environmentOf(unit: UnitDefinition, place: UnitPlace): Readonly<Record<string, string>> {
+  const { username, homedir, shell } = userInfo();
+  const files = unit.environmentFiles.flatMap(({ path, optional }) => readEnvironmentFile(path, optional));
+  const marker = place.marker.indexOf('=');
+  return Object.fromEntries([
+    ['PATH', '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
+    ['LANG', 'C.UTF-8'],
+    ['HOME', homedir],
+    ['USER', username],
+    ['LOGNAME', username],
+    ['SHELL', shell ?? '/bin/sh'],
+    ...unit.environment,
+    ...files,
+    // After the unit's own variables: with another gate, a program would work on the standby.
+    ['UNDERSTUDY_GATE', place.gate],
+    [place.marker.slice(0, marker), place.marker.slice(marker + 1)],
+  ]);
+}
+
+/** `$NAME` as a word of its own is split at spaces, `${NAME}` is put in as it is, `$$` is a dollar (systemd.service(5)). */
+export function expandWords(
+  words: readonly string[],
+  environment: Readonly<Record<string, string>>,
+): readonly string[] {
+  const variable = (name: string): string => environment[name] ?? '';
+  return words.flatMap((word) => {
+    const alone = /^\$([A-Za-z_][A-Za-z0-9_]*)$/.exec(word);
+    if (alone !== null)
+      return variable(alone[1] ?? '')
+        .split(/\s+/)
+        .filter((part) => part !== '');
+    return [
+      word.replace(/\$(?:\$|\{([A-Za-z_][A-Za-z0-9_]*)\})/g, (all, name) =>
+        all === '$$' ? '$' : variable(name),
+      ),
+    ];
+  });
+}
+
+function readEnvironmentFile(path: string, optional: boolean): [string, string][] {
+  let text: string;
+  try {
+    text = readFileSync(path, 'utf8');
+  } catch (cause) {
+    if (optional && (cause as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw new HostFault('UnitInvalid', `EnvironmentFile=${path}: ${wordsOf(cause)}`, { cause });
+  }
+  return text.split(/\r?\n/).flatMap((raw, index): [string, string][] => {
+    const line = raw.trim();
+    if (line === '' || /^[#;]/.test(line)) return [];
+    const pair = /^(?:export\s+)?([A-Za-z_][A-Za-z0-9_]*)\s*=\s*(.*)$/.exec(line);
+    if (pair === null) throw new HostFault('UnitInvalid', `${path}:${index + 1}: is not NAME=value`);
+    return [[pair[1] ?? '', unquoted(pair[2] ?? '')]];
+  });
+}
+
+function unquoted(value: string): string {
+  const quoted = /^(["'])(.*)\1$/.exec(value);
+  return quoted === null ? value : (quoted[2] ?? '');
 }

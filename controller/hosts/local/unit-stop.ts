@@ -1,13 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { uptimeSeconds } from './boot.ts';
 import { HostFault } from './host-fault.ts';
-import type { ProcessId } from './process-stat.ts';
-import { livingProcess } from './process-stat.ts';
+import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { recordOf } from './unit-look.ts';
 import { processesOf } from './unit-processes.ts';
-import type { UnitRecord } from './unit-record.ts';
-import { writeRecord } from './unit-record.ts';
+import { type UnitRecord, writeRecord } from './unit-record.ts';
 
 /** How a unit is asked to end. */
 export interface StopTerms {

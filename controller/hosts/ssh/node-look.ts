@@ -2,8 +2,7 @@ import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { HostCopy, LeaseView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import { remoteText } from './remote-text.ts';
-import { timerView } from './timer-show.ts';
-import { unitView } from './unit-show.ts';
+import { timerView, unitView } from './unit-show.ts';
 
 /** The result of one `observe` of the node's script. */
 export interface NodeLook {

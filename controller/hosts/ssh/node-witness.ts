@@ -1,12 +1,12 @@
-import type { HostView } from '../../../reconcilers/facts/observation.ts';
+import { isTimer } from '../../../crd/spec/unit-spec.ts';
+import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import type { LeaseTerms } from '../../ports/host.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { type LeaseOptions, type LeaseOrder, leaseOrder } from './lease-order.ts';
 import type { NodeCommands } from './node-commands.ts';
 import { type NodeLook, nodeLook } from './node-look.ts';
 import type { NodeScript } from './node-script.ts';
-import { NodeTime } from './node-time.ts';
-import { RefusedUnits, refusedView } from './refused-units.ts';
+import type { ScriptReply } from './script-reply.ts';
 import { isEpoch } from './script-words.ts';
 import type { Unreached } from './transport/ssh-login.ts';
 
@@ -182,3 +182,79 @@ export class NodeWitness {
     };
   }
 }
+
+/** A reading of the node's own clock, its uptime, and when it was heard here (ms, performance.now). */
+interface Reading {
+  readonly bootId: string;
+  readonly uptime: number;
+  readonly heardAt: number;
+}
+
+/** A reply that took longer (ms) tells too little of the time at which it was given. */
+const longestTripMs = 1_000;
+/** An older reading (ms) is not relied on: a machine that was suspended meanwhile has counted less. */
+const longestAgeMs = 5_000;
+
+/** Reckons in the uptime of a node, so that what is said of its future holds whenever it arrives there. */
+class NodeTime {
+  #reading: Reading | undefined;
+
+  note(bootId: string, uptime: number, trip: { readonly sentAt: number; readonly heardAt: number }): void {
+    if (trip.heardAt - trip.sentAt <= longestTripMs)
+      this.#reading = { bootId, uptime, heardAt: trip.heardAt };
+  }
+
+  /**
+   * The node's uptime that comes `seconds` after `from` (performance.now), with two decimals, never a later one:
+   * counted from when the reading was heard, which was after it was taken. undefined without a fresh reading.
+   */
+  after(from: number, seconds: number): { readonly until: string; readonly bootId: string } | undefined {
+    const reading = this.#reading;
+    if (reading === undefined || performance.now() - reading.heardAt > longestAgeMs) return undefined;
+    const until = reading.uptime + (from - reading.heardAt) / 1000 + seconds;
+    return { until: (Math.floor(Math.max(until, 0) * 100) / 100).toFixed(2), bootId: reading.bootId };
+  }
+}
+
+/** After this long (ms) they are asked for again: `node install` may have been run. */
+const rememberedMs = 10_000;
+
+/** Units for which an installed script of an older version refuses a whole look: looks go on without them. */
+class RefusedUnits {
+  readonly #names = new Set<string>();
+  #since = 0;
+
+  /** Whether the reply refuses some of `asked`. */
+  note(reply: ScriptReply, asked: readonly string[]): boolean {
+    const names = refusedAmong(asked, reply);
+    if (names.length === 0) return false;
+    if (this.#names.size === 0) this.#since = performance.now();
+    for (const name of names) this.#names.add(name);
+    return true;
+  }
+
+  without(units: readonly string[]): readonly string[] {
+    if (performance.now() - this.#since > rememberedMs) this.#names.clear();
+    return units.filter((name) => !this.#names.has(name));
+  }
+}
+
+function refusedAmong(asked: readonly string[], reply: ScriptReply): readonly string[] {
+  if (reply.kind !== 'refused') return [];
+  // A script that knows no timers takes their names for invalid.
+  if (reply.reason === 'InvalidArgument') return asked.filter(isTimer);
+  // `NotAllowed bot.service is not set up …`
+  const [name] = reply.message.split(' ');
+  return reply.reason === 'NotAllowed' ? asked.filter((unit) => unit === name) : [];
+}
+
+/** A unit that could not be looked at. A timer may be running there, so it must not start anywhere else. */
+const refusedView = (name: string): UnitView => ({
+  name,
+  ...(isTimer(name) ? { state: 'running', needsNewerScript: true } : { state: 'unknownUnit' }),
+  result: 'success',
+  restarts: 0,
+  enabledAtBoot: false,
+  restartsItself: false,
+  notSetUp: true,
+});

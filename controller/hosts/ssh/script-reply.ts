@@ -1,3 +1,6 @@
+import type { CheckView } from '../../../reconcilers/facts/observation.ts';
+import { type Declaration, declarationKinds } from '../../../reconcilers/plan/settings/config-rewrite.ts';
+import type { ConnectedProgram, Rehearsed } from '../../ports/host.ts';
 import type { Reply } from '../../ports/redis-node.ts';
 import { lastLine, remoteText } from './remote-text.ts';
 import type { Ran } from './transport/ssh-session.ts';
@@ -41,3 +44,47 @@ export function failureOf(code: number, stderr: string): string {
 }
 
 const unknown = (message: string): ScriptReply => ({ kind: 'unknown', reason: 'OutcomeUnknown', message });
+
+/** Reads `client OWN PEER PLACE`, the lines of `clients` in deploy/understudy-node. */
+export const connectedPrograms = (lines: readonly string[]): readonly ConnectedProgram[] =>
+  lines.flatMap((line) => {
+    const [word, own = '', peer = '', ...place] = line.split(' ');
+    return word === 'client' ? [{ own, peer, place: place.join(' ') }] : [];
+  });
+
+/** Parses the output of deploy/node/redis-declarations.sh. An older script prints none. */
+export function declarationsIn(lines: readonly string[]): { readonly declared?: readonly Declaration[] } {
+  if (!lines.includes('declarations')) return {};
+  const declared = lines.flatMap((line): Declaration[] => {
+    const [, word, name = '', place = ''] = /^declares (\S+) (\S+) (.+)$/.exec(line) ?? [];
+    const kind = declarationKinds.find((one) => one === word);
+    return kind === undefined ? [] : [{ kind, name: remoteText(name), place: remoteText(place) }];
+  });
+  return { declared };
+}
+
+const states: readonly CheckView['state'][] = ['running', 'passed', 'failed', 'never', 'missing'];
+/** A check may write a whole traceback: its end says why. */
+const longestLog = 500;
+
+/** Reads `check UNIT STATE SECONDS`, the `log UNIT TEXT` after it, and `file PATH HASH`; - stands for what is not there. */
+export function rehearsedIn(lines: readonly string[]): Rehearsed {
+  const logs = new Map<string, string[]>();
+  for (const line of lines) {
+    const [, unit, text] = /^log (\S+) (.*)$/.exec(line) ?? [];
+    if (unit !== undefined) logs.set(unit, [...(logs.get(unit) ?? []), remoteText(text ?? '')]);
+  }
+  const checks = lines.flatMap((line): CheckView[] => {
+    const [, unit = '', word, seconds = ''] = /^check (\S+) (\w+) (\S+)$/.exec(line) ?? [];
+    const state = states.find((known) => known === word);
+    if (state === undefined) return [];
+    const log = logs.get(unit)?.join(' / ').slice(-longestLog);
+    const ended = /^\d+$/.test(seconds) ? { endedSeconds: Number(seconds) } : {};
+    return [{ unit, state, ...ended, ...(log === undefined ? {} : { log }) }];
+  });
+  const files = lines.flatMap((line) => {
+    const [, path, digest] = /^file (\S+) ([0-9a-f]{64}|-)$/.exec(line) ?? [];
+    return path === undefined ? [] : [[path, digest === '-' ? null : (digest ?? null)] as const];
+  });
+  return { checks, files: Object.fromEntries(files) };
+}

@@ -1,5 +1,4 @@
-import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
-import { hostOrders } from '../../../reconcilers/action.ts';
+import { type HostOrder, hostOrders, type Outcome } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import type {
   ConnectedProgram,
@@ -18,14 +17,12 @@ import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
-import { connectedPrograms } from './connected-programs.ts';
-import { declarationsIn } from './declarations.ts';
 import type { RedisAccess } from './lease-order.ts';
 import { NodeCommands } from './node-commands.ts';
 import type { ScriptCall } from './node-script.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
-import { rehearsedIn } from './rehearsed.ts';
 import { remoteText } from './remote-text.ts';
+import { connectedPrograms, declarationsIn, rehearsedIn } from './script-reply.ts';
 import { isEpoch, isPlainPath, isUnitName } from './script-words.ts';
 import { StartRecorder } from './start-recorder.ts';
 import { SshConnection } from './transport/ssh-connection.ts';

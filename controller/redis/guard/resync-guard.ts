@@ -5,10 +5,16 @@ import { failureOf } from '../epoch-claim.ts';
 import { isWithoutAclFile } from '../node-password.ts';
 import { RedisReason, refused } from '../refusals.ts';
 import { isConnecting, linkQuestion } from '../replication-link.ts';
-import { type SaveKind, stampOfInfo, unsafeCount } from '../save-stamp.ts';
 import { type Answer, type Command, textOf } from '../transport/connection.ts';
 import { type GuardProbe, isDenial } from './guard-probe.ts';
-import { countCommands, GuardState, listUsers } from './guard-state.ts';
+import {
+  countCommands,
+  GuardState,
+  listUsers,
+  type SaveKind,
+  stampOfInfo,
+  unsafeCount,
+} from './guard-state.ts';
 import { guardUser, placeholderPassword, switchUser } from './guard-users.ts';
 import type { ReplicationLogin } from './replication-login.ts';
 

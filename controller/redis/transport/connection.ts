@@ -2,9 +2,9 @@ import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
-import { answersPlainly } from './answers-plainly.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
 import { Deadline } from './deadline.ts';
+import { answersPlainly } from './port-checks.ts';
 import { ServerCertificate } from './server-certificate.ts';
 import { connectorOver, TcpSocket } from './tcp-socket.ts';
 

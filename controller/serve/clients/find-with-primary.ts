@@ -1,4 +1,4 @@
-import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
+import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type Directory, hasPrimary, type ListedGroup } from './directory.ts';
 
 /** It may have crashed a moment ago: it must still take connections. */

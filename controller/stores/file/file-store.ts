@@ -3,6 +3,9 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import type { FindingSource } from '../../ports/finding-source.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import { FolderWatch } from './folder-watch.ts';
 import { GroupFile } from './group-file.ts';
@@ -258,3 +261,14 @@ export class FileStore implements StorePort {
     return [...this.#files.keys(), this.#path, join(this.#dirs.current, '*')];
   }
 }
+
+/** Keeps status small in a folder full of other files. The log names them all. */
+const maxFindings = 10;
+
+/** A skipped file has no status or sinks of its own, so the groups beside it report it. */
+export const skippedFileFindings: FindingSource = ({ skippedFiles = [] }) =>
+  skippedFiles.slice(0, maxFindings).map(({ file, problem }) => ({
+    reason: Reason.FileSkipped,
+    subject: file,
+    ...say`A file is skipped, so a group in it has no failover: ${problem.split('\n', 1).join().slice(0, 500)}\nFix or remove it. To check it, run: ${runOn(theController, 'understudy', 'validate', file)}`,
+  }));

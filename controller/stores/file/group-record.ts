@@ -8,11 +8,17 @@ import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { clearDrafts, NotFlushed, writeDurably } from './durable-write.ts';
-import { newestRecord } from './newest-record.ts';
+import { newestRecord } from './find-state.ts';
 import { stampNow } from './stamp.ts';
 import { serversOf } from './state-dir.ts';
-import type { StatusRecord } from './status-file.ts';
-import { readStatusFile, statusFileOf, unreadable, versionOnDisk, writeStatusFile } from './status-file.ts';
+import {
+  readStatusFile,
+  type StatusRecord,
+  statusFileOf,
+  unreadable,
+  versionOnDisk,
+  writeStatusFile,
+} from './status-file.ts';
 
 const empty: StatusRecord = { generation: 0, specHash: '', status: {} };
 

@@ -2,11 +2,11 @@ import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts
 import { type Masker, Secret } from '../../ports/secret.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { connectionSecrets } from '../../secrets/redis-secrets.ts';
 import { usable } from '../../secrets/resolve-secret.ts';
-import { decodeSecret, SavedSecret } from '../../secrets/saved-secret.ts';
 import { SecretHistory } from '../../secrets/secret-history.ts';
-import { connectionSecrets } from '../../secrets/secret-sources.ts';
-import type { ApiFault } from './api-fault.ts';
+import { decodeSecret, SavedSecret } from '../../secrets/secret-text.ts';
+import { ApiFault } from './api-fault.ts';
 import type { KubeAccess, KubeObject } from './kube-access.ts';
 import type { PasswordStore } from './password-store.ts';
 import { Reflector } from './reflector.ts';
@@ -142,3 +142,36 @@ export function valueIn(object: KubeObject | undefined, key: string): string | u
 }
 
 const unavailable = (message: string): UnderstudyError => new UnderstudyError('SecretUnavailable', message);
+
+/** Reads each secret once, for a command. The user who runs it needs only the right to get those Secrets. */
+export class SecretReader {
+  readonly #access: Pick<KubeAccess, 'call'>;
+  readonly #masker: Masker | undefined;
+
+  constructor(access: Pick<KubeAccess, 'call'>, masker?: Masker) {
+    this.#masker = masker;
+    this.#access = access;
+  }
+
+  async read({ secret }: SecretSource, at: SecretPlace): Promise<SecretValue> {
+    const { field, namespace = '' } = at;
+    if (secret === undefined)
+      throw new UnderstudyError(
+        'NotSupported',
+        `${field}: in a cluster it comes from {secret: {name, key}} of the group's namespace.`,
+      );
+    const { name, key } = secret;
+    const place = `the key "${key}" of the Secret ${namespace}/${name}`;
+    const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+    const object = await this.#access.call({ method: 'GET', path }).catch((cause: unknown) => {
+      if (!(cause instanceof ApiFault)) throw cause;
+      throw new UnderstudyError('SecretUnavailable', `${field}: ${cause.message}.`, { cause });
+    });
+    const value = valueIn(object, key);
+    if (value === undefined)
+      throw new UnderstudyError('SecretUnavailable', `${field}: there is no ${place}. Add it.`);
+    const current = new SavedSecret(usable(value, place, at));
+    this.#masker?.add(current);
+    return { current };
+  }
+}

@@ -5,12 +5,18 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../ports/store.ts';
 import { ApiFault } from './api-fault.ts';
-import { finalizer, type GroupObject, groupsPath, readGroupObject, withSpec } from './group-object.ts';
+import {
+  finalizer,
+  type GroupObject,
+  groupsPath,
+  readGroupObject,
+  toStored,
+  withSpec,
+} from './group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
 import { PrunedStatuses } from './pruned-statuses.ts';
 import { Reflector, type ReflectorTerms } from './reflector.ts';
 import type { Annotations, Claim } from './shards/claim.ts';
-import { toStored } from './stored-status.ts';
 import { crowded, nothingThere, outcomeOf } from './write-outcomes.ts';
 
 /** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */

@@ -1,7 +1,8 @@
 import { Election, type ElectionTerms, type ElectionTimes } from '../../leadership/election.ts';
-import type { ApiFault } from './api-fault.ts';
-import type { KubeAccess } from './kube-access.ts';
-import { LeaderLease, type LeaseName } from './leader-lease.ts';
+import type { LeasePort, LeaseRecord, SeenLease } from '../../leadership/lease-port.ts';
+import { ApiFault } from './api-fault.ts';
+import type { KubeAccess, KubeObject } from './kube-access.ts';
+import { Reflector } from './reflector.ts';
 
 /** client-go's own figures (k8s.io/client-go/tools/leaderelection, core components' defaults). */
 const times: ElectionTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000, attemptMs: 4_000 };
@@ -11,4 +12,97 @@ export class LeaderElection extends Election<ApiFault> {
   constructor(access: KubeAccess, terms: LeaseName & Omit<ElectionTerms<ApiFault>, 'times'>) {
     super(new LeaderLease(access, terms), { ...terms, times });
   }
+}
+
+interface LeaseName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** The one Lease that the replicas of a controller contend for. Rejects with ApiFault. */
+class LeaderLease implements LeasePort<ApiFault> {
+  readonly #access: KubeAccess;
+  readonly #name: string;
+  readonly #namespace: string;
+
+  constructor(access: KubeAccess, { namespace, name }: LeaseName) {
+    this.#access = access;
+    this.#name = name;
+    this.#namespace = namespace;
+  }
+
+  async read(timeoutMs: number): Promise<SeenLease | undefined> {
+    try {
+      return seen(await this.#access.call({ method: 'GET', path: this.#path, timeoutMs }));
+    } catch (cause) {
+      if (cause instanceof ApiFault && cause.code === 'NotFound') return undefined;
+      throw cause;
+    }
+  }
+
+  async write(
+    record: LeaseRecord,
+    before: SeenLease | undefined,
+    timeoutMs: number,
+  ): Promise<SeenLease | 'conflict'> {
+    const metadata = { name: this.#name, namespace: this.#namespace };
+    const { acquireTime, renewTime, ...rest } = record;
+    const spec = { ...rest, acquireTime, renewTime };
+    const body = {
+      apiVersion: 'coordination.k8s.io/v1',
+      kind: 'Lease',
+      metadata: before === undefined ? metadata : { ...metadata, resourceVersion: before.version },
+      spec,
+    };
+    try {
+      return seen(
+        before === undefined
+          ? await this.#access.call({ method: 'POST', path: this.#collection, body, timeoutMs })
+          : await this.#access.call({ method: 'PUT', path: this.#path, body, timeoutMs }),
+      );
+    } catch (cause) {
+      if (cause instanceof ApiFault && cause.code === 'Conflict') return 'conflict';
+      throw cause;
+    }
+  }
+
+  watch(onChange: (lease: SeenLease | undefined) => void): () => Promise<void> {
+    const reflector = new Reflector(this.#access, {
+      path: this.#collection,
+      query: { fieldSelector: `metadata.name=${this.#name}` },
+      onChange: (_key, object) => onChange(object && seen(object)),
+    });
+    const watching = reflector.start();
+    return async () => {
+      await reflector.stop();
+      await watching;
+    };
+  }
+
+  isFault(cause: unknown): cause is ApiFault {
+    return cause instanceof ApiFault;
+  }
+
+  get #collection(): string {
+    return `/apis/coordination.k8s.io/v1/namespaces/${this.#namespace}/leases`;
+  }
+
+  get #path(): string {
+    return `${this.#collection}/${this.#name}`;
+  }
+}
+
+/** Reads a Lease object. Without a holder it counts as free. */
+export function seen(object: KubeObject): SeenLease {
+  const spec = (object.spec ?? {}) as Partial<LeaseRecord>;
+  return {
+    version: object.metadata.resourceVersion ?? '',
+    record: {
+      holderIdentity: spec.holderIdentity ?? '',
+      leaseDurationSeconds: spec.leaseDurationSeconds ?? 0,
+      renewTime: spec.renewTime ?? '',
+      acquireTime: spec.acquireTime ?? '',
+      leaseTransitions: spec.leaseTransitions ?? 0,
+    },
+  };
 }

@@ -15,7 +15,6 @@ import type { ApiFault } from './api-fault.ts';
 import { EndpointPublisher } from './endpoints/endpoint-publisher.ts';
 import { EventRecorder } from './events/event-recorder.ts';
 import { GroupEvents } from './events/group-events.ts';
-import { FaultLog } from './fault-log.ts';
 import type { KubeAccess } from './kube-access.ts';
 import { KubernetesSecrets } from './kubernetes-secrets.ts';
 import { KubernetesStore } from './kubernetes-store.ts';
@@ -166,5 +165,29 @@ export class Replica {
     await this.#publisher.stop();
     this.secrets.close();
     await this.store.close();
+  }
+}
+
+/** An outage is one log line, not one a second: a fault is logged again only after a pause of this length (ms). */
+const faultSilenceMs = 30_000;
+
+/** Logs the API server's faults, separately for each collection. */
+class FaultLog {
+  readonly #log: Log;
+  readonly #last = new Map<string, { readonly code: string; readonly at: number }>();
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  note(resource: string, { code, message }: ApiFault): void {
+    const last = this.#last.get(resource);
+    const at = performance.now();
+    const known = last?.code === code && at - last.at < faultSilenceMs;
+    this.#last.set(resource, { code, at });
+    this.#log.write(known ? 'debug' : 'warn', 'API server fault', {
+      reason: code,
+      detail: `${resource}: ${message}`,
+    });
   }
 }

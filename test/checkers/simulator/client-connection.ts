@@ -173,7 +173,7 @@ export class ClientConnection implements Wire {
   }
 }
 
-/** A server that hung reads what its kernel has taken, but a change of role: see controller/redis/transport/unread-order.ts. */
+/** A server that hung reads what its kernel has taken, but a change of role: see controller/redis/role-change.ts. */
 const survivesReset = ({ commands, isTaken }: Message): boolean =>
   isTaken === true && !commands.some(([name]) => name === 'replicaof');
 

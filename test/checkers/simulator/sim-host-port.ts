@@ -44,7 +44,7 @@ const orderLimitMs = 17_500;
 const keepaliveMs = 4_000;
 /** An order that has not begun there after so long is refused by the node (controller/hosts/ssh/ssh-host.ts). */
 const orderMs = 3_000;
-/** A reading of the node's clock that is older than this is not relied on (controller/hosts/ssh/node-time.ts). */
+/** A reading of the node's clock that is older than this is not relied on (controller/hosts/ssh/node-witness.ts). */
 const readingMs = 5_000;
 
 const loadMs = 15_000;

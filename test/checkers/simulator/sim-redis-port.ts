@@ -5,7 +5,7 @@ import type {
   Reply,
 } from '../../../controller/ports/redis-node.ts';
 import { EpochClaim, failureOf } from '../../../controller/redis/epoch-claim.ts';
-import { LastLook } from '../../../controller/redis/probe/last-look.ts';
+import { LastLook } from '../../../controller/redis/role-change.ts';
 import type { Command, Wire } from '../../../controller/redis/transport/connection.ts';
 import { Deadline } from '../../../controller/redis/transport/deadline.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';

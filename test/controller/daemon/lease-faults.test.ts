@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DatabaseWatch } from '../../../controller/daemon/database/database-watch.ts';
-import { LeaseProbe } from '../../../controller/daemon/store-probes.ts';
+import { LeaseProbe } from '../../../controller/daemon/store-alarm.ts';
 import { type Database, DatabaseFault } from '../../../controller/stores/postgres/database.ts';
 import type { Log } from '../../../controller/telemetry/log.ts';
 

@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   epochAnnotation,
   ownedObjects,
+  serviceNames,
 } from '../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import { serviceNames } from '../../../controller/stores/kubernetes/endpoints/service-name.ts';
 import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
 import { patchFor } from '../../../controller/stores/kubernetes/object-patch.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';

@@ -4,8 +4,8 @@ import {
   type OwnedObject,
   ownedObjects,
   type Published,
+  serviceNames,
 } from '../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import { serviceNames } from '../../../controller/stores/kubernetes/endpoints/service-name.ts';
 import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
 
 const owner = { name: 'g', namespace: 'prod', uid: 'u-1' };

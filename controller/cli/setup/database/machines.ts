@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
-import { ownNode } from '../../../leadership/own-node.ts';
+import { ownNode } from '../../../loop/own-machine.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type AdminLogin, asRoot } from '../admin-logins.ts';
 import { thisMachine } from '../changes.ts';

@@ -4,8 +4,7 @@ import type { NodeSSH, SSHExecCommandResponse } from 'node-ssh';
 import PQueue from 'p-queue';
 import type { ClientChannel, SFTPWrapper } from 'ssh2';
 import { Deadline } from '../../../redis/transport/deadline.ts';
-import { HeldProgram } from '../held-program.ts';
-import type { Answer } from '../question-channel.ts';
+import { type Answer, HeldProgram } from '../held-program.ts';
 import { remoteText } from '../remote-text.ts';
 
 export interface Command {

@@ -1,9 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ApiFault } from '../api-fault.ts';
 import type { ApiCall, KubeAccess } from '../kube-access.ts';
-import type { KubeEvent } from './event-object.ts';
-import { eventName, eventObject, type ObjectRef } from './event-object.ts';
-import { TokenBuckets } from './token-buckets.ts';
+import { eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';
 
 interface RecorderTerms {
   /** The reporting component: the same in every replica. */
@@ -171,5 +169,43 @@ export class EventRecorder {
     }
     const body = { count, lastTimestamp: new Date(series.lastAt).toISOString() };
     await this.#access.call({ method: 'PATCH', path: `${collection}/${name}`, patch: mergePatch, body });
+  }
+}
+
+interface Bucket {
+  tokens: number;
+  at: number;
+}
+
+const mostBuckets = 5_000;
+
+/** A token bucket for each key: `burst` tokens at once, then one every `everyMs`. The caller gives the times (ms). */
+class TokenBuckets {
+  readonly #burst: number;
+  readonly #everyMs: number;
+  readonly #buckets = new Map<string, Bucket>();
+
+  constructor(burst: number, everyMs: number) {
+    this.#burst = burst;
+    this.#everyMs = everyMs;
+  }
+
+  /** Takes one; false when there is none. */
+  take(key: string, now: number): boolean {
+    const { tokens } = this.#filled(key, now);
+    if (tokens < 1) return false;
+    this.#buckets.set(key, { tokens: tokens - 1, at: now });
+    if (this.#buckets.size > mostBuckets) this.#forgetFull(now);
+    return true;
+  }
+
+  #filled(key: string, now: number): Bucket {
+    const { tokens, at } = this.#buckets.get(key) ?? { tokens: this.#burst, at: now };
+    return { tokens: Math.min(this.#burst, tokens + Math.max(0, now - at) / this.#everyMs), at: now };
+  }
+
+  #forgetFull(now: number): void {
+    for (const key of [...this.#buckets.keys()])
+      if (this.#filled(key, now).tokens >= this.#burst) this.#buckets.delete(key);
   }
 }

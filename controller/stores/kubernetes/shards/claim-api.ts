@@ -1,12 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
+import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
-import { groupsPath } from '../group-object.ts';
+import { retryOnConflict } from '../api-fault.ts';
+import { groupsPath, readGroupObject, toStored } from '../group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
-import { retryOnConflict } from '../retry-on-conflict.ts';
-import { type Claim, claimOn, heldBy, released } from './claim.ts';
-import { quietMs } from './contest.ts';
+import { type Claim, claimOn, heldBy, quietMs, released } from './claim.ts';
 import type { Shard } from './shard.ts';
-import { reportUnselected } from './unselected.ts';
 
 /** A write takes effect within this time (ms), or never. */
 export const writeMs = 5_000;
@@ -74,4 +75,32 @@ export class ClaimApi {
     });
     return items ?? [];
   }
+}
+
+const attempts = 3;
+
+/** Ends `Ready` on a released group that no shard has taken. Conditional, so it never overwrites a new holder. Rejects with ApiFault. */
+async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
+  const [namespace = '', name = ''] = key.split('/');
+  const message = `No running shard selects this group, so there is no failover. Check its labels: ${commandLine(['kubectl', '-n', namespace, 'get', 'failovergroup', name, '--show-labels'])}`;
+  await retryOnConflict(attempts, async () => {
+    // The controller may list groups, but not get one.
+    const { items } = await access.call<{ readonly items: readonly KubeObject[] }>({
+      method: 'GET',
+      path: groupsPath(namespace),
+      query: { fieldSelector: `metadata.name=${name}` },
+    });
+    const [object] = items;
+    if (object === undefined) return;
+    const { claim, status, statusProblem, generation, lastValidSpec } = readGroupObject(object);
+    // Writing back a status that was only partly understood would lose the rest.
+    if (claim.holder !== released || statusProblem !== undefined) return;
+    const told = unconnectedStatus(
+      status,
+      { reason: Reason.NoShard, message },
+      { generation, now: Date.now() },
+    );
+    const body = { ...object, status: toStored(told, lastValidSpec) };
+    await access.call({ method: 'PUT', path: `${groupsPath(namespace)}/${name}/status`, body });
+  });
 }

@@ -1,15 +1,21 @@
 import { randomUUID } from 'node:crypto';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../reconcilers/report/unconnected.ts';
-import type { Leadership } from '../../../leadership/leadership.ts';
-import { Stopwatch } from '../../../leadership/stopwatch.ts';
+import { type Leadership, Stopwatch } from '../../../leadership/leadership.ts';
 import type { Log } from '../../../telemetry/log.ts';
 import { ApiFault } from '../api-fault.ts';
 import type { KubernetesStore } from '../kubernetes-store.ts';
-import { type Claim, challengedWith, heldBy, isUncontested, released } from './claim.ts';
+import {
+  type Claim,
+  Contest,
+  challengedWith,
+  heldBy,
+  holdMs,
+  isUncontested,
+  released,
+  takeoverMs,
+} from './claim.ts';
 import { type ClaimApi, writeMs } from './claim-api.ts';
-import { Contest, takeoverMs } from './contest.ts';
-import { Hold } from './hold.ts';
 import type { Shard } from './shard.ts';
 
 export interface ClaimsOptions {
@@ -205,5 +211,39 @@ export class ShardClaims {
     if (!(cause instanceof ApiFault)) throw cause;
     this.#options.onFault(cause);
     return undefined;
+  }
+}
+
+type Elapsed = Pick<Stopwatch, 'elapsedMs'>;
+
+/** A shard's right to act on one group. Once over, it stays over: a pass that was frozen must not resume under a later claim. */
+class Hold implements Leadership {
+  readonly #term: Leadership;
+  readonly #isClaimed: () => boolean;
+  #since: Elapsed;
+  #isOver = false;
+
+  /** `since` runs from before the request that confirmed the claim. `isClaimed` asks the mirror, which can only end a hold early. */
+  constructor(term: Leadership, since: Elapsed, isClaimed: () => boolean) {
+    this.#term = term;
+    this.#since = since;
+    this.#isClaimed = isClaimed;
+  }
+
+  get isOver(): boolean {
+    this.#isOver ||= this.#since.elapsedMs >= holdMs || !this.#isClaimed();
+    return this.#isOver;
+  }
+
+  leftMs(): number {
+    return this.isOver ? 0 : Math.min(this.#term.leftMs(), holdMs - this.#since.elapsedMs);
+  }
+
+  renew(since: Elapsed): void {
+    if (!this.isOver && since.elapsedMs < this.#since.elapsedMs) this.#since = since;
+  }
+
+  end(): void {
+    this.#isOver = true;
   }
 }

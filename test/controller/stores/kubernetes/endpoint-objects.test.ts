@@ -4,8 +4,8 @@ import {
   belongsTo,
   epochOn,
   isPublishable,
+  serviceNames,
 } from '../../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import { serviceNames } from '../../../../controller/stores/kubernetes/endpoints/service-name.ts';
 import { live, named, objects } from '../../../e2e/kubernetes/wanted-objects.ts';
 
 test('the primary is one endpoint behind a Service without selector, owned by the group', () => {

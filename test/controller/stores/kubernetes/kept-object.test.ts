@@ -5,8 +5,8 @@ import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts'
 import {
   type OwnedObject,
   ownedObjects,
+  serviceNames,
 } from '../../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
-import { serviceNames } from '../../../../controller/stores/kubernetes/endpoints/service-name.ts';
 import { type KeptEvent, KeptObject } from '../../../../controller/stores/kubernetes/kept-object.ts';
 import type {
   ApiCall,

@@ -4,8 +4,13 @@ import { setImmediate as settled } from 'node:timers/promises';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { KubeObject } from '../../../../controller/stores/kubernetes/kube-access.ts';
 import { KubernetesStore } from '../../../../controller/stores/kubernetes/kubernetes-store.ts';
-import { type Claim, claimOn } from '../../../../controller/stores/kubernetes/shards/claim.ts';
-import { Contest, holdMs, takeoverMs } from '../../../../controller/stores/kubernetes/shards/contest.ts';
+import {
+  type Claim,
+  Contest,
+  claimOn,
+  holdMs,
+  takeoverMs,
+} from '../../../../controller/stores/kubernetes/shards/claim.ts';
 import { shardedName, shardOf } from '../../../../controller/stores/kubernetes/shards/shard.ts';
 import { ShardStore } from '../../../../controller/stores/kubernetes/shards/shard-store.ts';
 import { stderrLog } from '../../../../controller/telemetry/log.ts';

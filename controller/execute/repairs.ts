@@ -28,3 +28,21 @@ export async function reconnectReplica(
   // The primary learns of the close only after TCP's backoff, and would count the replica twice until then.
   return (await to.redis.dropReplica?.(String(dropped.detail.address))) ?? done;
 }
+
+/** Ends what holds a primary's writes, if it still does. A FAILOVER that has demoted the node may have promoted another. */
+export async function resumeWrites(
+  { name, redis }: GroupNode,
+  { heldBy }: EffectOf<'resumeWrites'>,
+  epoch: number,
+): Promise<Outcome> {
+  const claimed = await redis.claim(epoch);
+  if (claimed.kind !== 'done') return claimed;
+  const view = await redis.observe();
+  if (view.state !== 'answers' || view.role !== 'primary')
+    return refused(Reason.RoleChanged, `${name} no longer answers as the primary.`);
+  return view.writeBlock === heldBy ? redis.resumeWrites(heldBy) : done;
+}
+
+/** Begins a snapshot. Later probes show whether it succeeded. */
+export const saveSnapshot = ({ redis }: GroupNode, epoch: number): Promise<Outcome> =>
+  inOrder([() => redis.claim(epoch), () => redis.startSave()]);

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import type { SFTPWrapper } from 'ssh2';
 import { inBlocks } from '../../../controller/backup/chunks.ts';
-import { download, upload } from '../../../controller/backup/sftp-transfer.ts';
+import { download, upload } from '../../../controller/backup/ssh-store.ts';
 
 type Done = (cause: Error | undefined, result?: unknown) => void;
 

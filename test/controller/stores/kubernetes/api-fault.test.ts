@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiFault } from '../../../../controller/stores/kubernetes/api-fault.ts';
-import { retryOnConflict } from '../../../../controller/stores/kubernetes/retry-on-conflict.ts';
+import { ApiFault, retryOnConflict } from '../../../../controller/stores/kubernetes/api-fault.ts';
 
 const conflict = new ApiFault('Conflict', 'changed');
 
