@@ -45,11 +45,10 @@ export async function storeOf({ group, secrets, to, isProbe }: StoreTerms): Prom
       'BadUsage',
       'Nobody says where backups are kept. Set spec.backup.to, or give a folder: --to /srv/backups',
     );
-  const { endpoint, region, accessKeyIdFrom, secretAccessKeyFrom } = target.s3;
+  const { endpoint, region, ...sources } = target.s3;
   const read = async (field: 'accessKeyIdFrom' | 'secretAccessKeyFrom') => {
-    const source = field === 'accessKeyIdFrom' ? accessKeyIdFrom : secretAccessKeyFrom;
     const at = { field: `spec.backup.to.s3.${field}`, ...(namespace === undefined ? {} : { namespace }) };
-    return (await secrets.read(source, at)).current.reveal().trim();
+    return (await secrets.read(sources[field], at)).current.reveal().trim();
   };
   const { S3Store } = await import('./s3-store.ts');
   return new S3Store(

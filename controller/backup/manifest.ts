@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { attempt } from '../ports/error-code.ts';
 
 const count = z.int().min(0);
 
@@ -56,9 +57,5 @@ export const manifestText = (manifest: Manifest): string => `${JSON.stringify(ma
 
 /** undefined: it is none, or one of a later version. */
 export function readManifest(id: string, text: string): Backup | undefined {
-  try {
-    return { ...manifestSchema.parse(JSON.parse(text)), id };
-  } catch {
-    return undefined;
-  }
+  return attempt(() => ({ ...manifestSchema.parse(JSON.parse(text)), id }));
 }

@@ -4,6 +4,7 @@ import type { Validity } from '../../reconcilers/facts/observation.ts';
 import { shellWord } from '../../reconcilers/facts/shell-word.ts';
 import { certificateFinding } from '../../reconcilers/findings/certificate.ts';
 import type { Certificate } from '../ports/certificate.ts';
+import { attempt } from '../ports/error-code.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { readablePath } from '../secrets/secret-path.ts';
@@ -24,18 +25,10 @@ export const certificateLog =
   (detail: string): void =>
     log.write('warn', 'certificate problem', { detail });
 
-const parsed = <T>(parse: () => T): T | undefined => {
-  try {
-    return parse();
-  } catch {
-    return undefined;
-  }
-};
-
 /** Why a server cannot use this file, with the command that helps. */
 function problemOf(file: string, pem: string): string | undefined {
-  const certificate = parsed(() => new X509Certificate(pem));
-  const key: KeyObject | undefined = parsed(() => createPrivateKey(pem));
+  const certificate = attempt(() => new X509Certificate(pem));
+  const key: KeyObject | undefined = attempt(() => createPrivateKey(pem));
   const join = `Put both into one file: cat tls.crt tls.key >${shellWord(file)}`;
   if (certificate === undefined) return `${file} has no certificate in PEM. ${join}`;
   if (/^-----BEGIN ENCRYPTED PRIVATE KEY|^Proc-Type: 4,ENCRYPTED/m.test(pem))

@@ -1,21 +1,10 @@
-import type { HostOrder, Outcome } from '../../reconcilers/action.ts';
-import type { HostView, RedisView } from '../../reconcilers/facts/observation.ts';
+import type { Outcome } from '../../reconcilers/action.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { ConnectGroup } from '../loop/connected-groups.ts';
 import type { FencePort } from '../ports/fence.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import type {
-  CopiedFile,
-  CopyOrder,
-  HostPort,
-  LeaseTerms,
-  RehearsalQuestion,
-  Rehearsed,
-  RoleAtStart,
-  StartRecord,
-} from '../ports/host.ts';
-import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
-import type { HostSource, SignOfLife } from '../ports/sign-of-life.ts';
+import type { HostPort } from '../ports/host.ts';
+import type { RedisNodePort } from '../ports/redis-node.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Leadership } from './leadership.ts';
 
@@ -38,9 +27,9 @@ function guardedNode(node: GroupNode, leadership: Leadership): GroupNode {
   const { host, fence } = node;
   return {
     ...node,
-    redis: new GuardedRedis(node.redis, leadership),
-    ...(host === undefined ? {} : { host: new GuardedHost(host, leadership) }),
-    ...(fence === undefined ? {} : { fence: new GuardedFence(fence, leadership) }),
+    redis: guardedRedis(node.redis, leadership),
+    ...(host === undefined ? {} : { host: guardedHost(host, leadership) }),
+    ...(fence === undefined ? {} : { fence: guardedFence(fence, leadership) }),
   };
 }
 
@@ -57,234 +46,74 @@ const notAsked: NotDone = {
   message: 'it cannot be asked for that.',
 };
 
-class GuardedRedis implements RedisNodePort {
-  readonly #inner: RedisNodePort;
-  readonly #leadership: Leadership;
-
-  constructor(inner: RedisNodePort, leadership: Leadership) {
-    this.#inner = inner;
-    this.#leadership = leadership;
-  }
-
-  observe(mayRecall?: boolean): Promise<RedisView> {
-    return this.#inner.observe(mayRecall);
-  }
-
-  async claim(epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.claim(epoch);
-  }
-
-  position(): Promise<Reply<ReplicationPosition>> {
-    return this.#inner.position();
-  }
-
-  async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
-    return this.#barred() ?? this.#inner.pauseWrites(milliseconds);
-  }
-
-  async resumeWrites(heldBy?: 'pause' | 'failover'): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.resumeWrites(heldBy);
-  }
-
-  async follow(primary: Endpoint): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.follow(primary);
-  }
-
-  async promote(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.promote();
-  }
-
-  async dropClients(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.dropClients();
-  }
-
-  async dropLink(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.dropLink?.() ?? notAsked;
-  }
-
-  async dropReplica(address: string): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.dropReplica?.(address) ?? notAsked;
-  }
-
-  async persistConfig(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.persistConfig();
-  }
-
-  async admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.admitReplicas(replicas, runId);
-  }
-
-  async setGuard(on: boolean): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.setGuard(on);
-  }
-
-  async setReplicationLogin(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.setReplicationLogin();
-  }
-
-  async acceptPassword(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.acceptPassword();
-  }
-
-  async retirePassword(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.retirePassword();
-  }
-
-  async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.setPasswordHash?.(hash, isAccepted) ?? notAsked;
-  }
-
-  async setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.setConfig(settings);
-  }
-
-  async endScript(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.endScript();
-  }
-
-  async startSave(): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.startSave();
-  }
-
-  savedFile(): Promise<Reply<string>> {
-    return this.#inner.savedFile();
-  }
-
-  async signOfLife(key: string): Promise<Reply<SignOfLife>> {
-    const { signOfLife } = this.#inner;
-    return signOfLife === undefined ? notAsked : signOfLife.call(this.#inner, key);
-  }
-
-  onLost(listener: () => void): void {
-    this.#inner.onLost(listener);
-  }
-
-  close(): void {
-    this.#inner.close();
-  }
-
-  #barred(): NotDone | undefined {
-    return barred(this.#leadership, commandMs);
-  }
+function guardedRedis(inner: RedisNodePort, leadership: Leadership): RedisNodePort {
+  const refusal = (): NotDone | undefined => barred(leadership, commandMs);
+  return {
+    observe: (mayRecall) => inner.observe(mayRecall),
+    claim: async (epoch) => refusal() ?? inner.claim(epoch),
+    position: () => inner.position(),
+    pauseWrites: async (milliseconds) => refusal() ?? inner.pauseWrites(milliseconds),
+    resumeWrites: async (heldBy) => refusal() ?? inner.resumeWrites(heldBy),
+    follow: async (primary) => refusal() ?? inner.follow(primary),
+    promote: async () => refusal() ?? inner.promote(),
+    dropClients: async () => refusal() ?? inner.dropClients(),
+    dropLink: async () => refusal() ?? inner.dropLink?.() ?? notAsked,
+    dropReplica: async (address) => refusal() ?? inner.dropReplica?.(address) ?? notAsked,
+    persistConfig: async () => refusal() ?? inner.persistConfig(),
+    admitReplicas: async (replicas, runId) => refusal() ?? inner.admitReplicas(replicas, runId),
+    setGuard: async (on) => refusal() ?? inner.setGuard(on),
+    setReplicationLogin: async () => refusal() ?? inner.setReplicationLogin(),
+    acceptPassword: async () => refusal() ?? inner.acceptPassword(),
+    retirePassword: async () => refusal() ?? inner.retirePassword(),
+    setPasswordHash: async (hash, isAccepted) =>
+      refusal() ?? inner.setPasswordHash?.(hash, isAccepted) ?? notAsked,
+    setConfig: async (settings) => refusal() ?? inner.setConfig(settings),
+    endScript: async () => refusal() ?? inner.endScript(),
+    startSave: async () => refusal() ?? inner.startSave(),
+    savedFile: () => inner.savedFile(),
+    signOfLife: async (key) => inner.signOfLife?.(key) ?? notAsked,
+    onLost: (listener) => inner.onLost(listener),
+    close: () => inner.close(),
+  };
 }
 
-class GuardedHost implements HostPort {
-  readonly #inner: HostPort;
-  readonly #leadership: Leadership;
-
-  constructor(inner: HostPort, leadership: Leadership) {
-    this.#inner = inner;
-    this.#leadership = leadership;
-  }
-
-  observe(lease?: LeaseTerms): Promise<HostView> {
-    return this.#inner.observe(this.#barred() === undefined ? lease : undefined);
-  }
-
-  async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.startUnits(units, epoch);
-  }
-
-  async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.stopUnits(units, epoch);
-  }
-
-  async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.warmUp(units, epoch);
-  }
-
-  async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.shutOut(units, epoch);
-  }
-
-  async kill(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.kill(units, epoch);
-  }
-
-  async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.runChecks(units, epoch);
-  }
-
-  async rehearsal(asked: RehearsalQuestion): Promise<Reply<Rehearsed>> {
-    const { rehearsal } = this.#inner;
-    return rehearsal === undefined ? notAsked : rehearsal.call(this.#inner, asked);
-  }
-
-  async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.beginStop(units, epoch);
-  }
-
-  async order(order: HostOrder, epoch: number): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.order(order, epoch);
-  }
-
-  async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
-    return this.#barred() ?? this.#inner.copyAside(order);
-  }
-
-  async signOfLife(source: HostSource): Promise<Reply<SignOfLife>> {
-    const { signOfLife } = this.#inner;
-    return signOfLife === undefined ? notAsked : signOfLife.call(this.#inner, source);
-  }
-
-  async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
-    if (this.#inner.readCopy === undefined)
-      throw new UnderstudyError('NotSupported', 'This host gives no copies.');
-    return this.#inner.readCopy(path);
-  }
-
-  async removeCopy(path: string): Promise<Outcome> {
-    return this.#barred() ?? this.#inner.removeCopy?.(path) ?? notAsked;
-  }
-
-  async reaches(peer: Endpoint): Promise<boolean> {
-    return this.#inner.reaches?.(peer) ?? false;
-  }
-
-  async recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {
-    if (this.#barred() === undefined) await this.#inner.recordStart?.(record, epoch);
-  }
-
-  async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
-    return this.#inner.roleAtStart?.(configFile);
-  }
-
-  onChange(listener: () => void): void {
-    this.#inner.onChange(listener);
-  }
-
-  close(): void {
-    this.#inner.close();
-  }
-
-  #barred(): NotDone | undefined {
-    return barred(this.#leadership, orderMs);
-  }
+function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
+  const refusal = (): NotDone | undefined => barred(leadership, orderMs);
+  return {
+    observe: (lease) => inner.observe(refusal() === undefined ? lease : undefined),
+    startUnits: async (units, epoch) => refusal() ?? inner.startUnits(units, epoch),
+    stopUnits: async (units, epoch) => refusal() ?? inner.stopUnits(units, epoch),
+    warmUp: async (units, epoch) => refusal() ?? inner.warmUp(units, epoch),
+    shutOut: async (units, epoch) => refusal() ?? inner.shutOut(units, epoch),
+    kill: async (units, epoch) => refusal() ?? inner.kill(units, epoch),
+    runChecks: async (units, epoch) => refusal() ?? inner.runChecks(units, epoch),
+    rehearsal: async (asked) => inner.rehearsal?.(asked) ?? notAsked,
+    beginStop: async (units, epoch) => refusal() ?? inner.beginStop(units, epoch),
+    order: async (order, epoch) => refusal() ?? inner.order(order, epoch),
+    copyAside: async (order) => refusal() ?? inner.copyAside(order),
+    signOfLife: async (source) => inner.signOfLife?.(source) ?? notAsked,
+    readCopy: async (path) => {
+      if (inner.readCopy === undefined)
+        throw new UnderstudyError('NotSupported', 'This host gives no copies.');
+      return inner.readCopy(path);
+    },
+    removeCopy: async (path) => refusal() ?? inner.removeCopy?.(path) ?? notAsked,
+    reaches: async (peer) => inner.reaches?.(peer) ?? false,
+    recordStart: async (record, epoch) => {
+      if (refusal() === undefined) await inner.recordStart?.(record, epoch);
+    },
+    roleAtStart: async (configFile) => inner.roleAtStart?.(configFile),
+    onChange: (listener) => inner.onChange(listener),
+    close: () => inner.close(),
+  };
 }
 
-class GuardedFence implements FencePort {
-  readonly #inner: FencePort;
-  readonly #leadership: Leadership;
-
-  constructor(inner: FencePort, leadership: Leadership) {
-    this.#inner = inner;
-    this.#leadership = leadership;
-  }
-
-  /** A fence knows no epoch and may repeat its command, so it has to stop when the lease ends. */
-  async powerOff(): Promise<Outcome> {
-    return barred(this.#leadership, orderMs) ?? this.#inner.powerOff(this.#leadership.leftMs());
-  }
-
-  async isOff(): Promise<Outcome> {
-    return this.#inner.isOff();
-  }
-
-  async powerOn(): Promise<Outcome> {
-    return barred(this.#leadership, orderMs) ?? this.#inner.powerOn();
-  }
-
-  close(): void {
-    this.#inner.close();
-  }
+function guardedFence(inner: FencePort, leadership: Leadership): FencePort {
+  return {
+    /** A fence knows no epoch and may repeat its command, so it has to stop when the lease ends. */
+    powerOff: async () => barred(leadership, orderMs) ?? inner.powerOff(leadership.leftMs()),
+    isOff: async () => inner.isOff(),
+    powerOn: async () => barred(leadership, orderMs) ?? inner.powerOn(),
+    close: () => inner.close(),
+  };
 }

@@ -1,6 +1,4 @@
-import type { Status } from '../../crd/status.ts';
-import type { Outcome } from '../../reconcilers/action.ts';
-import type { RejectedGroup, StoredGroup, StorePort } from '../ports/store.ts';
+import type { StorePort } from '../ports/store.ts';
 import { barred } from './guarded-nodes.ts';
 import type { Leadership } from './leadership.ts';
 
@@ -12,45 +10,17 @@ const writeMs = 5_000;
  * enough. Example: a controller is frozen just before it records a decision, and wakes up deposed. If nobody has changed
  * the status since, its write would succeed, and the next leader would carry out the old decision.
  */
-export class GuardedStore implements StorePort {
-  readonly #inner: StorePort;
-  readonly #leadership: Leadership;
-
-  constructor(inner: StorePort, leadership: Leadership) {
-    this.#inner = inner;
-    this.#leadership = leadership;
-  }
-
-  start(onChange: (key: string) => void): Promise<void> {
-    return this.#inner.start(onChange);
-  }
-
-  keys(): readonly string[] {
-    return this.#inner.keys();
-  }
-
-  get(key: string): StoredGroup | undefined {
-    return this.#inner.get(key);
-  }
-
-  rejected(key: string): RejectedGroup | undefined {
-    return this.#inner.rejected(key);
-  }
-
-  /** Not guarded: the next leader would claim the group in the same way. */
-  claim(key: string): Promise<Outcome> {
-    return this.#inner.claim(key);
-  }
-
-  async letGo(key: string): Promise<Outcome> {
-    return barred(this.#leadership, writeMs) ?? this.#inner.letGo(key);
-  }
-
-  async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
-    return barred(this.#leadership, writeMs) ?? this.#inner.writeStatus(key, status, version);
-  }
-
-  stop(): Promise<void> {
-    return this.#inner.stop();
-  }
+export function guardedStore(inner: StorePort, leadership: Leadership): StorePort {
+  return {
+    start: (onChange) => inner.start(onChange),
+    keys: () => inner.keys(),
+    get: (key) => inner.get(key),
+    rejected: (key) => inner.rejected(key),
+    /** Not guarded: the next leader would claim the group in the same way. */
+    claim: (key) => inner.claim(key),
+    letGo: async (key) => barred(leadership, writeMs) ?? inner.letGo(key),
+    writeStatus: async (key, status, version) =>
+      barred(leadership, writeMs) ?? inner.writeStatus(key, status, version),
+    stop: () => inner.stop(),
+  };
 }

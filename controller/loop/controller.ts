@@ -195,10 +195,11 @@ export class Controller {
       if (event.kind === 'decided') {
         held.passwordRefused = isRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
-        programs.noteStarts(group, event.decision.memory);
+        programs.rehearsals.noteStarts(group.spec, event.decision.memory);
         this.#warmUp.after(event.decision, event.situation);
       }
-      if (event.kind === 'acted' && event.action.kind === 'rehearse') programs.rehearsing(event.action.node);
+      if (event.kind === 'acted' && event.action.kind === 'rehearse')
+        programs.rehearsals.begun(event.action.node);
       if (event.kind === 'acted' && event.action.kind === 'record')
         notifier?.recorded(key, event.outcome.kind === 'done');
       tell({ ...event, key, pass });

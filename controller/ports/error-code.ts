@@ -16,3 +16,12 @@ export const writeFailure = (file: string, cause: unknown): UnderstudyError =>
     `${file} cannot be written (${codeOf(cause)}). ${writeRemedy(codeOf(cause), 'Run this command as root, or fix the permissions.')}`,
     { cause },
   );
+
+/** The result of `work`; undefined if it throws. */
+export function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -3,6 +3,7 @@ import type { DirectClient, OtherLogin } from '../ports/direct-client.ts';
 import type { Endpoint } from '../ports/redis-node.ts';
 import type { Secret } from '../ports/secret.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
+import { Deadline } from './transport/deadline.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 
 /** What a person asks for may take a while (ms). */
@@ -38,14 +39,9 @@ export async function acceptedSpelling(
 ): Promise<Secret | undefined> {
   for (const password of spellings) {
     const clients = servers.map((server) => directClient({ ...options, ...server, password }));
-    const { promise, resolve } = Promise.withResolvers<boolean>();
-    const timer = setTimeout(resolve, 2 * (options.commandTimeoutMs ?? defaultTimeoutMs), false);
-    Promise.any(clients.map((client) => client.callBuffer('PING'))).then(
-      () => resolve(true),
-      () => resolve(false),
-    );
-    const isAccepted = await promise;
-    clearTimeout(timer);
+    const deadline = new Deadline(2 * (options.commandTimeoutMs ?? defaultTimeoutMs));
+    const answered = Promise.any(clients.map((client) => client.callBuffer('PING')));
+    const isAccepted = await deadline.race(answered, false).then(Boolean, () => false);
     for (const client of clients) client.disconnect();
     if (isAccepted) return password;
   }

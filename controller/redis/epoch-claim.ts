@@ -1,7 +1,8 @@
 import type { Outcome } from '../../reconcilers/action.ts';
+import { type Answer, type Answers, type Command, textOf } from './answers.ts';
 import { type Failure, RedisReason, refused, unknown } from './refusals.ts';
 import { type NoAnswer, reasonOfErrorReply, wordsOfErrorReply } from './transport/classify-fault.ts';
-import { type Answer, type Answers, type Command, textOf, type Wire } from './transport/connection.ts';
+import type { Wire } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';
 
 /** A connection that announces the epoch of the last claim, or why nothing may be sent. */

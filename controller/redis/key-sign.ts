@@ -1,7 +1,6 @@
 import type { Reply } from '../ports/redis-node.ts';
 import { type SignOfLife, unreadable } from '../ports/sign-of-life.ts';
-import { list } from './answers.ts';
-import type { Answer } from './transport/connection.ts';
+import { type Answer, list } from './answers.ts';
 
 /** A key of a type without a text, such as a hash, exists all the same. */
 const otherType = /^WRONGTYPE/;

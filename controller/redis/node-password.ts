@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { RedisData } from '../../reconcilers/facts/observation.ts';
 import type { Secret } from '../ports/secret.ts';
-import { list } from './answers.ts';
-import type { Answer, Command } from './transport/connection.ts';
+import { type Answer, type Command, list } from './answers.ts';
 
 /** Where a node stands in a rotation of the group's password: see RedisView.password. */
 export type PasswordStanding = NonNullable<RedisData['password']>;
@@ -48,16 +47,12 @@ export class NodePassword {
    * does not show a second password, such as one left by a rotation that was cancelled halfway.
    */
   get question(): Command | undefined {
-    if (this.#mayHaveOthers) return this.#getUser;
+    if (this.#mayHaveOthers) return this.inventory;
     return this.#username === undefined ? ['config', 'GET', 'requirepass'] : undefined;
   }
 
   /** The question whose answer `retireCommands` needs. */
   get inventory(): Command {
-    return this.#getUser;
-  }
-
-  get #getUser(): Command {
     return ['acl', 'GETUSER', this.#username ?? 'default'];
   }
 

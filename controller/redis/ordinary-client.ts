@@ -1,6 +1,6 @@
 import type { ClientPort } from '../ports/client.ts';
+import type { Answers, Command } from './answers.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
-import type { Answers, Command } from './transport/connection.ts';
 import { Connection, type ConnectionTerms } from './transport/connection.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 

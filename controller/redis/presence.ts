@@ -1,8 +1,8 @@
 import type { ControllerConnection, PresencePort } from '../ports/presence.ts';
+import { textOf } from './answers.ts';
 import { clientsIn, listClients } from './epoch-claim.ts';
 import type { RedisNodeOptions } from './options.ts';
 import { RedisNode } from './redis-node.ts';
-import { textOf } from './transport/connection.ts';
 
 /** Finds controllers by their connection names, `understudy:GROUP[:EPOCH]`, which every release sets. */
 export function presenceAt(redis: RedisNode, options: RedisNodeOptions): PresencePort {

@@ -2,7 +2,7 @@ import type { Outcome } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
-import { list } from './answers.ts';
+import { type Answer, type Answers, type Command, list } from './answers.ts';
 import { EpochClaim, failureOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/replication-login.ts';
@@ -18,7 +18,7 @@ import { RedisReason, refused, unknown } from './refusals.ts';
 import { dropLink, killReplica } from './replication-link.ts';
 import { Demotion, killClients, LastLook, readFirst } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
-import { type Answer, type Command, garbledView } from './transport/connection.ts';
+import { garbledView } from './transport/connection.ts';
 import { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
@@ -123,9 +123,7 @@ export class RedisNode implements RedisNodePort {
     const deadline = new Deadline(this.#commandTimeoutMs);
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
-    const reply = await opened.connection.run(commands, deadline.left);
-    if (reply.kind === 'answered') return { kind: 'done', value: reply.answers };
-    return failureOf(reply) ?? unknown('No answer came.');
+    return replyOf(await opened.connection.run(commands, deadline.left));
   }
 
   async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
@@ -234,14 +232,8 @@ export class RedisNode implements RedisNodePort {
   }
 
   async signOfLife(key: string): Promise<Reply<SignOfLife>> {
-    const deadline = new Deadline(this.#commandTimeoutMs);
-    const opened = await this.#claim.connected(deadline);
-    if (opened.kind !== 'ready') return opened;
-    const reply = await opened.connection.run(
-      [['time'], ['exists', key], ['getrange', key, 0, 63]],
-      deadline.left,
-    );
-    return reply.kind === 'answered' ? signInKey(reply.answers) : (failureOf(reply) ?? noPassword);
+    const reply = await this.query([['time'], ['exists', key], ['getrange', key, 0, 63]]);
+    return reply.kind === 'done' ? signInKey(reply.value) : reply;
   }
 
   onLost(listener: () => void): void {
@@ -267,10 +259,7 @@ export class RedisNode implements RedisNodePort {
     if (ready.kind !== 'ready') return ready;
     const run: Pipeline = async (commands) => {
       this.#look.changing();
-      const reply = await ready.connection.run(commands, deadline.left);
-      return reply.kind === 'answered'
-        ? { kind: 'done', value: reply.answers }
-        : (failureOf(reply) ?? noPassword);
+      return replyOf(await ready.connection.run(commands, deadline.left));
     };
     return { kind: 'done', value: run };
   }
@@ -304,3 +293,9 @@ export class RedisNode implements RedisNodePort {
 }
 
 const noPassword = refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no password to set.');
+
+/** An error reply counts as an answer. */
+function replyOf(reply: Answers): Reply<readonly Answer[]> {
+  if (reply.kind === 'answered') return { kind: 'done', value: reply.answers };
+  return failureOf(reply) ?? unknown('No answer came.');
+}

@@ -28,7 +28,7 @@ export type RedisReason = (typeof RedisReason)[keyof typeof RedisReason];
 
 export type Failure = Exclude<Outcome, { kind: 'done' }>;
 
-export function refused(reason: RedisReason, message: string): Failure {
+export function refused(reason: string, message: string): Failure {
   return { kind: 'refused', reason, message };
 }
 

@@ -1,9 +1,5 @@
 import type { Outcome } from '../../reconcilers/action.ts';
-import type { Reply } from '../ports/redis-node.ts';
-import { list } from './answers.ts';
-import { type Answer, type Command, textOf } from './transport/connection.ts';
-
-type Send = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
+import { type Answer, type Command, list, type Send, textOf } from './answers.ts';
 
 /** Which step of connecting to its primary a replica is at. The answer: slave, host, port, state, offset. */
 export const linkQuestion: Command = ['role'];

@@ -1,13 +1,9 @@
 import type { Outcome } from '../../reconcilers/action.ts';
 import { snapshotCauses } from '../../reconcilers/facts/causes/failed-save.ts';
 import type { Reply } from '../ports/redis-node.ts';
-import { list } from './answers.ts';
+import { list, type Send, textOf } from './answers.ts';
 import { parseInfo } from './probe/info.ts';
 import { RedisReason, refused } from './refusals.ts';
-import { type Answer, type Command, textOf } from './transport/connection.ts';
-
-/** Sends commands under a claim. Gives their answers, or the reason why one failed. */
-export type Send = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
 
 const busy = refused(
   RedisReason.SaveBusy,

@@ -1,6 +1,7 @@
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
+import { attempt } from '../ports/error-code.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../ports/secrets.ts';
 import { connectionSecrets } from './redis-secrets.ts';
 import { resolveSecret, type SecretSurroundings, withoutNewline } from './resolve-secret.ts';
@@ -95,9 +96,5 @@ export class FileSecrets implements SecretsPort {
 
 /** undefined when the file cannot be read. It may be back soon. */
 function textIn(file: string): string | undefined {
-  try {
-    return withoutNewline(decodeSecret(readFileSync(file)));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => withoutNewline(decodeSecret(readFileSync(file))));
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { attempt } from '../ports/error-code.ts';
 import { Secret } from '../ports/secret.ts';
 import type { SecretValue } from '../ports/secrets.ts';
 import { writeDurably } from '../stores/file/durable-write.ts';
@@ -105,11 +106,7 @@ export class KeptPassword {
   }
 
   read(): Passwords {
-    try {
-      return keptSchema.parse(JSON.parse(this.#text() ?? ''));
-    } catch {
-      return {};
-    }
+    return attempt(() => keptSchema.parse(JSON.parse(this.#text() ?? ''))) ?? {};
   }
 
   /** A failed write is ignored: only a process that starts in the middle of a password change needs the file. */
@@ -120,10 +117,6 @@ export class KeptPassword {
   }
 
   #text(): string | undefined {
-    try {
-      return readFileSync(this.#file, 'utf8');
-    } catch {
-      return undefined;
-    }
+    return attempt(() => readFileSync(this.#file, 'utf8'));
   }
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { Deadline } from '../../redis/transport/deadline.ts';
 import { HostFault } from './host-fault.ts';
 
 /** How long to wait for the lock (ms). Stopping a unit, the longest work under it, never takes longer. */
@@ -51,17 +51,12 @@ async function claim(address: string): Promise<{ release(): void } | undefined> 
 }
 
 async function untilReleased(address: string, deadline: number): Promise<void> {
-  const ended = new AbortController();
   const socket = connect(address);
   const closed = new Promise<void>((resolve) => {
     socket.on('error', () => undefined);
     socket.once('close', () => resolve());
     socket.resume();
   });
-  const late = delay(Math.max(deadline - performance.now(), 1), undefined, { signal: ended.signal }).catch(
-    () => undefined,
-  );
-  await Promise.race([closed, late]);
-  ended.abort();
+  await new Deadline(deadline - performance.now()).race(closed, undefined);
   socket.destroy();
 }

@@ -1,6 +1,7 @@
 import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
 import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
+import { attempt } from '../../ports/error-code.ts';
 import type {
   CopiedFile,
   CopyOrder,
@@ -255,12 +256,8 @@ export class LocalHost implements HostPort {
   }
 
   #redisCommand(): readonly string[] | undefined {
-    try {
-      const unit = this.#parsed(this.#open().place(this.#options.redisUnit));
-      return unit?.ok === true ? unit.definition.command : undefined;
-    } catch {
-      return undefined;
-    }
+    const unit = attempt(() => this.#parsed(this.#open().place(this.#options.redisUnit)));
+    return unit?.ok === true ? unit.definition.command : undefined;
   }
 
   onChange(listener: () => void): void {

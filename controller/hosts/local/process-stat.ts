@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { attempt } from '../../ports/error-code.ts';
 
 /** Identifies one process. The start time excludes a later process with the same pid. */
 export interface ProcessId {
@@ -30,12 +31,8 @@ const kernelFlag = 0x20_0000;
 
 /** undefined when there is no such process. */
 export function processStat(pid: number): ProcessStat | undefined {
-  let text: string;
-  try {
-    text = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  } catch {
-    return undefined;
-  }
+  const text = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  if (text === undefined) return undefined;
   // The command may hold spaces and brackets; nothing after it does.
   const end = text.lastIndexOf(')');
   const fields = text.slice(end + 2).split(' ');

@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
+import { attempt } from '../../ports/error-code.ts';
 import { holdingFolder } from './folder-lock.ts';
 import { parseUnitFile } from './unit-file.ts';
-import type { UnitPlace } from './unit-folder.ts';
-import { UnitFolder } from './unit-folder.ts';
+import { UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
-import type { StopTerms } from './unit-stop.ts';
-import { defaultStopTerms, stopProcesses } from './unit-stop.ts';
+import { defaultStopTerms, type StopTerms, stopProcesses } from './unit-stop.ts';
 
 /** Like `systemctl start`: for a person, without an epoch. Resolves when the unit runs; rejects with a HostFault. */
 export async function startUnit(directory: string, name: string): Promise<void> {
@@ -22,10 +21,6 @@ export async function stopUnit(directory: string, name: string): Promise<void> {
 
 /** The terms in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
 export function stopTermsOf(place: UnitPlace): StopTerms {
-  try {
-    const parsed = parseUnitFile(readFileSync(place.file, 'utf8'), place.file);
-    return parsed.ok ? parsed.definition : defaultStopTerms;
-  } catch {
-    return defaultStopTerms;
-  }
+  const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
+  return parsed?.ok === true ? parsed.definition : defaultStopTerms;
 }

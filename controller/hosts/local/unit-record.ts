@@ -1,4 +1,5 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
+import { readOrAbsent } from '../../stores/file/stamp.ts';
 import type { ProcessId } from './process-stat.ts';
 
 /** sweeping: the main process has ended, others of its group have not. restarting: the supervisor waits to run it again. */
@@ -22,13 +23,8 @@ export interface UnitRecord {
 
 /** undefined when the unit never ran, or when the record is damaged (power was lost while it was written). */
 export function readRecord(path: string): UnitRecord | undefined {
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
+  const text = readOrAbsent(path);
+  if (text === undefined) return undefined;
   const fields = new Map(text.split('\n').map((line) => splitAt(line)));
   const phase = phases.find((known) => known === fields.get('phase'));
   const supervisor = processOf(fields.get('supervisor'));

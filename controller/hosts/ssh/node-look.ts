@@ -1,32 +1,15 @@
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
-import type { HostCopy, LeaseView, UnitView } from '../../../reconcilers/facts/observation.ts';
+import type { HostView, LeaseView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import { remoteText } from './remote-text.ts';
 import { timerView, unitView } from './unit-show.ts';
 
 /** The result of one `observe` of the node's script. */
-export interface NodeLook {
-  readonly bootId: string;
+export interface NodeLook extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
   /** Seconds since boot, as the node itself counts. */
   readonly uptime: number;
-  readonly epoch: number;
-  readonly freeDiskBytes?: number;
-  readonly copies?: readonly HostCopy[];
-  readonly unlistedCopies?: number;
-  readonly copying?: { readonly state: 'running' | 'failed'; readonly message?: string };
-  /** undefined: the host does not know it. */
-  readonly redisUnit?: UnitView;
-  readonly units: readonly UnitView[];
-  /** Redis's data folder, where root did not name it in `node install`. */
-  readonly dataNotSetUp?: string;
-  readonly leaving?: 'waits' | 'goes';
-  /** See HostView. */
-  readonly addressSetUp?: string;
-  readonly addressTaken?: string;
   /** The line of the start record, or `none`. Absent: the host has no start hook. */
   readonly startRecord?: string | undefined;
-  /** How long ago the watch there last stopped units. */
-  readonly stoppedByWatchSeconds?: number;
   /** `terms`: the name of the terms that the watch there has. */
   readonly lease: LeaseView & { readonly terms?: string };
 }

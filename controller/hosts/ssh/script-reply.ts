@@ -2,6 +2,7 @@ import type { CheckView } from '../../../reconcilers/facts/observation.ts';
 import { type Declaration, declarationKinds } from '../../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ConnectedProgram, Rehearsed } from '../../ports/host.ts';
 import type { Reply } from '../../ports/redis-node.ts';
+import { unknown } from '../../redis/refusals.ts';
 import { lastLine, remoteText } from './remote-text.ts';
 import type { Ran } from './transport/ssh-session.ts';
 
@@ -42,8 +43,6 @@ export function failureOf(code: number, stderr: string): string {
   if (code === 124 || code === 137) return 'it took too long on the host';
   return why === '' ? `it ended with exit code ${code}` : why;
 }
-
-const unknown = (message: string): ScriptReply => ({ kind: 'unknown', reason: 'OutcomeUnknown', message });
 
 /** Reads `client OWN PEER PLACE`, the lines of `clients` in deploy/understudy-node. */
 export const connectedPrograms = (lines: readonly string[]): readonly ConnectedProgram[] =>

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { shellCommand } from '../../../reconcilers/facts/shell-word.ts';
 import type { FencePort } from '../../ports/fence.ts';
+import { refused, unknown } from '../../redis/refusals.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { lastLine, remoteText } from './remote-text.ts';
 import { SshConnection } from './transport/ssh-connection.ts';
@@ -68,14 +69,12 @@ export class SshFence implements FencePort {
   async powerOn(): Promise<Outcome> {
     const { powerOn, limitMs = powerOffMs } = this.#options;
     const { name } = this.#connection;
-    if (powerOn === undefined)
-      return { kind: 'refused', reason: 'NotSupported', message: `${name}: the fence has no powerOn.` };
+    if (powerOn === undefined) return refused('NotSupported', `${name}: the fence has no powerOn.`);
     const ran = await this.#run(powerOn, limitMs, new Deadline(limitMs));
-    if (!hasEnded(ran))
-      return { kind: 'unknown', reason: 'OutcomeUnknown', message: `${name}: ${ran.detail}` };
+    if (!hasEnded(ran)) return unknown(`${name}: ${ran.detail}`);
     if (ran.code === 0) return { kind: 'done' };
     const message = `${name}: ${powerOn.join(' ')}: ${lastLine(ran.stderr) || `exit code ${ran.code}`}`;
-    return { kind: 'refused', reason: 'PowerOnFailed', message };
+    return refused('PowerOnFailed', message);
   }
 
   close(): void {
@@ -85,16 +84,15 @@ export class SshFence implements FencePort {
   #failure(ordered: Tried, confirmed: Tried): Outcome {
     const { command, confirm } = this.#options;
     const { name } = this.#connection;
-    if (isUnusable(confirmed)) return { kind: 'refused', reason: 'HostUnusable', message: confirmed.detail };
-    if (!hasEnded(confirmed))
-      return { kind: 'unknown', reason: 'OutcomeUnknown', message: `${name}: ${confirmed.detail}` };
+    if (isUnusable(confirmed)) return refused('HostUnusable', confirmed.detail);
+    if (!hasEnded(confirmed)) return unknown(`${name}: ${confirmed.detail}`);
     const said = JSON.stringify(remoteText(confirmed.stdout) || lastLine(confirmed.stderr));
     const [asked, wanted] = [confirm.command.join(' '), JSON.stringify(confirm.stdout)];
     const before = hasEnded(ordered)
       ? lastLine(ordered.stderr) || `exit code ${ordered.code}`
       : ordered.detail;
     const message = `${name}: ${asked} says ${said}, not ${wanted} (${command.join(' ')}: ${before}).`;
-    return { kind: 'refused', reason: 'FenceNotConfirmed', message };
+    return refused('FenceNotConfirmed', message);
   }
 
   async #run(argv: readonly string[], limitMs: number, deadline: Deadline): Promise<Tried> {

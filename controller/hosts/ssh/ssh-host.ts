@@ -15,6 +15,7 @@ import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { refused, unknown } from '../../redis/refusals.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import type { RedisAccess } from './lease-order.ts';
@@ -117,8 +118,7 @@ export class SshHost implements HostPort {
     const copied = reply.value
       .map((line) => /^copy (\d+) (\/.+)$/.exec(line))
       .find((match) => match !== null);
-    if (copied === undefined)
-      return { kind: 'unknown', reason: 'OutcomeUnknown', message: `${path}: the host reported no copy.` };
+    if (copied === undefined) return unknown(`${path}: the host reported no copy.`);
     return { kind: 'done', value: { path: copied[2] ?? '', bytes: Number(copied[1]) } };
   }
 
@@ -250,7 +250,7 @@ export class SshHost implements HostPort {
   ): Promise<Reply<readonly string[]>> {
     const call: ScriptCall = { verb, words: [this.#options.group, ...words], limitSeconds, input };
     const asked = await this.#commands.ask(call, new Deadline(limitSeconds * 1000 + wayMs));
-    if ('state' in asked) return { kind: 'unknown', reason: 'OutcomeUnknown', message: asked.detail };
+    if ('state' in asked) return unknown(asked.detail);
     const { reply } = asked;
     return reply.kind === 'done'
       ? reply
@@ -270,22 +270,13 @@ export class SshHost implements HostPort {
     const asked = await this.#commands.ask(call, new Deadline(limitSeconds * 1000 + wayMs));
     const { name } = this.#connection;
     if ('state' in asked)
-      return asked.state === 'unusable'
-        ? refused('HostUnusable', asked.detail)
-        : { kind: 'unknown', reason: 'OutcomeUnknown', message: asked.detail };
+      return asked.state === 'unusable' ? refused('HostUnusable', asked.detail) : unknown(asked.detail);
     const { reply } = asked;
     // Not done, and no refusal of what was asked either: whoever still wants it looks again.
-    if (reply.kind === 'refused' && reply.reason === 'TooLate')
-      return { kind: 'unknown', reason: 'OutcomeUnknown', message: `${name}: ${reply.message}` };
+    if (reply.kind === 'refused' && reply.reason === 'TooLate') return unknown(`${name}: ${reply.message}`);
     return reply.kind === 'done' ? reply : { ...reply, message: `${name}: ${reply.message}` };
   }
 }
-
-const refused = (reason: string, message: string): Exclude<Outcome, { kind: 'done' }> => ({
-  kind: 'refused',
-  reason,
-  message,
-});
 
 /** sshd allows a connection ten channels, so a reader that stops early must not leave its channel open. */
 async function* closing(

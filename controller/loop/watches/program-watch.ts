@@ -1,6 +1,5 @@
 import type { FailoverGroup, UnitSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import type { HeartbeatView, Observation } from '../../../reconcilers/facts/observation.ts';
 import { sourceOf } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -27,12 +26,12 @@ export type ProgramLook = Pick<
 /** Asks whether the programs work, and whether they could run on the other nodes. */
 export class ProgramWatch {
   readonly #heartbeats: HeartbeatWatch | undefined;
-  readonly #rehearsals: RehearsalWatch;
+  readonly rehearsals: RehearsalWatch;
 
   /** Without `read`, heartbeats are not read. */
   constructor(clock: Clock, read?: ReadHeartbeat) {
     this.#heartbeats = read === undefined ? undefined : new HeartbeatWatch(clock, read);
-    this.#rehearsals = new RehearsalWatch(clock);
+    this.rehearsals = new RehearsalWatch(clock);
   }
 
   take(
@@ -43,21 +42,11 @@ export class ProgramWatch {
     const isAwaited =
       outage?.endTime === undefined && (outage?.unitsStartTime ?? outage?.writesResumeTime) !== undefined;
     const heartbeats = this.#heartbeats?.take(group, nodes.get(currentPrimary), isAwaited) ?? [];
-    const rehearsals = this.#rehearsals.take(group.spec, nodes.values());
+    const rehearsals = this.rehearsals.take(group.spec, nodes.values());
     return {
       ...(heartbeats.length === 0 ? {} : { heartbeats }),
       ...(Object.keys(rehearsals).length === 0 ? {} : { rehearsals }),
     };
-  }
-
-  /** Takes note of the programs that a pass found started. */
-  noteStarts({ spec }: FailoverGroup, memory: Memory): void {
-    this.#rehearsals.noteStarts(spec, memory);
-  }
-
-  /** Checks were begun on this node. */
-  rehearsing(node: string): void {
-    this.#rehearsals.begun(node);
   }
 }
 

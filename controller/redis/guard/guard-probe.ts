@@ -1,5 +1,5 @@
 import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';
-import { type Answer, type Command, textOf } from '../transport/connection.ts';
+import { type Answer, type Command, textOf } from '../answers.ts';
 import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 

@@ -1,6 +1,5 @@
 import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';
-import { list } from '../answers.ts';
-import { type Answer, type Command, textOf } from '../transport/connection.ts';
+import { type Answer, type Command, list, textOf } from '../answers.ts';
 import {
   admittedIn,
   defineUser,

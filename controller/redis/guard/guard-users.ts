@@ -1,5 +1,5 @@
 import { guardUserPrefix as prefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
-import type { Command } from '../transport/connection.ts';
+import type { Command } from '../answers.ts';
 
 /** The ACL users of the resync guard (reconcilers/facts/replication/resync-guard.ts): one for each node, on every server. */
 export const guardUser = (node: string): string => `${prefix}${node}`;

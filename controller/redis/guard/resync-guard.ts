@@ -1,11 +1,10 @@
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { Reply } from '../../ports/redis-node.ts';
-import { list } from '../answers.ts';
+import { type Answer, type Command, list, textOf } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
 import { isWithoutAclFile } from '../node-password.ts';
 import { RedisReason, refused } from '../refusals.ts';
 import { isConnecting, linkQuestion } from '../replication-link.ts';
-import { type Answer, type Command, textOf } from '../transport/connection.ts';
 import { type GuardProbe, isDenial } from './guard-probe.ts';
 import {
   countCommands,

@@ -1,9 +1,14 @@
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import { type Answer, type Command, textOf } from '../answers.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
-import type { Answer, Command } from '../transport/connection.ts';
-import { textOf } from '../transport/connection.ts';
-import type { BesideInfo, InfoField, InfoFields } from './info.ts';
-import { parseInfo, positionSections, viewOfInfo } from './info.ts';
+import {
+  type BesideInfo,
+  type InfoField,
+  type InfoFields,
+  parseInfo,
+  positionSections,
+  viewOfInfo,
+} from './info.ts';
 
 /**
  * The fields outside `positionSections`, which hardly change while a server runs, or matter little for seconds.

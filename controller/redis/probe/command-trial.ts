@@ -1,5 +1,4 @@
-import type { Answer, Command } from '../transport/connection.ts';
-import { errorOf } from '../transport/connection.ts';
+import { type Answer, type Command, errorOf } from '../answers.ts';
 
 /**
  * The commands that a failover needs, with invalid arguments. Redis checks the user's rights first and the arguments after

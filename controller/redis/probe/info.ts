@@ -5,6 +5,7 @@ import type {
   RedisView,
   ReplicaView,
 } from '../../../reconcilers/facts/observation.ts';
+import type { ReplicationPosition } from '../../ports/redis-node.ts';
 
 /** The fields that this program reads. `slaveN` and `dbN` are read too. */
 const listed = [
@@ -77,20 +78,21 @@ export function parseInfo(text: string): Map<InfoField, string> {
 }
 
 /** The facts that INFO does not show. */
-export interface BesideInfo {
-  readonly config: Readonly<Record<string, string>>;
-  readonly users?: Readonly<Record<string, string>>;
-  readonly modules?: readonly string[];
-  readonly otherAgent: boolean;
-  readonly priority: number;
-  readonly evictsAsReplica?: boolean;
-  readonly replicationLogin?: 'right' | 'wrong';
-  readonly password?: NonNullable<RedisData['password']>;
-  readonly guard?: NonNullable<RedisData['guard']>;
-  readonly certificate?: NonNullable<RedisData['certificate']>;
-  readonly deniedCommands?: readonly string[];
-  readonly renamedCommands?: readonly string[];
-}
+export type BesideInfo = Pick<
+  RedisData,
+  | 'config'
+  | 'users'
+  | 'modules'
+  | 'otherAgent'
+  | 'priority'
+  | 'evictsAsReplica'
+  | 'replicationLogin'
+  | 'password'
+  | 'guard'
+  | 'certificate'
+  | 'deniedCommands'
+  | 'renamedCommands'
+>;
 
 /** Translates INFO's default sections. `unusable` when a field is missing that every supported version has. */
 export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
@@ -119,7 +121,7 @@ type Draft<T> = { -readonly [Key in keyof T]: T[Key] };
 type InfoData = Draft<Omit<RedisData, keyof BesideInfo>> & { readonly state: 'answers' };
 type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
 
-function dataOf(info: InfoFields, { replicationId, offset }: Position, runId: string): InfoData {
+function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition, runId: string): InfoData {
   const keys = countKeys(info);
   const oom = info.get('errorstat_OOM');
   const isAofFailing = (info.get('aof_last_write_status') ?? 'ok') !== 'ok';
@@ -216,11 +218,9 @@ export function modulesIn(text: string): { modules?: string[] } {
 }
 
 /** What shows whether a replica applied every write. INFO must include the keyspace section. */
-export function contentsOfInfo(info: InfoFields): {
-  persistentKeys: number;
-  errorReplies?: number;
-  evictedKeys?: number;
-} {
+export function contentsOfInfo(
+  info: InfoFields,
+): Omit<ReplicationPosition, 'role' | 'replicationId' | 'offset'> {
   const errorReplies = natural(info, 'unexpected_error_replies');
   const evictedKeys = natural(info, 'evicted_keys');
   return {
@@ -241,17 +241,11 @@ export function version(info: InfoFields): { version?: string } {
   return redis === undefined ? {} : { version: `Redis ${redis}` };
 }
 
-interface Position {
-  readonly role: 'primary' | 'replica';
-  readonly replicationId: string;
-  readonly offset: number;
-}
-
 /** The sections of INFO that `positionOfInfo` reads. With fewer, a probe and an action would disagree about the offset. */
 export const positionSections: readonly string[] = ['replication', 'persistence', 'keyspace'];
 
 /** A replica's own offset is what it has applied (`slave_repl_offset`). */
-export function positionOfInfo(info: InfoFields): Position | undefined {
+export function positionOfInfo(info: InfoFields): ReplicationPosition | undefined {
   const wireRole = info.get('role');
   const replicationId = info.get('master_replid');
   const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info) > 0;

@@ -1,9 +1,8 @@
 import type { LoadedConfig } from '../../../reconcilers/plan/settings/config-rewrite.ts';
 import type { Reply } from '../../ports/redis-node.ts';
-import { list } from '../answers.ts';
+import { type Command, list, textOf } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
 import type { RedisNode } from '../redis-node.ts';
-import { type Command, textOf } from '../transport/connection.ts';
 
 /** Part of Redis 8 and Valkey 9: CONFIG REWRITE writes no loadmodule line for them. */
 const builtInModules: readonly string[] = ['vectorset', 'lua'];

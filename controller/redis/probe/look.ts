@@ -1,17 +1,56 @@
 import { createHash } from 'node:crypto';
 import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
-import { list } from '../answers.ts';
+import { type Answer, type Command, list, textOf } from '../answers.ts';
 import { GuardProbe } from '../guard/guard-probe.ts';
 import { isGuardUser } from '../guard/guard-users.ts';
 import type { ReplicationLogin } from '../guard/replication-login.ts';
 import type { NodePassword } from '../node-password.ts';
 import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
-import { type Answer, type Command, textOf } from '../transport/connection.ts';
 import { BriefLook } from './brief-look.ts';
 import { CommandTrial } from './command-trial.ts';
 import { type BesideInfo, modulesIn, parseInfo, viewOfInfo } from './info.ts';
 import { UnappendedWrites } from './unappended-writes.ts';
+
+/** Users change rarely, so only one look in this many asks for them. */
+const looksBetween = 30;
+/** After a refusal the list is not asked for during an hour of looks: each refusal adds an entry to the server's ACL LOG. */
+const looksAfterRefusal = 3600;
+
+/** The ACL users of a server, each with a digest of its rules. Some of the looks update the list. */
+class UserList {
+  static readonly question: Command = ['acl', 'LIST'];
+
+  #known: Readonly<Record<string, string>> | undefined;
+  #looksLeft = 0;
+
+  /** undefined when the server has not been asked yet, or refuses to answer. */
+  get known(): Readonly<Record<string, string>> | undefined {
+    return this.#known;
+  }
+
+  /** Call this exactly once for each look, since it counts the looks. */
+  isDue(): boolean {
+    this.#looksLeft -= 1;
+    return this.#looksLeft < 0;
+  }
+
+  take(answer: Answer | undefined): void {
+    const isRefused = answer !== undefined && 'error' in answer && /^(NOPERM|ERR)\b/.test(answer.error);
+    this.#looksLeft = isRefused ? looksAfterRefusal : looksBetween;
+    if (isRefused) this.#known = undefined;
+    if (answer === undefined || !('value' in answer) || !Array.isArray(answer.value)) return;
+    const users = answer.value.map((line) => digested(String(line)));
+    this.#known = Object.fromEntries(users.filter(([name]) => !isGuardUser(name)));
+  }
+}
+
+/** Reads a line such as `user NAME on #HASH ~* +@all`. The order of the rules does not matter. */
+function digested(line: string): readonly [string, string] {
+  const [, name = '', ...rules] = line.split(' ');
+  const digest = createHash('sha256').update(rules.sort().join(' ')).digest('hex');
+  return [name, digest.slice(0, 16)];
+}
 
 /** Sentinels that watch a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
 const sentinelChannel = '__sentinel__:hello';
@@ -212,44 +251,4 @@ function shownSettings(answers: readonly Answer[]): ReadonlyMap<string, string> 
     for (let at = 0; at + 1 < words.length; at += 2) shown.set(words[at] ?? '', words[at + 1] ?? '');
   }
   return shown;
-}
-
-/** Users change rarely, so only one look in this many asks for them. */
-const looksBetween = 30;
-/** After a refusal the list is not asked for during an hour of looks: each refusal adds an entry to the server's ACL LOG. */
-const looksAfterRefusal = 3600;
-
-/** The ACL users of a server, each with a digest of its rules. Some of the looks update the list. */
-class UserList {
-  static readonly question: Command = ['acl', 'LIST'];
-
-  #known: Readonly<Record<string, string>> | undefined;
-  #looksLeft = 0;
-
-  /** undefined when the server has not been asked yet, or refuses to answer. */
-  get known(): Readonly<Record<string, string>> | undefined {
-    return this.#known;
-  }
-
-  /** Call this exactly once for each look, since it counts the looks. */
-  isDue(): boolean {
-    this.#looksLeft -= 1;
-    return this.#looksLeft < 0;
-  }
-
-  take(answer: Answer | undefined): void {
-    const isRefused = answer !== undefined && 'error' in answer && /^(NOPERM|ERR)\b/.test(answer.error);
-    this.#looksLeft = isRefused ? looksAfterRefusal : looksBetween;
-    if (isRefused) this.#known = undefined;
-    if (answer === undefined || !('value' in answer) || !Array.isArray(answer.value)) return;
-    const users = answer.value.map((line) => digested(String(line)));
-    this.#known = Object.fromEntries(users.filter(([name]) => !isGuardUser(name)));
-  }
-}
-
-/** Reads a line such as `user NAME on #HASH ~* +@all`. The order of the rules does not matter. */
-function digested(line: string): readonly [string, string] {
-  const [, name = '', ...rules] = line.split(' ');
-  const digest = createHash('sha256').update(rules.sort().join(' ')).digest('hex');
-  return [name, digest.slice(0, 16)];
 }

@@ -1,7 +1,8 @@
 import type { RedisView, WriteBlock } from '../../../reconcilers/facts/observation.ts';
+import { type Command, errorOf, textOf } from '../answers.ts';
 import { listClients } from '../epoch-claim.ts';
 import type { RedisNodeOptions } from '../options.ts';
-import { type Command, errorOf, textOf, type Wire } from '../transport/connection.ts';
+import type { Wire } from '../transport/connection.ts';
 import { Deadline } from '../transport/deadline.ts';
 import { HeldConnection } from '../transport/held-connection.ts';
 

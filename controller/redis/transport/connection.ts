@@ -1,6 +1,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
+import { type Answer, type Answers, type Command, textOf } from '../answers.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
 import { Deadline } from './deadline.ts';
@@ -14,22 +15,6 @@ export interface ClientIdentity {
   /** `ip:port` of our end. */
   readonly address: string;
 }
-
-export type Command = readonly [name: string, ...words: (string | number)[]];
-
-/** The server's answer to one command: a value, or the text of its error reply, free of secrets. */
-export type Answer = { readonly value: unknown } | { readonly error: string };
-
-export type Answers =
-  | { readonly kind: 'answered'; readonly answers: readonly Answer[] }
-  /** The commands were sent, and the connection ended before all the answers arrived. */
-  | { readonly kind: 'lost' }
-  /** The commands were sent, and no answer came in time: the connection has been ended. */
-  | { readonly kind: 'late' }
-  /** The commands were sent, and the reply is not in Redis's protocol. */
-  | { readonly kind: 'garbled' }
-  /** Not one byte was sent. */
-  | { readonly kind: 'notSent' };
 
 /** The options of a connection. */
 export interface ConnectionTerms extends RedisNodeOptions {
@@ -284,11 +269,6 @@ function identityOf(answer: Answer | undefined): ClientIdentity {
   };
 }
 
-/** The text of a string answer; nothing for any other. */
-export function textOf(answer: Answer | undefined): string {
-  return answer !== undefined && 'value' in answer && typeof answer.value === 'string' ? answer.value : '';
-}
-
 /** We log in ourselves: ioredis would keep the password in its options and print warnings. */
 function ioredisOptions(options: ConnectionTerms) {
   const { host, port, secure } = options;
@@ -310,7 +290,3 @@ function ioredisOptions(options: ConnectionTerms) {
     ...(secure && { tls: secure }),
   };
 }
-
-/** The text of an error reply; empty for any other answer. */
-export const errorOf = (answer: Answer | undefined): string =>
-  answer !== undefined && 'error' in answer ? answer.error : '';

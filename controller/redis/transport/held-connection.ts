@@ -1,6 +1,6 @@
+import type { Answers, Command } from '../answers.ts';
 import type { RedisNodeOptions } from '../options.ts';
-import type { Answers, ClientIdentity, Command, ConnectionTerms, Opened } from './connection.ts';
-import { Connection } from './connection.ts';
+import { type ClientIdentity, Connection, type ConnectionTerms, type Opened } from './connection.ts';
 import type { Deadline } from './deadline.ts';
 import { tlsTerms } from './tls-terms.ts';
 

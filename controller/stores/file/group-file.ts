@@ -1,11 +1,12 @@
 import { readFile, rm, stat } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { formatProblem, type ParsedGroup, parseFailoverGroup } from '../../../crd/parse.ts';
 import { writeDurably } from './durable-write.ts';
 import { newestRecord } from './find-state.ts';
 import { hashOf } from './group-record.ts';
 import { danglingLink, isLink, readGroupText } from './group-text.ts';
-import { isMissing, isSame, type Stamp, stampOf } from './stamp.ts';
+import { isMissing, type Stamp, stampOf } from './stamp.ts';
 import type { StateDirs } from './state-dir.ts';
 import { statusFileOf } from './status-file.ts';
 
@@ -72,7 +73,7 @@ export class GroupFile {
     if (found === 'missing') return this.#missing(now);
     this.#missingSince = undefined;
     if ('fault' in found) return this.#cannotRead(found.fault);
-    if (isSame(found, this.#stamp)) return this.#readable();
+    if (isDeepStrictEqual(found, this.#stamp)) return this.#readable();
     const replaced = found.inode !== this.#stamp?.inode;
     if (!replaced && !this.#hasSettled(found, now)) return 'lookAgain';
     let text: string;
@@ -83,7 +84,7 @@ export class GroupFile {
       return this.#cannotRead((error as Error).message);
     }
     const after = await stampOf(this.file);
-    if (after === 'missing' || 'fault' in after || !isSame(found, after)) return 'lookAgain';
+    if (after === 'missing' || 'fault' in after || !isDeepStrictEqual(found, after)) return 'lookAgain';
     const healed = this.#readable() === 'changed';
     const taken = await this.#take(text, found, now);
     return healed && taken === 'same' ? 'changed' : taken;
@@ -111,7 +112,7 @@ export class GroupFile {
   }
 
   #hasSettled(stamp: Stamp, now: number): boolean {
-    if (!isSame(stamp, this.#moving?.stamp)) this.#moving = { stamp, since: now };
+    if (!isDeepStrictEqual(stamp, this.#moving?.stamp)) this.#moving = { stamp, since: now };
     return this.#moving !== undefined && now - this.#moving.since >= settleMs;
   }
 

@@ -12,6 +12,7 @@ import { newestRecord } from './find-state.ts';
 import { stampNow } from './stamp.ts';
 import { serversOf } from './state-dir.ts';
 import {
+  absent,
   readStatusFile,
   type StatusRecord,
   statusFileOf,
@@ -20,14 +21,12 @@ import {
   writeStatusFile,
 } from './status-file.ts';
 
-const empty: StatusRecord = { generation: 0, specHash: '', status: {} };
-
 /** One group's status file in the state directory, and the copy beside the group's file. */
 export class GroupRecord {
   readonly #file: string;
   readonly #path: string;
   readonly #copy: string | undefined;
-  #record = empty;
+  #record = absent;
   #version = '';
   #problem: string | undefined;
   /** The record was found elsewhere, and is not in the state directory yet. */
@@ -63,7 +62,7 @@ export class GroupRecord {
     const own = await readStatusFile(this.#path);
     const from = newest?.path ?? this.#copy ?? this.#path;
     const source = from === this.#path ? own : await readStatusFile(from);
-    this.#record = newest?.record ?? empty;
+    this.#record = newest?.record ?? absent;
     this.#version = own.version;
     this.#problem = own.problem ?? source.problem;
     this.#isBlind = source !== own && source.version === unreadable;

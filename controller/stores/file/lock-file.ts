@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { attempt } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 /** How often to try for the lock: a process that only checks whether it is taken holds it for a moment. */
@@ -37,7 +38,7 @@ export class LockFile {
     try {
       // A controller that root ran by hand must not lock the service out.
       if (process.getuid?.() === 0) fchownSync(file, uid, gid);
-      for (let attempt = 0; attempt < attempts && lock === undefined; attempt += 1)
+      for (let tries = 0; tries < attempts && lock === undefined; tries += 1)
         if (await tryLock(file)) lock = new LockFile(file);
         else await delay(pauseMs);
       return lock;
@@ -66,12 +67,8 @@ export class LockFile {
 }
 
 export async function isLockHeld(path: string): Promise<boolean> {
-  let file: number;
-  try {
-    file = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
-  } catch {
-    return false;
-  }
+  const file = attempt(() => openSync(path, constants.O_RDWR | constants.O_NOFOLLOW));
+  if (file === undefined) return false;
   try {
     return !(await tryLock(file));
   } finally {

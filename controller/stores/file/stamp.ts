@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 
 /** What changes whenever a file is written or replaced. */
@@ -34,12 +34,12 @@ export function stampNow(file: string): Stamp | 'missing' | { readonly fault: st
 export const isMissing = (error: unknown): boolean =>
   ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
 
-export function isSame(a: Stamp | undefined, b: Stamp | undefined): boolean {
-  return (
-    a !== undefined &&
-    b !== undefined &&
-    a.inode === b.inode &&
-    a.modified === b.modified &&
-    a.size === b.size
-  );
+/** Synchronous, like `stampNow`: a failover waits for this read, and the thread pool would take four round trips. */
+export function readOrAbsent(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
 }

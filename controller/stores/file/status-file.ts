@@ -1,13 +1,14 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { withFormerNames } from '../../../crd/former-names.ts';
 import { partlyRead, readStatus } from '../../../crd/read-status.ts';
 import type { Status } from '../../../crd/status.ts';
+import { attempt } from '../../ports/error-code.ts';
 import { writeDurably } from './durable-write.ts';
-import { stampNow } from './stamp.ts';
+import { readOrAbsent, stampNow } from './stamp.ts';
 
 const recordSchema = z.looseObject({
   generation: z.int().min(0),
@@ -40,7 +41,7 @@ export interface ReadStatus {
 
 /** The version of a file that cannot be read. No file on disk ever has this version, so none is overwritten. */
 export const unreadable = 'unreadable';
-const absent: StatusRecord = { generation: 0, specHash: '', status: {} };
+export const absent: StatusRecord = { generation: 0, specHash: '', status: {} };
 
 /** `group.yaml` → `group.status.json`, in the same folder or in `dir`. */
 export function statusFileOf(file: string, dir = dirname(file)): string {
@@ -66,7 +67,7 @@ export async function peekStatusFile(file: string): Promise<StatusRecord | undef
 }
 
 function parseRecord(file: string, text: string): ReadStatus | undefined {
-  const parsed = recordSchema.safeParse(json(text));
+  const parsed = recordSchema.safeParse(attempt(() => JSON.parse(text)));
   const read = parsed.success ? readStatus(parsed.data.status) : undefined;
   if (!parsed.success || read === undefined) return undefined;
   const why = partlyRead(read);
@@ -121,32 +122,10 @@ async function writeWithSpare(file: string, text: string, copy?: string): Promis
   if (!isWhole) await writeFile(spare, randomBytes(spareBytes)).catch(() => undefined);
 }
 
-/** Synchronous, like `stampNow`: a failover waits for this read, and the thread pool would take four round trips. */
-function readOrAbsent(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
-}
-
-function json(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 async function putAside(file: string): Promise<string> {
   for (let number = 1; ; number += 1) {
     const aside = `${file}.corrupt-${number}`;
-    const taken = await stat(aside).then(
-      () => true,
-      () => false,
-    );
-    if (taken) continue;
+    if (existsSync(aside)) continue;
     await rename(file, aside);
     return aside;
   }

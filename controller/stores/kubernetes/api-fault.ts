@@ -1,4 +1,4 @@
-import { firstError } from '../../ports/error-code.ts';
+import { attempt, firstError } from '../../ports/error-code.ts';
 
 /** Every way in which a request to the API server can fail. */
 export type ApiFaultCode =
@@ -96,12 +96,8 @@ function codeIn(cause: unknown): string | undefined {
 }
 
 function messageIn(body: string): string | undefined {
-  try {
-    const { message } = JSON.parse(body) as { message?: unknown };
-    return typeof message === 'string' ? message : undefined;
-  } catch {
-    return undefined;
-  }
+  const message: unknown = attempt(() => JSON.parse(body).message);
+  return typeof message === 'string' ? message : undefined;
 }
 
 /** Repeats a read and its conditional write while somebody else writes in between, as client-go's RetryOnConflict does. */
@@ -118,3 +114,8 @@ export async function retryOnConflict<T>(attempts: number, readAndWrite: () => P
 /** Commands wrap the fault in an error of their own. */
 const isConflict = (error: unknown): boolean =>
   error instanceof ApiFault ? error.code === 'Conflict' : error instanceof Error && isConflict(error.cause);
+
+/** Turns NotFound into undefined, and throws everything else again. */
+export function unlessNotFound(cause: unknown): undefined {
+  if (!(cause instanceof ApiFault) || cause.code !== 'NotFound') throw cause;
+}

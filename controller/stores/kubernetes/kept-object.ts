@@ -1,9 +1,9 @@
 import type PQueue from 'p-queue';
 import { backoffMs } from '../../../reconcilers/backoff.ts';
 import type { Leadership } from '../../leadership/leadership.ts';
-import { ApiFault } from './api-fault.ts';
+import { ApiFault, unlessNotFound } from './api-fault.ts';
 import { belongsTo, epochOn, type OwnedObject } from './endpoints/endpoint-objects.ts';
-import type { ApiCall, KubeAccess, KubeObject } from './kube-access.ts';
+import { type ApiCall, type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
 import { patchFor } from './object-patch.ts';
 
 /** The object that the group with that uid wants; undefined when there must be none of that name. */
@@ -42,7 +42,6 @@ const settleMs = 100;
 const unledMs = 1_000;
 /** After this many conflicts in a row the write waits for a later try. */
 const mostConflicts = 5;
-const mergePatch: NonNullable<ApiCall['patch']> = 'application/merge-patch+json';
 
 /**
  * Keeps one object of the cluster as wanted, and writes only when it differs. Every write is conditional on the version
@@ -180,7 +179,7 @@ export class KeptObject {
     const patch = patchFor(live, object) as { metadata?: object } | undefined;
     if (patch === undefined) return undefined;
     const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
-    return { method: 'PATCH', path, patch: mergePatch, body };
+    return { method: 'PATCH', path, patch: PatchType.Merge, body };
   }
 
   /** Whether another owner's object has the name. Our mirrors may not show that object. */
@@ -216,16 +215,8 @@ export class KeptObject {
   }
 
   async #read(): Promise<void> {
-    try {
-      this.#live = await this.#terms.access.call({
-        method: 'GET',
-        path: this.#terms.path,
-        timeoutMs: callMs,
-      });
-    } catch (cause) {
-      if (!(cause instanceof ApiFault) || cause.code !== 'NotFound') throw cause;
-      this.#live = undefined;
-    }
+    const { access, path } = this.#terms;
+    this.#live = await access.call({ method: 'GET', path, timeoutMs: callMs }).catch(unlessNotFound);
   }
 }
 

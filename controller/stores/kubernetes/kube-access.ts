@@ -13,7 +13,6 @@ import { KeptConnections } from './kept-connections.ts';
 /** The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply). */
 export const PatchType = {
   Merge: 'application/merge-patch+json',
-  Json: 'application/json-patch+json',
   Apply: 'application/apply-patch+yaml',
 } as const;
 

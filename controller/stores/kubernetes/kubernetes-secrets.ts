@@ -2,8 +2,9 @@ import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts
 import { type Masker, Secret } from '../../ports/secret.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { Deadline } from '../../redis/transport/deadline.ts';
 import { connectionSecrets } from '../../secrets/redis-secrets.ts';
-import { usable } from '../../secrets/resolve-secret.ts';
+import { usable, withoutNewline } from '../../secrets/resolve-secret.ts';
 import { SecretHistory } from '../../secrets/secret-history.ts';
 import { decodeSecret, SavedSecret } from '../../secrets/secret-text.ts';
 import { ApiFault } from './api-fault.ts';
@@ -95,13 +96,8 @@ export class KubernetesSecrets implements SecretsPort {
 
   async #mirrored(namespace: string, field: string): Promise<Reflector> {
     const known = this.#namespaces.get(namespace) ?? this.#mirror(namespace);
-    const late = AbortSignal.timeout(firstListMs);
-    const tooLate = new Promise<never>((_resolve, reject) => {
-      late.addEventListener('abort', () =>
-        reject(unavailable(`${field}: the Secrets of the namespace ${namespace} cannot be read yet.`)),
-      );
-    });
-    await Promise.race([known.listed, tooLate]);
+    if ((await new Deadline(firstListMs).race(known.listed, 'late')) === 'late')
+      throw unavailable(`${field}: the Secrets of the namespace ${namespace} cannot be read yet.`);
     return known.reflector;
   }
 
@@ -137,7 +133,7 @@ export function valueIn(object: KubeObject | undefined, key: string): string | u
   const data = (object?.data ?? {}) as Readonly<Record<string, unknown>>;
   const encoded = Object.hasOwn(data, key) ? data[key] : undefined;
   return typeof encoded === 'string'
-    ? decodeSecret(Buffer.from(encoded, 'base64')).replace(/\r?\n$/, '')
+    ? withoutNewline(decodeSecret(Buffer.from(encoded, 'base64')))
     : undefined;
 }
 

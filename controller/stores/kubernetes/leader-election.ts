@@ -1,6 +1,6 @@
 import { Election, type ElectionTerms, type ElectionTimes } from '../../leadership/election.ts';
 import type { LeasePort, LeaseRecord, SeenLease } from '../../leadership/lease-port.ts';
-import { ApiFault } from './api-fault.ts';
+import { ApiFault, unlessNotFound } from './api-fault.ts';
 import type { KubeAccess, KubeObject } from './kube-access.ts';
 import { Reflector } from './reflector.ts';
 
@@ -32,12 +32,7 @@ class LeaderLease implements LeasePort<ApiFault> {
   }
 
   async read(timeoutMs: number): Promise<SeenLease | undefined> {
-    try {
-      return seen(await this.#access.call({ method: 'GET', path: this.#path, timeoutMs }));
-    } catch (cause) {
-      if (cause instanceof ApiFault && cause.code === 'NotFound') return undefined;
-      throw cause;
-    }
+    return this.#access.call({ method: 'GET', path: this.#path, timeoutMs }).then(seen, unlessNotFound);
   }
 
   async write(
@@ -46,13 +41,11 @@ class LeaderLease implements LeasePort<ApiFault> {
     timeoutMs: number,
   ): Promise<SeenLease | 'conflict'> {
     const metadata = { name: this.#name, namespace: this.#namespace };
-    const { acquireTime, renewTime, ...rest } = record;
-    const spec = { ...rest, acquireTime, renewTime };
     const body = {
       apiVersion: 'coordination.k8s.io/v1',
       kind: 'Lease',
       metadata: before === undefined ? metadata : { ...metadata, resourceVersion: before.version },
-      spec,
+      spec: record,
     };
     try {
       return seen(

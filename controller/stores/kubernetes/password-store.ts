@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import { attempt } from '../../ports/error-code.ts';
 import type { StorePort } from '../../ports/store.ts';
 import { ApiFault } from './api-fault.ts';
 import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
@@ -26,11 +27,7 @@ const keyOf = (place: string): string => createHash('sha256').update(place).dige
 const encode = (entry: Entry): string => Buffer.from(JSON.stringify(entry)).toString('base64');
 
 function decode(data = ''): Entry | undefined {
-  try {
-    return entrySchema.parse(JSON.parse(Buffer.from(data, 'base64').toString()));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => entrySchema.parse(JSON.parse(Buffer.from(data, 'base64').toString())));
 }
 
 /**

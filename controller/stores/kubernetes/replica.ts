@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { connectGroups, controllerPrefix } from '../../connect-group.ts';
 import type { Term } from '../../leadership/election.ts';
-import { GuardedStore } from '../../leadership/guarded-store.ts';
+import { guardedStore } from '../../leadership/guarded-store.ts';
 import { runTerm } from '../../leadership/run-term.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
@@ -126,7 +126,7 @@ export class Replica {
     const passwords = this.#passwordStore();
     secrets.refresh(passwords);
     const { performTask, findingSources = [] } = this.#terms;
-    const store = this.#shardStore ?? new GuardedStore(this.store, term);
+    const store = this.#shardStore ?? guardedStore(this.store, term);
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
       identity: this.#terms.identity,

@@ -1,11 +1,6 @@
+import type { Answer, Answers, Command } from '../../../controller/redis/answers.ts';
 import type { NoAnswer } from '../../../controller/redis/transport/classify-fault.ts';
-import type {
-  Answer,
-  Answers,
-  ClientIdentity,
-  Command,
-  Wire,
-} from '../../../controller/redis/transport/connection.ts';
+import type { ClientIdentity, Wire } from '../../../controller/redis/transport/connection.ts';
 import type { Fate, Network } from './network.ts';
 import type { Server, ServerConnection } from './server.ts';
 import { deadPeerMs, hears, isThere } from './server.ts';

@@ -1,4 +1,4 @@
-import type { Answer, Command } from '../../../controller/redis/transport/connection.ts';
+import type { Answer, Command } from '../../../controller/redis/answers.ts';
 import type { AttachedReplica, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { admit, guardView, saveGuard, setGuard } from '../../support/world/sim-guard.ts';
 import { integrityView } from '../../support/world/sim-integrity.ts';

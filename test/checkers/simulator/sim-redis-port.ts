@@ -4,9 +4,10 @@ import type {
   ReplicationPosition,
   Reply,
 } from '../../../controller/ports/redis-node.ts';
+import type { Command } from '../../../controller/redis/answers.ts';
 import { EpochClaim, failureOf } from '../../../controller/redis/epoch-claim.ts';
 import { LastLook } from '../../../controller/redis/role-change.ts';
-import type { Command, Wire } from '../../../controller/redis/transport/connection.ts';
+import type { Wire } from '../../../controller/redis/transport/connection.ts';
 import { Deadline } from '../../../controller/redis/transport/deadline.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';

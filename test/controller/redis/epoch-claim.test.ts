@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
+import type { Answer, Answers, Command } from '../../../controller/redis/answers.ts';
 import { EpochClaim } from '../../../controller/redis/epoch-claim.ts';
-import type { Answer, Answers, Command, Wire } from '../../../controller/redis/transport/connection.ts';
+import type { Wire } from '../../../controller/redis/transport/connection.ts';
 import { Deadline } from '../../../controller/redis/transport/deadline.ts';
 
 const mutation: Command = ['replicaof', 'NO', 'ONE'];

@@ -6,6 +6,7 @@ import {
   type Declaration,
   declarationKinds,
 } from '../../../../reconcilers/plan/settings/config-rewrite.ts';
+import { attempt } from '../../../ports/error-code.ts';
 
 const maxIncludeDepth = 8;
 
@@ -25,11 +26,7 @@ const unread = (place: string): Declaration[] => [{ kind: 'unread', name: '-', p
 function inFile(file: string, depth: number): Declaration[] {
   // A relative path depends on the directory in which Redis was started.
   if (depth === 0 || !isAbsolute(file)) return unread(file);
-  try {
-    return inLines(readFileSync(file, 'utf8').split('\n'), file, depth);
-  } catch {
-    return unread(file);
-  }
+  return attempt(() => inLines(readFileSync(file, 'utf8').split('\n'), file, depth)) ?? unread(file);
 }
 
 function inLines(lines: readonly string[], place: string, depth: number): Declaration[] {

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
+import { attempt } from '../../../ports/error-code.ts';
 import type { RoleAtStart } from '../../../ports/host.ts';
 
 /** How deep files may include each other. */
@@ -27,11 +28,7 @@ const unquoted = (word: string): string => word.replace(/^"(.*)"$/, '$1');
 
 /** The file's lines; none when it cannot be read. */
 function linesOf(file: string): string[] {
-  try {
-    return readFileSync(file, 'utf8').split('\n');
-  } catch {
-    return [];
-  }
+  return attempt(() => readFileSync(file, 'utf8').split('\n')) ?? [];
 }
 
 /**
@@ -53,9 +50,5 @@ function matching(pattern: string): string[] {
 }
 
 function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return attempt(() => readdirSync(folder)) ?? [];
 }

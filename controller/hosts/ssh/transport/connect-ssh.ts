@@ -1,9 +1,8 @@
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/failover-group.ts';
 import { killAfterSecondsOf } from '../../../../reconcilers/fencing/watchdog-times.ts';
-import type { Secret } from '../../../ports/secret.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import type { LeaseOptions } from '../lease-order.ts';
+import type { LeaseOptions, RedisAccess } from '../lease-order.ts';
 import { NodeScript } from '../node-script.ts';
 import { SshFence } from '../ssh-fence.ts';
 import { SshHost } from '../ssh-host.ts';
@@ -11,12 +10,7 @@ import { publicKeyOf } from './private-key.ts';
 import type { SshLogin, SshTarget } from './ssh-login.ts';
 
 /** How the controller itself logs in to Redis: the watch on a node does it in the same way. */
-export interface RedisLogin {
-  readonly username?: string;
-  readonly password?: Secret;
-  /** undefined without TLS; empty for the authorities of the system. */
-  readonly ca?: string;
-}
+type RedisLogin = Omit<RedisAccess, 'redisPort'>;
 
 /** The hosts and fences of a group that are reached by SSH. */
 export interface SshReach {

@@ -1,6 +1,5 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import ssh2 from 'ssh2';
-import ssh2 from 'ssh2';
 import { remoteText } from '../remote-text.ts';
 import type { Unreached } from './ssh-login.ts';
 

@@ -36,11 +36,10 @@ export class HostAddresses {
     return this.#known.get(host)?.failed === true;
   }
 
-  /** Resolves the hosts that were never resolved. True when there were any. */
-  async learn(hosts: readonly string[]): Promise<boolean> {
+  /** Resolves the hosts that were never resolved. */
+  async learn(hosts: readonly string[]): Promise<void> {
     const unknown = hosts.filter((host) => this.of(host) === undefined);
     await Promise.all(unknown.map((host) => this.#ask(host)));
-    return unknown.length > 0;
   }
 
   /** Resolves all these hosts again, and forgets every other. */

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { Deadline } from '../../../redis/transport/deadline.ts';
 import { ApiFault } from '../api-fault.ts';
-import type { ApiCall, KubeAccess } from '../kube-access.ts';
+import { type KubeAccess, PatchType } from '../kube-access.ts';
 import { eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';
 
 interface RecorderTerms {
@@ -32,7 +33,6 @@ const longestQueue = 200;
 const mostSeries = 2_000;
 /** Pauses before the next attempt, after a lost answer or a short outage. Sending a request twice does no harm. */
 const retryMs: readonly number[] = [200, 1_000, 3_000];
-const mergePatch: NonNullable<ApiCall['patch']> = 'application/merge-patch+json';
 
 /**
  * Writes core/v1 Events, as client-go does: a message that repeats within 10 minutes is one Event with a count, and a
@@ -78,12 +78,7 @@ export class EventRecorder {
 
   /** Waits at most that long (ms) until all events are sent; the rest is dropped. */
   async flush(milliseconds: number): Promise<void> {
-    const late = new AbortController();
-    await Promise.race([
-      this.#sending,
-      delay(milliseconds, undefined, { signal: late.signal }).catch(() => undefined),
-    ]);
-    late.abort();
+    await new Deadline(milliseconds).race(Promise.resolve(this.#sending), undefined);
     this.#dropped += this.#queue.splice(0).length;
     this.#ending.abort();
   }
@@ -168,7 +163,7 @@ export class EventRecorder {
       return;
     }
     const body = { count, lastTimestamp: new Date(series.lastAt).toISOString() };
-    await this.#access.call({ method: 'PATCH', path: `${collection}/${name}`, patch: mergePatch, body });
+    await this.#access.call({ method: 'PATCH', path: `${collection}/${name}`, patch: PatchType.Merge, body });
   }
 }
 

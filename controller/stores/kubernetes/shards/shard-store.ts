@@ -1,7 +1,7 @@
 import type { Status } from '../../../../crd/status.ts';
 import type { Outcome } from '../../../../reconcilers/action.ts';
 import { guarded } from '../../../leadership/guarded-nodes.ts';
-import { GuardedStore } from '../../../leadership/guarded-store.ts';
+import { guardedStore } from '../../../leadership/guarded-store.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { ConnectGroup } from '../../../loop/connected-groups.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../../ports/store.ts';
@@ -64,6 +64,6 @@ export class ShardStore implements StorePort {
   }
 
   #guarded(key: string): StorePort {
-    return new GuardedStore(this.#inner, this.#claims.holdOn(key) ?? noHold);
+    return guardedStore(this.#inner, this.#claims.holdOn(key) ?? noHold);
   }
 }
