@@ -24,6 +24,8 @@ type Common = Omit<RedisNodeOptions, 'host' | 'port'>;
 
 /** The prefix of a controller's connection names; a colon and the group's name follow. */
 export const controllerPrefix = 'understudy';
+/** A controller's `ConnectOptions.commandTimeoutMs`. */
+export const commandTimeoutMs = 500;
 
 export interface ConnectOptions {
   readonly secrets: Pick<SecretsPort, 'read'>;

@@ -225,6 +225,12 @@ export type Outcome =
     }
   | { readonly kind: 'unknown'; readonly reason: string; readonly message: string };
 
+export type Failure = Exclude<Outcome, { kind: 'done' }>;
+
+export const refused = (reason: string, message: string): Failure => ({ kind: 'refused', reason, message });
+
+export const unknown = (message: string): Failure => ({ kind: 'unknown', reason: 'OutcomeUnknown', message });
+
 /** A part of a plan, and the repairs among its actions. */
 export interface Repairing {
   readonly actions: readonly Effect[];

@@ -117,14 +117,7 @@ export async function openPort(
   what: string,
   { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
 ): Promise<void> {
-  const attempt = async (): Promise<string | undefined> => {
-    try {
-      await open();
-      return undefined;
-    } catch (cause) {
-      return describeFault(cause);
-    }
-  };
+  const attempt = (): Promise<string | undefined> => open().then(() => undefined, describeFault);
   let problem = await attempt();
   if (problem === undefined) return;
   log.write('error', `${what} not served as asked`, { detail: problem });

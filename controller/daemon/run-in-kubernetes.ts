@@ -16,13 +16,14 @@ import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
 import { mayNamePrimary, whyNotReady } from '../stores/kubernetes/readiness.ts';
 import { Replica, type ReplicaTerms } from '../stores/kubernetes/replica.ts';
 import { leaseName, shardedName, shardOf } from '../stores/kubernetes/shards/shard.ts';
-import { type Log, type LogFormat, type LogLevel, stderrLog } from '../telemetry/log.ts';
+import { type Log, stderrLog } from '../telemetry/log.ts';
 import { Metrics } from '../telemetry/metrics.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
 import { certificateFindings, certificateLog } from './certificate-file.ts';
 import { type HttpOptions, type HttpSide, httpSide } from './http-side.ts';
 import { openPort } from './open-ports.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
+import type { RunOptions } from './run-with-files.ts';
 import type { SentinelOptions, SentinelSide } from './sentinel-side.ts';
 import { allowForManyGroups } from './small-heap.ts';
 import { StandbyPage } from './standby-page.ts';
@@ -30,10 +31,8 @@ import { LeaseProbe, StoreAlarm } from './store-alarm.ts';
 
 export interface ClusterRunOptions
   extends Partial<Omit<HttpOptions, 'httpTokenFrom'>>,
-    Partial<SentinelOptions> {
-  readonly probeMs: number;
-  readonly logLevel: LogLevel;
-  readonly logFormat?: LogFormat;
+    Partial<SentinelOptions>,
+    Pick<RunOptions, 'probeMs' | 'logLevel' | 'logFormat'> {
   /** Absent: the one that kubectl would use, or the pod's service account. */
   readonly kubeconfig?: string;
   /** Absent: the whole cluster. */

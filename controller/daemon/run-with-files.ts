@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { formatProblem } from '../../crd/parse.ts';
-import { connectGroups, controllerPrefix } from '../connect-group.ts';
+import { commandTimeoutMs, connectGroups, controllerPrefix } from '../connect-group.ts';
 import { heartbeatsFrom } from '../heartbeats/read-heartbeat.ts';
 import { Controller } from '../loop/controller.ts';
 import { Notifier } from '../notify/notifier.ts';
@@ -9,7 +9,7 @@ import { performTask } from '../operations/tasks/perform-task.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { fileAdvice } from '../render/controller-advice.ts';
 import { FileSecrets } from '../secrets/file-secrets.ts';
-import { passwordFindings } from '../secrets/password-findings.ts';
+import { passwordFindings } from '../secrets/redis-secrets.ts';
 import { Directory } from '../serve/clients/directory.ts';
 import type { FindDocument } from '../serve/page/group-feed.ts';
 import { type ClaimedPath, claimPath } from '../stores/file/exclusive.ts';
@@ -33,8 +33,6 @@ export interface RunOptions extends PortOptions {
   readonly logLevel: LogLevel;
   readonly logFormat?: LogFormat;
 }
-
-const commandTimeoutMs = 500;
 
 /** Manages the groups of a file or folder until SIGTERM. Throws UnderstudyError when it cannot start. */
 export async function runWithFiles(options: RunOptions): Promise<void> {

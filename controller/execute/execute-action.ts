@@ -1,7 +1,6 @@
-import type { Effect, Outcome } from '../../reconcilers/action.ts';
+import { type Effect, type Outcome, refused } from '../../reconcilers/action.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import { handOver } from './hand-over.ts';
-import { refused } from './outcomes.ts';
 import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
 import { preserve } from './preserve.ts';
 import { reconnectReplica, resumeWrites, saveSnapshot } from './repairs.ts';

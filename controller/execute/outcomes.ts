@@ -2,10 +2,6 @@ import type { Outcome } from '../../reconcilers/action.ts';
 
 export const done: Outcome = { kind: 'done' };
 
-export function refused(reason: string, message: string): Exclude<Outcome, { kind: 'done' }> {
-  return { kind: 'refused', reason, message };
-}
-
 /** Runs the steps in order and stops at the first that is not done; the outcome is that of the last one run. */
 export async function inOrder(steps: readonly (() => Promise<Outcome>)[]): Promise<Outcome> {
   let last = done;

@@ -1,8 +1,8 @@
-import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
 import { skippedDetail, unsavedDetail } from '../../reconcilers/plan/settings/config-files.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { RedisReason } from '../redis/refusals.ts';
-import { inOrder, refused } from './outcomes.ts';
+import { inOrder } from './outcomes.ts';
 import { persist } from './roles.ts';
 
 /** One stage of a rotation at one node, kept in its config file. */

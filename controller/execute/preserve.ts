@@ -1,4 +1,4 @@
-import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
 import { closedToWrites, isClosedToWrites } from '../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { holdMs } from '../../reconcilers/facts/replication/preserving.ts';
@@ -8,7 +8,6 @@ import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { type HostPort, keepAll } from '../ports/host.ts';
 import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
-import { refused } from './outcomes.ts';
 
 type Preserve = EffectOf<'preserve'>;
 

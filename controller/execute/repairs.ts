@@ -1,8 +1,8 @@
-import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
 import { isStalled } from '../../reconcilers/facts/replication/replication-link.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import { done, inOrder, refused } from './outcomes.ts';
+import { done, inOrder } from './outcomes.ts';
 
 type Terms = Pick<EffectOf<'reconnectReplica'>, 'maxLagBytes'> & { readonly epoch: number };
 

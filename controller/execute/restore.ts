@@ -1,8 +1,8 @@
-import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
 import { closedToWrites } from '../../reconcilers/facts/closed-to-writes.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import { inOrder, refused } from './outcomes.ts';
+import { inOrder } from './outcomes.ts';
 
 /** The config file is left alone: the source exists only during this step. */
 export function loadBackup(

@@ -1,6 +1,5 @@
-import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
-import type { RedisView } from '../../reconcilers/facts/observation.ts';
-import { isItsRole } from '../../reconcilers/facts/observation.ts';
+import { type EffectOf, type Failure, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
+import { isItsRole, type RedisView } from '../../reconcilers/facts/observation.ts';
 import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import {
   errnoDetail,
@@ -14,7 +13,7 @@ import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import type { ReplicationPosition } from '../ports/redis-node.ts';
 import { RedisReason } from '../redis/refusals.ts';
 import { errnoOfErrorReply } from '../redis/transport/classify-fault.ts';
-import { done, inOrder, refused } from './outcomes.ts';
+import { done, inOrder } from './outcomes.ts';
 import { lookAgeMs } from './preserve.ts';
 import { startupConfig } from './startup-config.ts';
 
@@ -36,7 +35,7 @@ export async function persist(node: GroupNode): Promise<Outcome> {
   return config?.value.mayInclude === false ? done : roleIsKept(node);
 }
 
-function notPersisted(outcome: Exclude<Outcome, { kind: 'done' }>): Outcome {
+function notPersisted(outcome: Failure): Outcome {
   if (outcome.kind !== 'refused') return outcome;
   if (outcome.reason === RedisReason.NoConfigFile) return done;
   const isServersWord =
@@ -72,12 +71,7 @@ export async function promote(
   const claimed = await node.redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
   const view = await node.redis.observe();
-  if (view.state !== 'answers')
-    return {
-      kind: 'unknown',
-      reason: Reason.OutcomeUnknown,
-      message: `${node.name} does not answer: ${view.state}.`,
-    };
+  if (view.state !== 'answers') return unknown(`${node.name} does not answer: ${view.state}.`);
   // safeguard: syncing-recheck
   if (view.role === 'replica' && view.link === 'syncing' && !terms.evenWhileSyncing)
     return refused(
@@ -102,8 +96,7 @@ export async function promote(
 async function isRescued(node: GroupNode, held: Held | undefined): Promise<Outcome> {
   if (held === undefined) return done;
   const view = await node.redis.observe();
-  if (view.state !== 'answers')
-    return { kind: 'unknown', reason: Reason.OutcomeUnknown, message: `${node.name} does not answer.` };
+  if (view.state !== 'answers') return unknown(`${node.name} does not answer.`);
   if (stillHolds(view, held)) return done;
   return refused(Reason.RoleChanged, `${node.name} no longer has the data that it was chosen for.`);
 }

@@ -1,7 +1,12 @@
-import type { Effect, EffectOf, HostOrder, Outcome } from '../../reconcilers/action.ts';
+import {
+  type Effect,
+  type EffectOf,
+  type HostOrder,
+  type Outcome,
+  refused,
+} from '../../reconcilers/action.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
-import { refused } from './outcomes.ts';
 
 type Start = EffectOf<'startUnits'>;
 

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../reconcilers/action.ts';
+import { type Failure, refused } from '../../reconcilers/action.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { ConnectGroup } from '../loop/connected-groups.ts';
 import type { FencePort } from '../ports/fence.ts';
@@ -7,8 +7,6 @@ import type { HostPort } from '../ports/host.ts';
 import type { RedisNodePort } from '../ports/redis-node.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Leadership } from './leadership.ts';
-
-type NotDone = Exclude<Outcome, { kind: 'done' }>;
 
 /** A Redis command takes effect within this time (ms), or never. */
 const commandMs = 1_000;
@@ -34,20 +32,16 @@ function guardedNode(node: GroupNode, leadership: Leadership): GroupNode {
 }
 
 /** The refusal of a call that takes `neededMs`, if too little time is left for it. */
-export function barred(leadership: Leadership, neededMs: number): NotDone | undefined {
+export function barred(leadership: Leadership, neededMs: number): Failure | undefined {
   if (leadership.leftMs() >= neededMs) return undefined;
   const message = 'Nothing was sent: this controller no longer leads, or its term ends too soon.';
-  return { kind: 'refused', reason: Reason.NotLeading, message };
+  return refused(Reason.NotLeading, message);
 }
 
-const notAsked: NotDone = {
-  kind: 'refused',
-  reason: 'NotSupported',
-  message: 'it cannot be asked for that.',
-};
+const notAsked = refused('NotSupported', 'it cannot be asked for that.');
 
 function guardedRedis(inner: RedisNodePort, leadership: Leadership): RedisNodePort {
-  const refusal = (): NotDone | undefined => barred(leadership, commandMs);
+  const refusal = (): Failure | undefined => barred(leadership, commandMs);
   return {
     observe: (mayRecall) => inner.observe(mayRecall),
     claim: async (epoch) => refusal() ?? inner.claim(epoch),
@@ -78,7 +72,7 @@ function guardedRedis(inner: RedisNodePort, leadership: Leadership): RedisNodePo
 }
 
 function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
-  const refusal = (): NotDone | undefined => barred(leadership, orderMs);
+  const refusal = (): Failure | undefined => barred(leadership, orderMs);
   return {
     observe: (lease) => inner.observe(refusal() === undefined ? lease : undefined),
     startUnits: async (units, epoch) => refusal() ?? inner.startUnits(units, epoch),

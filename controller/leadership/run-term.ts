@@ -3,7 +3,7 @@ import { heartbeatsFrom } from '../heartbeats/read-heartbeat.ts';
 import { Controller, type ControllerOptions } from '../loop/controller.ts';
 import { Notifier } from '../notify/notifier.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
-import { passwordFindings } from '../secrets/password-findings.ts';
+import { passwordFindings } from '../secrets/redis-secrets.ts';
 import type { Log } from '../telemetry/log.ts';
 import { monotonicClock } from '../time/monotonic-clock.ts';
 import type { Term } from './election.ts';

@@ -1,7 +1,11 @@
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { emptyMemory, type Memory } from '../../reconcilers/facts/memory.ts';
+import { afterDeliveries } from '../../reconcilers/notices/deliveries.ts';
+import { withNotices } from '../../reconcilers/notices/with-notices.ts';
 import { type Finding, Reason } from '../../reconcilers/reasons.ts';
+import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
+import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
 import type { Rest } from '../../reconcilers/rest/skip-pass.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
@@ -16,7 +20,6 @@ import { ConfigFileRoles } from './config-file-roles.ts';
 import { Observer } from './observe.ts';
 import { PathProbes } from './path-probes.ts';
 import { phaseOf } from './probe-phase.ts';
-import { recordUnconnected } from './record-unconnected.ts';
 import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
 import { BackupWatch } from './watches/backup-watch.ts';
 import { ContentWatch } from './watches/content-watch.ts';
@@ -270,4 +273,22 @@ export function refuseSharedHosts(
 
 function hostsOf({ spec }: FailoverGroup): string[] {
   return spec.nodes.flatMap(({ ssh }) => (ssh === undefined ? [] : [`${ssh.host}:${ssh.port}`]));
+}
+
+/** Writes into status why the controller makes no pass, since operators look there. Resolves with whether status says so. */
+export async function recordUnconnected(
+  { store, clock, notifier }: Pick<Connecting, 'store' | 'clock' | 'notifier'>,
+  stored: StoredGroup,
+  problem: Finding,
+): Promise<boolean> {
+  const { group, commandOptions } = stored;
+  const [generation, now] = [group.metadata.generation ?? 0, clock.now()];
+  const { spec } = group;
+  const known = afterDeliveries({ spec, status: stored.status, now }, notifier?.take(stored));
+  const status = withNotices(
+    { spec, status: stored.status, now, ...(commandOptions === undefined ? {} : { commandOptions }) },
+    unconnectedStatus(known, problem, { generation, now }),
+  );
+  if (!isWorthWriting(stored.status, status)) return true;
+  return (await store.writeStatus(stored.key, status, stored.version)).kind === 'done';
 }

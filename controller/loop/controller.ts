@@ -19,13 +19,17 @@ import type { Timers } from '../ports/timers.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { TaskRunner } from '../tasks/task-runner.ts';
 import { processTimers } from '../time/process-timers.ts';
-import { type ConnectedGroup, ConnectedGroups, type Connecting } from './connected-groups.ts';
+import {
+  type ConnectedGroup,
+  ConnectedGroups,
+  type Connecting,
+  recordUnconnected,
+} from './connected-groups.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
 import { type KeepLeases, type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
-import { recordUnconnected } from './record-unconnected.ts';
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
 import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';

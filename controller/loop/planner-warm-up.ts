@@ -1,6 +1,7 @@
 import type { NodeObservation } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { type Decision, reconcile } from '../../reconcilers/reconcile.ts';
+import { attempt } from '../ports/error-code.ts';
 
 /** V8 discards the bytecode of functions that have not run for a while, so the warm-up is repeated this often (ms). */
 const everyMs = 30_000;
@@ -19,12 +20,8 @@ export class PlannerWarmUp {
     if (status.nodes?.some(({ inSync }) => inSync === true) !== true) return undefined;
     this.#dueAt = now + everyMs;
     const nodes = observation.nodes.map(afterCrash);
-    try {
-      return reconcile({ ...situation, observation: { ...observation, nodes } });
-    } catch {
-      // An imagined situation must not fail the real pass.
-      return undefined;
-    }
+    // An imagined situation must not fail the real pass.
+    return attempt(() => reconcile({ ...situation, observation: { ...observation, nodes } }));
   }
 }
 

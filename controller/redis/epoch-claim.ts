@@ -1,6 +1,6 @@
-import type { Outcome } from '../../reconcilers/action.ts';
+import { type Failure, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import { type Answer, type Answers, type Command, textOf } from './answers.ts';
-import { type Failure, RedisReason, refused, unknown } from './refusals.ts';
+import { RedisReason } from './refusals.ts';
 import { type NoAnswer, reasonOfErrorReply, wordsOfErrorReply } from './transport/classify-fault.ts';
 import type { Wire } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';

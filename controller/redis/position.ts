@@ -1,7 +1,8 @@
+import { refused } from '../../reconcilers/action.ts';
 import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import { type Answer, type Command, textOf } from './answers.ts';
 import { contentsOfInfo, parseInfo, positionOfInfo, positionSections } from './probe/info.ts';
-import { RedisReason, refused } from './refusals.ts';
+import { RedisReason } from './refusals.ts';
 
 /** Sent in one round trip; Redis 6.2 accepts one section per INFO. The offset comes first, so the counts are no older. */
 export const positionQuestions: readonly Command[] = positionSections.map((section) => ['info', section]);

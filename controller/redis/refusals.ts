@@ -1,4 +1,3 @@
-import type { Outcome } from '../../reconcilers/action.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 
 /** Every reason that this adapter gives in an outcome that is not `done`. */
@@ -25,13 +24,3 @@ export const RedisReason = {
 } as const;
 
 export type RedisReason = (typeof RedisReason)[keyof typeof RedisReason];
-
-export type Failure = Exclude<Outcome, { kind: 'done' }>;
-
-export function refused(reason: string, message: string): Failure {
-  return { kind: 'refused', reason, message };
-}
-
-export function unknown(message: string): Failure {
-  return { kind: 'unknown', reason: RedisReason.OutcomeUnknown, message };
-}

@@ -1,6 +1,7 @@
+import { type Failure, refused } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Command } from './answers.ts';
-import { type Failure, RedisReason, refused } from './refusals.ts';
+import { RedisReason } from './refusals.ts';
 import type { Wire } from './transport/connection.ts';
 
 export const killClients: Command = ['client', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'];

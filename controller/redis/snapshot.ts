@@ -1,9 +1,9 @@
-import type { Outcome } from '../../reconcilers/action.ts';
+import { type Outcome, refused } from '../../reconcilers/action.ts';
 import { snapshotCauses } from '../../reconcilers/facts/causes/failed-save.ts';
 import type { Reply } from '../ports/redis-node.ts';
 import { list, type Send, textOf } from './answers.ts';
 import { parseInfo } from './probe/info.ts';
-import { RedisReason, refused } from './refusals.ts';
+import { RedisReason } from './refusals.ts';
 
 const busy = refused(
   RedisReason.SaveBusy,

@@ -1,4 +1,5 @@
 import type { FailoverGroup, FailoverGroupSpec, SecretSource } from '../../crd/failover-group.ts';
+import { type Finding, Reason } from '../../reconcilers/reasons.ts';
 import type { Secret } from '../ports/secret.ts';
 import type { SecretsPort, SecretValue } from '../ports/secrets.ts';
 
@@ -46,4 +47,17 @@ export function connectionSecrets({ redis, ssh }: FailoverGroupSpec): SecretSour
     ssh?.privateKeyFrom,
     ssh?.knownHostsFrom,
   ].filter((source) => source !== undefined);
+}
+
+const field = 'spec.redis.auth.passwordFrom';
+
+/** Warns of an edit of the password that was not taken as a new one. */
+export function passwordFindings(
+  { spec, metadata }: FailoverGroup,
+  secrets: Pick<SecretsPort, 'differsInWhitespace'>,
+): readonly Finding[] {
+  const source = spec.redis.auth?.passwordFrom;
+  if (source === undefined || secrets.differsInWhitespace?.(source, metadata.namespace) !== true) return [];
+  const message = `${field} differs from the password in use only in leading or trailing white space, so the password was not changed. Undo that edit, or save a different password.`;
+  return [{ reason: Reason.PasswordWhitespace, subject: field, message }];
 }

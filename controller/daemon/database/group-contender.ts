@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { connectGroups, controllerPrefix } from '../../connect-group.ts';
+import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../connect-group.ts';
 import { Election, type ElectionEvent, logElection, type Term } from '../../leadership/election.ts';
 import { ReplicaSightings } from '../../leadership/replica-sightings.ts';
 import { runTerm } from '../../leadership/run-term.ts';
@@ -46,7 +46,6 @@ export interface ContenderOptions {
   readonly onElection: (event: ElectionEvent<DatabaseFault>) => void;
 }
 
-const commandTimeoutMs = 500;
 const reportMs = 1_000;
 const secretsMs = 4_000;
 const successionMs = 100;

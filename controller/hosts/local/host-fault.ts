@@ -1,4 +1,4 @@
-import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Failure, refused, unknown } from '../../../reconcilers/action.ts';
 
 /** Why the local host did not do something. */
 export type HostFaultCode =
@@ -32,8 +32,7 @@ export function wordsOf(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause);
 }
 
-export function failureOf(cause: unknown): Exclude<Outcome, { kind: 'done' }> {
-  if (!(cause instanceof HostFault) || cause.code === 'OutcomeUnknown')
-    return { kind: 'unknown', reason: 'OutcomeUnknown', message: wordsOf(cause) };
-  return { kind: 'refused', reason: cause.code, message: cause.message };
+export function failureOf(cause: unknown): Failure {
+  if (!(cause instanceof HostFault) || cause.code === 'OutcomeUnknown') return unknown(wordsOf(cause));
+  return refused(cause.code, cause.message);
 }

@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { HostCopy, SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import type { CopiedFile, CopyOrder } from '../../ports/host.ts';
+import { Deadline } from '../../redis/transport/deadline.ts';
 import { HostFault, wordsOf } from './host-fault.ts';
 
 /** A copy that takes longer than this (ms) goes on in the background. */
@@ -33,11 +33,7 @@ export class KeptCopies {
   async begin(folder: string, order: CopyOrder): Promise<CopiedFile | 'underway'> {
     const { path, replicationId, offset } = order;
     const write = (target: string) => copyWhole(path, target).then(() => ({ replicationId, offset }));
-    const running = this.start(folder, order, { path, write });
-    const waited = new AbortController();
-    const late = delay(patienceMs, 'underway' as const, { signal: waited.signal, ref: false });
-    late.catch(() => undefined);
-    return Promise.race([running, late]).finally(() => waited.abort());
+    return new Deadline(patienceMs).race(this.start(folder, order, { path, write }), 'underway' as const);
   }
 
   /** Throws HostBusy at once if another copy is running. */

@@ -1,8 +1,8 @@
+import { unknown } from '../../../reconcilers/action.ts';
 import type { CheckView } from '../../../reconcilers/facts/observation.ts';
 import { type Declaration, declarationKinds } from '../../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ConnectedProgram, Rehearsed } from '../../ports/host.ts';
 import type { Reply } from '../../ports/redis-node.ts';
-import { unknown } from '../../redis/refusals.ts';
 import { lastLine, remoteText } from './remote-text.ts';
 import type { Ran } from './transport/ssh-session.ts';
 

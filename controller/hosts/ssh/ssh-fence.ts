@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { shellCommand } from '../../../reconcilers/facts/shell-word.ts';
 import type { FencePort } from '../../ports/fence.ts';
-import { refused, unknown } from '../../redis/refusals.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { lastLine, remoteText } from './remote-text.ts';
 import { SshConnection } from './transport/ssh-connection.ts';

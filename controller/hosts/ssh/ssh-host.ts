@@ -1,4 +1,4 @@
-import { type HostOrder, hostOrders, type Outcome } from '../../../reconcilers/action.ts';
+import { type HostOrder, hostOrders, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import type {
   ConnectedProgram,
@@ -15,7 +15,6 @@ import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { refused, unknown } from '../../redis/refusals.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import type { RedisAccess } from './lease-order.ts';

@@ -1,4 +1,5 @@
 import { guardUserPrefix as prefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
+import type { Secret } from '../../ports/secret.ts';
 import type { Command } from '../answers.ts';
 
 /** The ACL users of the resync guard (reconcilers/facts/replication/resync-guard.ts): one for each node, on every server. */
@@ -63,3 +64,29 @@ export const switchUser = (node: string, state: 'on' | 'off'): Command => [
 
 /** Redis checks the permission first and then rejects the space in the name, so this changes nothing. */
 export const permissionTrial: Command = ['acl', 'SETUSER', 'understudy trial'];
+
+/**
+ * The login that replicas use at their primary (redis.conf: masterauth, masteruser): the group's password, with its user or a guard user.
+ * The values never leave this object. Callers learn only whether a node has the right ones.
+ */
+export class ReplicationLogin {
+  readonly #username: string;
+  readonly #password: Secret;
+
+  constructor(username: string, password: Secret) {
+    this.#username = username;
+    this.#password = password;
+  }
+
+  /** For CONFIG SET. */
+  settings(): Readonly<Record<'masterauth' | 'masteruser', string>> {
+    return { masterauth: this.#password.reveal(), masteruser: this.#username };
+  }
+
+  /** undefined when the server did not give both settings. */
+  verdict(masterauth: string | undefined, masteruser: string | undefined): 'right' | 'wrong' | undefined {
+    if (masterauth === undefined || masteruser === undefined) return undefined;
+    const isOurs = masteruser === this.#username || isGuardUser(masteruser);
+    return masterauth === this.#password.reveal() && isOurs ? 'right' : 'wrong';
+  }
+}

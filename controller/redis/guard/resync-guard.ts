@@ -1,9 +1,9 @@
-import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { Reply } from '../../ports/redis-node.ts';
 import { type Answer, type Command, list, textOf } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
 import { isWithoutAclFile } from '../node-password.ts';
-import { RedisReason, refused } from '../refusals.ts';
+import { RedisReason } from '../refusals.ts';
 import { isConnecting, linkQuestion } from '../replication-link.ts';
 import { type GuardProbe, isDenial } from './guard-probe.ts';
 import {
@@ -14,8 +14,7 @@ import {
   stampOfInfo,
   unsafeCount,
 } from './guard-state.ts';
-import { guardUser, placeholderPassword, switchUser } from './guard-users.ts';
-import type { ReplicationLogin } from './replication-login.ts';
+import { guardUser, placeholderPassword, type ReplicationLogin, switchUser } from './guard-users.ts';
 
 /** Pipelines commands on one claimed connection, and so to one server process. An error reply counts as an answer. */
 export type Pipeline = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;

@@ -9,8 +9,6 @@ import { groupFilesIn } from './group-text.ts';
 import { folderLockName, isLockHeld, LockFile, lockNameOf } from './lock-file.ts';
 import { createDefaultStateDir, knownStateDirs, type StateDirs } from './state-dir.ts';
 
-export { isControllerRunning };
-
 const renewMs = 500;
 
 export interface ClaimedPath {

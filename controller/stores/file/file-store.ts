@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises';
 import type { Status } from '../../../crd/status.ts';
-import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Outcome, refused } from '../../../reconcilers/action.ts';
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
@@ -149,10 +149,8 @@ export class FileStore implements StorePort {
 
   async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
     const owner = this.#owners.get(key);
-    if (owner === undefined)
-      return { kind: 'refused', reason: 'NotFound', message: `There is no group ${key}.` };
-    if (this.#leaving.has(key))
-      return { kind: 'refused', reason: 'Conflict', message: `The file of ${key} was renamed or removed.` };
+    if (owner === undefined) return refused('NotFound', `There is no group ${key}.`);
+    if (this.#leaving.has(key)) return refused('Conflict', `The file of ${key} was renamed or removed.`);
     return owner.record.write(status, version);
   }
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { codeOf } from '../../ports/error-code.ts';
@@ -125,11 +125,7 @@ export class GroupRecord {
       if (this.#isBlind) return await this.#retryCopy();
       if (versionOnDisk(this.#path, this.#version) !== version || version !== this.#version) {
         await this.#reload();
-        return {
-          kind: 'refused',
-          reason: 'Conflict',
-          message: `${this.#path} was changed by somebody else.`,
-        };
+        return refused('Conflict', `${this.#path} was changed by somebody else.`);
       }
       if (!this.#hasClearedDrafts)
         await Promise.allSettled([this.#path, this.#copy ?? []].flat().map(clearDrafts));
@@ -144,14 +140,14 @@ export class GroupRecord {
     } catch (error) {
       if (error instanceof NotFlushed) {
         await this.#reload();
-        return { kind: 'unknown', reason: Reason.OutcomeUnknown, message: error.message };
+        return unknown(error.message);
       }
       const remedy = writeRemedy(
         codeOf(error),
         'Fix the permissions, or choose another directory with --state-dir.',
       );
       const message = `${this.#path} cannot be written (${codeOf(error)}), so nothing is changed on the nodes. ${remedy}`;
-      return { kind: 'refused', reason: Reason.StoreUnavailable, message };
+      return refused(Reason.StoreUnavailable, message);
     }
   }
 
@@ -159,9 +155,9 @@ export class GroupRecord {
     const { record, version, problem } = await readStatusFile(statusFileOf(this.#file));
     this.#problem = problem;
     this.#isBlind = version === unreadable;
-    if (this.#isBlind) return { kind: 'refused', reason: Reason.StoreUnavailable, message: problem ?? '' };
+    if (this.#isBlind) return refused(Reason.StoreUnavailable, problem ?? '');
     this.#record = { ...this.#record, status: record.status };
-    return { kind: 'refused', reason: 'Conflict', message: `${this.#copy} is readable again.` };
+    return refused('Conflict', `${this.#copy} is readable again.`);
   }
 
   async #reload(): Promise<void> {

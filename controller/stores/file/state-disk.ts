@@ -1,8 +1,9 @@
-import { type StatsFs, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import type { Status } from '../../../crd/status.ts';
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { type Found, reported } from '../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
+import { attempt } from '../../ports/error-code.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
 
 const recheckMs = 1_000;
@@ -29,13 +30,9 @@ const levels = [
 
 /** The disk of the state directory is full, or nearly. The `listed` reason clears at twice its limit, so it does not flap. */
 function stateDiskFinding(dir: string, listed?: string): Found | undefined {
-  let disk: StatsFs;
-  try {
-    disk = statfsSync(dir);
-  } catch {
-    // A failed write reports what is wrong with the directory.
-    return undefined;
-  }
+  const disk = attempt(() => statfsSync(dir));
+  // A failed write reports what is wrong with the directory.
+  if (disk === undefined) return undefined;
   const level = levels.find(({ reason, bytes, share, inodes }) => {
     const margin = reason === listed ? 2 : 1;
     const lacksBytes = disk.bavail < margin * Math.min(bytes / disk.bsize, share * disk.blocks);

@@ -4,6 +4,7 @@ import { validateFailoverGroup } from '../../../crd/parse.ts';
 import { partlyRead, readStatus } from '../../../crd/read-status.ts';
 import type { Condition, Status } from '../../../crd/status.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
+import { attempt } from '../../ports/error-code.ts';
 import type { KubeObject } from './kube-access.ts';
 import { type Claim, claimOn } from './shards/claim.ts';
 
@@ -66,12 +67,8 @@ export function readGroupObject(object: KubeObject): GroupObject {
 
 /** The object with an earlier spec (JSON), if that is valid. Its annotations are current, so requests still work. */
 export function withSpec(object: KubeObject, spec: string | undefined): FailoverGroup | undefined {
-  try {
-    const { document } = readGroupObject({ ...object, spec: JSON.parse(spec ?? ''), status: undefined });
-    return document.ok ? document.group : undefined;
-  } catch {
-    return undefined;
-  }
+  const read = attempt(() => readGroupObject({ ...object, spec: JSON.parse(spec ?? ''), status: undefined }));
+  return read?.document.ok ? read.document.group : undefined;
 }
 
 function statusProblem(read: ReturnType<typeof readStatus>): Pick<GroupObject, 'statusProblem'> {

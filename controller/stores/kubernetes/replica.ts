@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { connectGroups, controllerPrefix } from '../../connect-group.ts';
+import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../connect-group.ts';
 import type { Term } from '../../leadership/election.ts';
 import { guardedStore } from '../../leadership/guarded-store.ts';
 import { runTerm } from '../../leadership/run-term.ts';
@@ -22,7 +22,7 @@ import { withoutLocalHosts } from './no-local-hosts.ts';
 import { PasswordStore } from './password-store.ts';
 import { ClaimApi } from './shards/claim-api.ts';
 import type { Shard } from './shards/shard.ts';
-import { ShardStore } from './shards/shard-store.ts';
+import { type ShardStore, shardStore } from './shards/shard-store.ts';
 
 export interface ReplicaTerms {
   /** Absent: the whole cluster. */
@@ -43,7 +43,6 @@ export interface ReplicaTerms {
   readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;
 }
 
-const commandTimeoutMs = 500;
 /** How long (ms) to wait at the end for unsent Events. */
 const flushMs = 1_000;
 
@@ -139,7 +138,7 @@ export class Replica {
     const { shard, namespace, log } = this.#terms;
     if (shard === undefined) return undefined;
     const api = new ClaimApi(this.#access, shard, namespace);
-    return new ShardStore({
+    return shardStore({
       ...{ shard, store: this.store, api, term, log },
       onFault: (fault) => this.faults.note('failovergroups', fault),
     });

@@ -1,6 +1,6 @@
 import { formatProblem, type ParsedGroup, parseFailoverGroup } from '../../../crd/parse.ts';
 import type { Status } from '../../../crd/status.ts';
-import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../ports/store.ts';
 import {
@@ -101,9 +101,7 @@ export class PostgresStore implements StorePort {
       return conflict('Status has changed since it was read, or this controller no longer leads.');
     } catch (cause) {
       const { isUnknown, message } = asFault(cause);
-      return isUnknown
-        ? { kind: 'unknown', reason: Reason.OutcomeUnknown, message }
-        : { kind: 'refused', reason: Reason.StoreUnavailable, message };
+      return isUnknown ? unknown(message) : refused(Reason.StoreUnavailable, message);
     } finally {
       this.#writing = undefined;
     }
@@ -142,7 +140,7 @@ export class PostgresStore implements StorePort {
   }
 }
 
-const conflict = (message: string): Outcome => ({ kind: 'refused', reason: 'Conflict', message });
+const conflict = (message: string): Outcome => refused('Conflict', message);
 
 const problemOf = (parsed: ParsedGroup): string =>
   parsed.ok ? '' : parsed.problems.map(formatProblem).join('\n');

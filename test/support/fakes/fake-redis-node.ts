@@ -4,8 +4,9 @@ import type {
   ReplicationPosition,
   Reply,
 } from '../../../controller/ports/redis-node.ts';
-import { type Failure, RedisReason, refused, unknown } from '../../../controller/redis/refusals.ts';
+import { RedisReason } from '../../../controller/redis/refusals.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Failure, refused, unknown } from '../../../reconcilers/action.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { changeGuard, hasRestarted, saveGuard, setGuard } from '../world/sim-guard.ts';
 import type { FakeClient, FakeRedisServer, FakeRedisWorld } from './fake-redis-server.ts';

@@ -6,7 +6,8 @@ import { stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { claimPath, isControllerRunning } from '../../../../controller/stores/file/exclusive.ts';
+import { isControllerRunning } from '../../../../controller/stores/file/announcement.ts';
+import { claimPath } from '../../../../controller/stores/file/exclusive.ts';
 import { folderStage } from './file-stage.ts';
 
 test('a path is given to one controller at a time', async () => {

@@ -3,7 +3,8 @@ import { cp, mkdir, readFile, realpath, rename, rm, writeFile } from 'node:fs/pr
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openFileGroup } from '../../../../controller/access/file/file-access.ts';
-import { claimPath, isControllerRunning } from '../../../../controller/stores/file/exclusive.ts';
+import { isControllerRunning } from '../../../../controller/stores/file/announcement.ts';
+import { claimPath } from '../../../../controller/stores/file/exclusive.ts';
 import type { FileStore } from '../../../../controller/stores/file/file-store.ts';
 import { changeRequest } from '../../../../controller/stores/file/requests.ts';
 import { peekStatusFile, statusFileOf } from '../../../../controller/stores/file/status-file.ts';

@@ -12,7 +12,7 @@ import {
   takeoverMs,
 } from '../../../../controller/stores/kubernetes/shards/claim.ts';
 import { shardedName, shardOf } from '../../../../controller/stores/kubernetes/shards/shard.ts';
-import { ShardStore } from '../../../../controller/stores/kubernetes/shards/shard-store.ts';
+import { shardStore } from '../../../../controller/stores/kubernetes/shards/shard-store.ts';
 import { stderrLog } from '../../../../controller/telemetry/log.ts';
 import { ScriptedApi } from '../../../e2e/kubernetes/scripted-api.ts';
 import { group } from '../../conformance/store.suite.ts';
@@ -31,7 +31,7 @@ async function withLaggingWatch(context: TestContext, listed: (claim: Claim) => 
   api.answer = async () => object;
   const mirror = new KubernetesStore(api.access, 'ns');
   const released: string[] = [];
-  const store = new ShardStore({
+  const store = shardStore({
     ...{ shard, store: mirror, term: { leftMs: () => 15_000 }, log: stderrLog('silent') },
     onFault: assert.ifError,
     api: {
