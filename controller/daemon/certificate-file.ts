@@ -7,9 +7,9 @@ import type { Certificate } from '../ports/certificate.ts';
 import { attempt } from '../ports/error-code.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { textIn } from '../secrets/resolve-secret.ts';
 import { readablePath } from '../secrets/secret-path.ts';
 import type { Log } from '../telemetry/log.ts';
-import { textIn } from './secret-file.ts';
 
 interface FileTerms {
   /** The option that names the file. */

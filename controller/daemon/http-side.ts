@@ -2,12 +2,12 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ControllerEvent } from '../loop/controller.ts';
 import type { Masker } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { textIn } from '../secrets/resolve-secret.ts';
 import type { Directory } from '../serve/clients/directory.ts';
 import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
 import type { PageRequests } from '../serve/page/page-requests.ts';
 import type { Metrics } from '../telemetry/metrics.ts';
 import { certificateIn } from './certificate-file.ts';
-import { textIn } from './secret-file.ts';
 
 export interface HttpOptions {
   /** host:port of the page, healthz, readyz and metrics. */

@@ -1,12 +1,11 @@
 import { shellWord } from '../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { withoutNewline } from '../secrets/resolve-secret.ts';
+import { textIn, withoutNewline } from '../secrets/resolve-secret.ts';
 import type { Directory, ListedGroup } from '../serve/clients/directory.ts';
 import type { SentinelDesk } from '../serve/sentinel/commands.ts';
 import { Peers } from '../serve/sentinel/peers.ts';
 import { SentinelServer } from '../serve/sentinel/server.ts';
 import { certificateIn } from './certificate-file.ts';
-import { textIn } from './secret-file.ts';
 
 export interface SentinelOptions {
   /** host:port that answers as a Redis Sentinel. */

@@ -7,15 +7,18 @@ import {
   skippedDetail,
   unsavedDetail,
 } from '../../reconcilers/plan/settings/config-files.ts';
-import { rewriteHazard } from '../../reconcilers/plan/settings/config-rewrite.ts';
+import {
+  type Declaration,
+  rewriteHazard,
+  type StartupConfig,
+} from '../../reconcilers/plan/settings/config-rewrite.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
-import type { ReplicationPosition } from '../ports/redis-node.ts';
+import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import { RedisReason } from '../redis/refusals.ts';
 import { errnoOfErrorReply } from '../redis/transport/classify-fault.ts';
 import { done, inOrder } from './outcomes.ts';
 import { lookAgeMs } from './preserve.ts';
-import { startupConfig } from './startup-config.ts';
 
 /** How long writes stay paused on a node that is about to be demoted (ms). */
 const demotionPauseMs = 5_000;
@@ -234,4 +237,23 @@ export function setGuard(
     // No pass may follow that would delete the start record.
     ...(on ? [] : [() => Promise.resolve(node.host?.recordStart?.(undefined, epoch)).then(() => done)]),
   ]);
+}
+
+/** Each host's last report. It stands in while the host is unreachable. */
+const lastDeclared = new WeakMap<GroupNode, readonly Declaration[]>();
+
+interface Inspected extends StartupConfig {
+  /** The host answered, and did not rule out included files. */
+  readonly mayInclude: boolean;
+}
+
+/** Asks Redis and its host what `rewriteHazard` needs. undefined: this kind of node has no config files. */
+export async function startupConfig(node: GroupNode): Promise<Reply<Inspected> | undefined> {
+  const reply = await node.loadedConfig?.();
+  if (reply?.kind !== 'done') return reply;
+  const loaded = reply.value;
+  const start = loaded.file === undefined ? undefined : await node.host?.roleAtStart?.(loaded.file);
+  if (start?.declared !== undefined) lastDeclared.set(node, start.declared);
+  const mayInclude = start !== undefined && (start.declared?.some(({ kind }) => kind === 'include') ?? true);
+  return { kind: 'done', value: { loaded, declared: lastDeclared.get(node), mayInclude } };
 }

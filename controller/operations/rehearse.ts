@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CheckView } from '../../reconcilers/facts/observation.ts';
-import { questionOf } from '../loop/watches/rehearsal-watch.ts';
+import { questionOf } from '../loop/watches/program-watch.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { HostPort, RehearsalQuestion, Rehearsed } from '../ports/host.ts';

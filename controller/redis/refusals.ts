@@ -2,8 +2,6 @@ import { Reason } from '../../reconcilers/reasons.ts';
 
 /** Every reason that this adapter gives in an outcome that is not `done`. */
 export const RedisReason = {
-  /** The command was sent and no answer came: it may or may not have been carried out. */
-  OutcomeUnknown: Reason.OutcomeUnknown,
   /** A controller with a higher epoch has announced itself at the node. */
   EpochTooOld: Reason.EpochTooOld,
   /** A mutating call came before any claim. Nothing was sent. */

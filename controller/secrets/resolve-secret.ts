@@ -93,3 +93,13 @@ export function usable(text: string, origin: string, { field, isPassword = false
       : `it is a copy. Nothing is changed on the servers until you put the secret itself into the file that LoadCredential= names (${commandLine(['systemctl', 'cat', service])}) and run: ${commandLine(['systemctl', 'restart', service])}`;
   throw new UnderstudyError('SecretUnavailable', `${field}: ${origin} ${why}: ${remedy}`);
 }
+
+/** The text of a file that an option of the command line names. Throws UnderstudyError. */
+export async function textIn(file: string, option: string): Promise<string> {
+  try {
+    return withoutBom(decodeSecret(await readFile(readablePath(file))));
+  } catch (cause) {
+    const code = codeOf(cause);
+    throw new UnderstudyError('BadUsage', `${option}: ${file} cannot be read (${code}).`, { cause });
+  }
+}

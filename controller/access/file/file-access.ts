@@ -7,7 +7,7 @@ import { fileAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { unitText } from '../../secrets/secret-path.ts';
 import { findStateDir } from '../../stores/file/find-state.ts';
-import { changeRequest } from '../../stores/file/requests.ts';
+import { changeRequest } from '../../stores/file/request-files.ts';
 import { isLookedAfter, isUnresponsive } from './controller-probe.ts';
 import { editGroupFile } from './edit-group-file.ts';
 import { isRevertedByGit } from './git-checkout.ts';

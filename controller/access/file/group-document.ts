@@ -14,7 +14,7 @@ import {
   optionsForFile,
   serviceFolder,
 } from '../../stores/file/options-for-file.ts';
-import { withRequests } from '../../stores/file/requests.ts';
+import { withRequests } from '../../stores/file/request-files.ts';
 
 /** One group's file as it is now. */
 interface GroupDocument {

@@ -25,8 +25,7 @@ import { RowLease } from '../../stores/postgres/row-lease.ts';
 import { describeFault, EventLog } from '../../telemetry/event-log.ts';
 import type { Log } from '../../telemetry/log.ts';
 import { expectingSilence } from './leader-nodes.ts';
-import { PeerFindings } from './peer-findings.ts';
-import { secretMismatch, secretReport } from './secret-check.ts';
+import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
 
 export interface ContenderOptions {
   readonly mirror: Mirror;

@@ -6,8 +6,8 @@ import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
 import { Deadline } from './deadline.ts';
 import { answersPlainly } from './port-checks.ts';
-import { ServerCertificate } from './server-certificate.ts';
 import { connectorOver, TcpSocket } from './tcp-socket.ts';
+import { ServerCertificate } from './tls-terms.ts';
 
 /** A connection as its server knows it. Ids start again when a server restarts, so the address is needed too. */
 export interface ClientIdentity {

@@ -1,13 +1,19 @@
-import { realpathSync } from 'node:fs';
-import { lstat, open, readFile, rm } from 'node:fs/promises';
+import { constants, existsSync, realpathSync } from 'node:fs';
+import { access, lstat, open, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { formatProblem } from '../../../crd/parse.ts';
+import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
 import { codeOf } from '../../ports/error-code.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { writeDurably } from './durable-write.ts';
-import { mergeOverlays, type Overlay, overlaySchema } from './request-overlay.ts';
-import { serversOf, sharesServer } from './state-dir.ts';
+import { findStateDir } from './find-state.ts';
+import { readGroupFile } from './group-text.ts';
+import { folderLockName, lockNameOf } from './lock-file.ts';
+import { applyOverlay, mergeOverlays, type Overlay, overlaySchema, withValue } from './request-overlay.ts';
+import { createDefaultStateDir, serversOf, sharesServer } from './state-dir.ts';
 
 const fileSchema = z.object({ servers: z.array(z.string()), requests: overlaySchema });
 
@@ -93,4 +99,54 @@ export async function updateRequests(
   } finally {
     for (const path of locks) await rm(path, { force: true }).catch(() => undefined);
   }
+}
+
+/** The group of this file, with the stored requests merged over its annotations. */
+export async function withRequests(
+  file: string,
+  group: FailoverGroup,
+  stateDir?: string,
+): Promise<FailoverGroup> {
+  const dir = (await findStateDir(file, stateDir)) ?? dirname(file);
+  return applyOverlay((await readRequests({ file, group, stateDirs: [dir] })).overlay, group);
+}
+
+/**
+ * Submits, changes or withdraws a request without touching the group's file. `edit` gets the annotation's merged value;
+ * an empty one means no request. Returns whether it changed. Throws UnderstudyError.
+ */
+export async function changeRequest(
+  file: string,
+  annotation: string,
+  edit: (value: string) => string,
+  stateDir?: string,
+): Promise<boolean> {
+  const parsed = await readGroupFile(file);
+  if (!parsed.ok) throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
+  const { group } = parsed;
+  const folder = dirname(file);
+  const dir = (await findStateDir(file, stateDir)) ?? (await createDefaultStateDir(folder)) ?? folder;
+  const isInUse =
+    stateDir !== undefined || [lockNameOf(file), folderLockName].some((name) => existsSync(join(dir, name)));
+  const isWritable = await access(folder, constants.W_OK).then(
+    () => true,
+    () => false,
+  );
+  // A request that is only in a directory which no controller is known to read could be lost.
+  const place = { file, group, stateDirs: isInUse || isWritable ? [dir] : [] };
+  let isChanged = false;
+  const errors = await updateRequests(place, (overlay) => {
+    const before = applyOverlay(overlay, group).metadata.annotations?.[annotation] ?? '';
+    const after = edit(before);
+    isChanged = after !== before;
+    return isChanged ? withValue(overlay, group, [annotation, after]) : undefined;
+  });
+  if (errors.size < requestFilesOf(place).length) return isChanged;
+  const reasons = [...errors].map(([path, error]) => `${dirname(path)} (${codeOf(error)})`).join(' or ');
+  const ifDenied = "Run this as root or as the controller's user, with its --state-dir if it has one.";
+  const remedies = new Set([...errors.values()].map((error) => writeRemedy(codeOf(error), ifDenied)));
+  throw new UnderstudyError(
+    'EditFailed',
+    `The request cannot be stored in ${reasons}. ${[...remedies].join(' ')}`,
+  );
 }

@@ -1,3 +1,5 @@
+import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
 import { attempt, firstError } from '../../ports/error-code.ts';
 
 /** Every way in which a request to the API server can fail. */
@@ -118,4 +120,27 @@ const isConflict = (error: unknown): boolean =>
 /** Turns NotFound into undefined, and throws everything else again. */
 export function unlessNotFound(cause: unknown): undefined {
   if (!(cause instanceof ApiFault) || cause.code !== 'NotFound') throw cause;
+}
+
+export const crowded: Outcome = refused(
+  Reason.StoreUnavailable,
+  'Nothing was sent: the API server is too slow for the number of status updates.',
+);
+
+export const nothingThere = (key: string): Outcome => refused('NotFound', `There is no group ${key}.`);
+
+export function outcomeOf(fault: ApiFault, key: string): Outcome {
+  switch (fault.code) {
+    case 'Unknown':
+      return unknown(fault.message);
+    case 'Conflict':
+      return refused('Conflict', `${key} was changed by somebody else.`);
+    case 'NotFound':
+      return nothingThere(key);
+    default:
+      return refused(
+        Reason.StoreUnavailable,
+        `${fault.message}. Nothing is changed on the nodes until status can be saved.`,
+      );
+  }
 }

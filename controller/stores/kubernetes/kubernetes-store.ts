@@ -4,7 +4,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../ports/store.ts';
-import { ApiFault } from './api-fault.ts';
+import { ApiFault, crowded, nothingThere, outcomeOf } from './api-fault.ts';
 import {
   finalizer,
   type GroupObject,
@@ -17,7 +17,6 @@ import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
 import { PrunedStatuses } from './pruned-statuses.ts';
 import { Reflector, type ReflectorTerms } from './reflector.ts';
 import type { Annotations, Claim } from './shards/claim.ts';
-import { crowded, nothingThere, outcomeOf } from './write-outcomes.ts';
 
 /** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */
 const writesAtOnce = 16;

@@ -91,14 +91,14 @@ export class PostgresStore implements StorePort {
 
   async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
     const { rows } = this.#rowsOf(key);
-    if (rows === undefined) return conflict(`The database has no group ${key}.`);
+    if (rows === undefined) return refused('Conflict', `The database has no group ${key}.`);
     const value: StatusValue = { status, document: rows.inForce?.document };
     const condition = { expected: Number(version), heldBy: this.#leading?.identity };
     this.#writing = key;
     try {
       if ((await this.#mirror.put({ group: key, kind: 'status' }, value, condition)) !== undefined)
         return { kind: 'done' };
-      return conflict('Status has changed since it was read, or this controller no longer leads.');
+      return refused('Conflict', 'Status has changed since it was read, or this controller no longer leads.');
     } catch (cause) {
       const { isUnknown, message } = asFault(cause);
       return isUnknown ? unknown(message) : refused(Reason.StoreUnavailable, message);
@@ -139,8 +139,6 @@ export class PostgresStore implements StorePort {
     return read;
   }
 }
-
-const conflict = (message: string): Outcome => refused('Conflict', message);
 
 const problemOf = (parsed: ParsedGroup): string =>
   parsed.ok ? '' : parsed.problems.map(formatProblem).join('\n');

@@ -6,7 +6,7 @@ import { openFileGroup } from '../../../../controller/access/file/file-access.ts
 import { isControllerRunning } from '../../../../controller/stores/file/announcement.ts';
 import { claimPath } from '../../../../controller/stores/file/exclusive.ts';
 import type { FileStore } from '../../../../controller/stores/file/file-store.ts';
-import { changeRequest } from '../../../../controller/stores/file/requests.ts';
+import { changeRequest } from '../../../../controller/stores/file/request-files.ts';
 import { peekStatusFile, statusFileOf } from '../../../../controller/stores/file/status-file.ts';
 import { holdAnnotation } from '../../../../crd/annotations.ts';
 import { until } from '../../../support/redis/until.ts';

@@ -1,13 +1,23 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { KubeConfig } from '@kubernetes/client-node';
 import { Masker } from '../../../../controller/ports/secret.ts';
 import type {
   ApiCall,
   KubeAccess,
   KubeObject,
 } from '../../../../controller/stores/kubernetes/kube-access.ts';
-import { Replica } from '../../../../controller/stores/kubernetes/replica.ts';
+import { mayNamePrimary, Replica, whyNotReady } from '../../../../controller/stores/kubernetes/replica.ts';
 import { Metrics } from '../../../../controller/telemetry/metrics.ts';
+import { ControllerProcess, mainFile } from '../../../support/controller/controller-process.ts';
+import { freePort } from '../../../support/redis/free-port.ts';
+import { until } from '../../../support/redis/until.ts';
 
 /** A claimed group of which nothing is on record yet. Nobody listens at its nodes. */
 const group: KubeObject = {
@@ -97,4 +107,73 @@ test('a group in a cluster that names a folder on the machine of the controller 
   });
   await replica.stop();
   assert.match(writes[0] ?? '', /spec\.nodes\[0\]\.local is for a controller outside of a cluster/);
+});
+
+test('a replica is ready while it knows how the groups are', () => {
+  assert.match(whyNotReady(undefined) ?? '', /not been listed/);
+  assert.equal(whyNotReady(30_000), undefined);
+  assert.match(whyNotReady(95_000) ?? '', /nothing about the groups for 95 s/);
+});
+
+test('a mirror that a healthy watch would have renewed names no primary any more', () => {
+  assert.deepEqual([undefined, 25_000, 31_000].map(mayNamePrimary), [false, true, false]);
+});
+
+/** For a process: at SIGUSR2 ten minutes have passed. */
+const later =
+  'const now = performance.now.bind(performance); let more = 0; performance.now = () => now() %2B more; process.on("SIGUSR2", () => { more = 600_000; });';
+
+/** An API server that lists no groups, once, and then says nothing any more. */
+async function fallsSilent(context: TestContext): Promise<string> {
+  let lists = 0;
+  const server = createServer(({ url = '' }, response) => {
+    if (url.includes('watch=true') || !url.includes('/failovergroups')) return;
+    lists += 1;
+    if (lists === 1) response.end('{"metadata": {"resourceVersion": "7"}, "items": []}');
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  context.after(() => {
+    server.closeAllConnections();
+    server.close();
+  });
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** A controller on such a server, and what its /readyz comes to say. */
+async function startReplica(context: TestContext, ...more: readonly string[]) {
+  const folder = await mkdtemp(join(tmpdir(), 'understudy-readyz-'));
+  context.after(() => rm(folder, { recursive: true }));
+  const kubeconfig = join(folder, 'kubeconfig');
+  const config = new KubeConfig();
+  const cluster = { name: 'one', server: await fallsSilent(context), skipTLSVerify: true };
+  config.loadFromClusterAndUser(cluster, { name: 'one', token: 'none' });
+  await writeFile(kubeconfig, config.exportConfig());
+  const place = `127.0.0.1:${await freePort()}`;
+  const words = ['run', '--kubernetes', '--kubeconfig', kubeconfig, '--http', place, ...more];
+  const command = [process.execPath, '--import', `data:text/javascript,${later}`, mainFile];
+  const { child } = new ControllerProcess(words, { command });
+  context.after(() => child.kill('SIGKILL'));
+  const says = (what: string, status: number, text: RegExp) =>
+    until(
+      what,
+      async () => {
+        const response = await fetch(`http://${place}/readyz`).catch(() => undefined);
+        return response?.status === status && text.test(await response.text());
+      },
+      { timeoutMs: 60_000, everyMs: 50 },
+    );
+  return { child, says };
+}
+
+test('/readyz says so when the API server has long said nothing', async (context) => {
+  const { child, says } = await startReplica(context);
+  await says('the groups are listed', 200, /ok/);
+  child.kill('SIGUSR2');
+  await says('the silence is told', 503, /has said nothing about the groups/);
+});
+
+test('a controller in a cluster works on when its Sentinel port has no usable certificate', async (context) => {
+  const port = String(await freePort());
+  const { says } = await startReplica(context, '--sentinel', port, '--sentinel-cert-from', '/none.pem');
+  await says('the groups are listed', 200, /ok/);
 });
