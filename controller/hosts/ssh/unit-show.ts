@@ -58,7 +58,7 @@ function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'tellsReady
   return type === 'oneshot' && values.get('RemainAfterExit') !== 'yes' ? { runsOnce: true } : {};
 }
 
-export const shownValue = (lines: readonly string[], key: string): string | undefined =>
+const shownValue = (lines: readonly string[], key: string): string | undefined =>
   lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
 
 function split(line: string): [string, string] {

@@ -129,7 +129,7 @@ export class KubernetesSecrets implements SecretsPort {
 }
 
 /** The decoded value of a key, without one trailing newline: `kubectl create secret --from-file` keeps the file's. */
-export function valueIn(object: KubeObject | undefined, key: string): string | undefined {
+function valueIn(object: KubeObject | undefined, key: string): string | undefined {
   const data = (object?.data ?? {}) as Readonly<Record<string, unknown>>;
   const encoded = Object.hasOwn(data, key) ? data[key] : undefined;
   return typeof encoded === 'string'
