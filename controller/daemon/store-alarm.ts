@@ -5,7 +5,7 @@ import { recipientsOf } from '../../reconcilers/notices/recipients.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { ElectionEvent } from '../leadership/election.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
-import { sinkSecrets } from '../notify/sink-secrets.ts';
+import { sinkSecrets } from '../notify/sink.ts';
 import { type Outage, StoreNotices, sourcesOf } from '../notify/store-notices.ts';
 import type { Clock } from '../ports/clock.ts';
 import { codeOf } from '../ports/error-code.ts';

@@ -1,8 +1,7 @@
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
 import { emptyMemory, type Memory } from '../../reconcilers/facts/memory.ts';
-import { afterDeliveries } from '../../reconcilers/notices/deliveries.ts';
-import { withNotices } from '../../reconcilers/notices/with-notices.ts';
+import { afterDeliveries, withNotices } from '../../reconcilers/notices/with-notices.ts';
 import { type Finding, Reason } from '../../reconcilers/reasons.ts';
 import { isWorthWriting } from '../../reconcilers/report/is-worth-writing.ts';
 import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';

@@ -1,12 +1,13 @@
 import type { FailingSink, Notice, NoticeRecord } from '../../crd/notice-status.ts';
+import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import type { SinkReport } from '../facts/observation.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
-import { changeNotices } from './change-notices.ts';
-import type { Draft } from './draft.ts';
+import { type News, type Occurrence, occurrencesOf, type Target } from '../report/occurrences.ts';
 import { recipientsOf } from './recipients.ts';
-import { troublesAfter } from './trouble-record.ts';
+import { type Draft, troublesAfter } from './trouble-record.ts';
 
 /** More than this many messages do not wait: the oldest go first. They are in status, which has to stay small. */
 const longestOutbox = 100;
@@ -17,25 +18,17 @@ const longestText = 1_500;
  * Status with the messages that people should get because of it. They are written in the same record as what they report:
  * none is lost when the controller ends, and the next one sends them. `before`: what is on record.
  */
-export function withNotices(
-  {
-    spec,
-    status: before,
-    now,
-    commandOptions,
-  }: Pick<Situation, 'spec' | 'status' | 'now' | 'commandOptions'>,
-  after: Status,
-): Status {
+export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'>, after: Status): Status {
+  const { spec, status: before, now } = situation;
   const { notices: known = { last: 0 }, ...rest } = after;
   const { notify = [] } = spec;
   if (notify.length === 0) return after.notices === undefined ? after : rest;
   const recipients = recipientsOf(notify);
-  const target = { spec, ...(commandOptions === undefined ? {} : { commandOptions }) };
-  const news = changeNotices(before, after, target).map((one): Draft => {
+  const news = changeNotices(before, after, situation).map((one): Draft => {
     const to = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
     return { ...one, state: 'news', to };
   });
-  const statusCommand = operatorCommand(target, 'status');
+  const statusCommand = operatorCommand(situation, 'status');
   const { troubles, drafts } = troublesAfter({ status: after, recipients, now, statusCommand });
   const fresh = [...news, ...drafts].filter(({ to }) => to.length > 0);
   const { outbox: _sent, troubles: _known, failing: _failed, ...kept } = known;
@@ -52,6 +45,12 @@ export function withNotices(
   return { ...rest, notices };
 }
 
+/** What happened between two records of status, as messages to people. */
+export const changeNotices = (before: Status, after: Status, target: Target): readonly News[] =>
+  Object.values<readonly Occurrence[]>(occurrencesOf(before, after))
+    .flatMap((list) => list.flatMap(({ notice }) => notice ?? []))
+    .map(({ advice, ...news }) => (advice ? { ...news, text: `${news.text} ${advice(target)}` } : news));
+
 /** Whoever reads that a sink fails also learns how many messages it will never get. */
 const withDropped = (failing: readonly FailingSink[], dropped: readonly Notice[]): FailingSink[] =>
   failing.map((sink) => {
@@ -66,4 +65,66 @@ function numbered(drafts: readonly Draft[], last: number, now: number): Notice[]
     text: draft.text.length > longestText ? `${draft.text.slice(0, longestText - 1)}…` : draft.text,
     time: isoTime(now),
   }));
+}
+
+/** A message that a sink still refuses after this long (ms) is given up. */
+export const longestTryMs = 86_400_000;
+
+/** Takes into the record which messages have arrived, and which sinks take none. */
+export function afterDeliveries(
+  { spec, status, now }: Pick<Situation, 'spec' | 'status' | 'now'>,
+  sinks: Readonly<Record<string, SinkReport>> = {},
+): Status {
+  const { notify = [] } = spec;
+  const record = status.notices;
+  if (notify.length === 0 || record === undefined) return status;
+  const names = sinkNames(notify);
+  // Only a sink that was tried is given up: after a long outage of the controller, all messages are old.
+  const isGivenUp = (name: string, { time }: Notice): boolean =>
+    sinks[name]?.failing !== undefined && now - Date.parse(time) > longestTryMs;
+  const { outbox: sent = [], failing: failed = [], ...rest } = record;
+  const due = sent.map((notice) => ({ ...notice, to: presentNames(notice.to, notify) }));
+  const outbox = due.flatMap((notice) => {
+    const to = notice.to.filter(
+      (name) => sinks[name]?.delivered?.includes(notice.id) !== true && !isGivenUp(name, notice),
+    );
+    return to.length === 0 ? [] : [{ ...notice, to }];
+  });
+  const failing = names.flatMap((name): FailingSink[] => {
+    const known = failed.find((sink) => sink.name === name);
+    const lost = due.filter((notice) => notice.to.includes(name) && isGivenUp(name, notice)).length;
+    return failingSink(name, { known, report: sinks[name], dropped: (known?.dropped ?? 0) + lost });
+  });
+  const notices = {
+    ...rest,
+    ...(outbox.length === 0 ? {} : { outbox }),
+    ...(failing.length === 0 ? {} : { failing }),
+  };
+  return { ...status, notices };
+}
+
+/** What waited for a sink without a name waits for it under the name that it got. The messages of a removed sink go with it. */
+function presentNames(to: readonly string[], sinks: readonly SinkSpec[]): string[] {
+  const names = sinkNames(sinks);
+  const present = to.flatMap((name) => {
+    if (names.includes(name)) return [name];
+    const [only, ...more] = sinks.filter((sink) => kindOf(sink) === name);
+    return only?.name === undefined || more.length > 0 ? [] : [only.name];
+  });
+  return [...new Set(present)];
+}
+
+interface Failure {
+  readonly known: FailingSink | undefined;
+  readonly report: SinkReport | undefined;
+  readonly dropped: number;
+}
+
+/** Without a report, this process has not tried it yet: what is on record still holds. */
+function failingSink(name: string, { known, report, dropped }: Failure): FailingSink[] {
+  const given = dropped === 0 ? {} : { dropped };
+  if (report === undefined) return known === undefined ? [] : [{ ...known, ...given }];
+  if (report.failing === undefined) return [];
+  const { since, problem } = report.failing;
+  return [{ name, since: known?.since ?? isoTime(since), problem, ...given }];
 }
