@@ -1,6 +1,5 @@
-import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
-import type { RedisView } from '../../reconcilers/facts/observation.ts';
-import { isItsRole } from '../../reconcilers/facts/observation.ts';
+import { type EffectOf, type Failure, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
+import { isItsRole, type RedisView } from '../../reconcilers/facts/observation.ts';
 import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import {
   errnoDetail,
@@ -8,15 +7,18 @@ import {
   skippedDetail,
   unsavedDetail,
 } from '../../reconcilers/plan/settings/config-files.ts';
-import { rewriteHazard } from '../../reconcilers/plan/settings/config-rewrite.ts';
+import {
+  type Declaration,
+  rewriteHazard,
+  type StartupConfig,
+} from '../../reconcilers/plan/settings/config-rewrite.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
-import type { ReplicationPosition } from '../ports/redis-node.ts';
+import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import { RedisReason } from '../redis/refusals.ts';
 import { errnoOfErrorReply } from '../redis/transport/classify-fault.ts';
-import { done, inOrder, refused } from './outcomes.ts';
+import { done, inOrder } from './outcomes.ts';
 import { lookAgeMs } from './preserve.ts';
-import { startupConfig } from './startup-config.ts';
 
 /** How long writes stay paused on a node that is about to be demoted (ms). */
 const demotionPauseMs = 5_000;
@@ -36,7 +38,7 @@ export async function persist(node: GroupNode): Promise<Outcome> {
   return config?.value.mayInclude === false ? done : roleIsKept(node);
 }
 
-function notPersisted(outcome: Exclude<Outcome, { kind: 'done' }>): Outcome {
+function notPersisted(outcome: Failure): Outcome {
   if (outcome.kind !== 'refused') return outcome;
   if (outcome.reason === RedisReason.NoConfigFile) return done;
   const isServersWord =
@@ -72,12 +74,7 @@ export async function promote(
   const claimed = await node.redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
   const view = await node.redis.observe();
-  if (view.state !== 'answers')
-    return {
-      kind: 'unknown',
-      reason: Reason.OutcomeUnknown,
-      message: `${node.name} does not answer: ${view.state}.`,
-    };
+  if (view.state !== 'answers') return unknown(`${node.name} does not answer: ${view.state}.`);
   // safeguard: syncing-recheck
   if (view.role === 'replica' && view.link === 'syncing' && !terms.evenWhileSyncing)
     return refused(
@@ -102,8 +99,7 @@ export async function promote(
 async function isRescued(node: GroupNode, held: Held | undefined): Promise<Outcome> {
   if (held === undefined) return done;
   const view = await node.redis.observe();
-  if (view.state !== 'answers')
-    return { kind: 'unknown', reason: Reason.OutcomeUnknown, message: `${node.name} does not answer.` };
+  if (view.state !== 'answers') return unknown(`${node.name} does not answer.`);
   if (stillHolds(view, held)) return done;
   return refused(Reason.RoleChanged, `${node.name} no longer has the data that it was chosen for.`);
 }
@@ -241,4 +237,23 @@ export function setGuard(
     // No pass may follow that would delete the start record.
     ...(on ? [] : [() => Promise.resolve(node.host?.recordStart?.(undefined, epoch)).then(() => done)]),
   ]);
+}
+
+/** Each host's last report. It stands in while the host is unreachable. */
+const lastDeclared = new WeakMap<GroupNode, readonly Declaration[]>();
+
+interface Inspected extends StartupConfig {
+  /** The host answered, and did not rule out included files. */
+  readonly mayInclude: boolean;
+}
+
+/** Asks Redis and its host what `rewriteHazard` needs. undefined: this kind of node has no config files. */
+export async function startupConfig(node: GroupNode): Promise<Reply<Inspected> | undefined> {
+  const reply = await node.loadedConfig?.();
+  if (reply?.kind !== 'done') return reply;
+  const loaded = reply.value;
+  const start = loaded.file === undefined ? undefined : await node.host?.roleAtStart?.(loaded.file);
+  if (start?.declared !== undefined) lastDeclared.set(node, start.declared);
+  const mayInclude = start !== undefined && (start.declared?.some(({ kind }) => kind === 'include') ?? true);
+  return { kind: 'done', value: { loaded, declared: lastDeclared.get(node), mayInclude } };
 }

@@ -19,13 +19,17 @@ import type { Timers } from '../ports/timers.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { TaskRunner } from '../tasks/task-runner.ts';
 import { processTimers } from '../time/process-timers.ts';
-import { type ConnectedGroup, ConnectedGroups, type Connecting } from './connected-groups.ts';
-import { GroupOwners } from './group-owners.ts';
+import {
+  type ConnectedGroup,
+  ConnectedGroups,
+  type Connecting,
+  recordUnconnected,
+} from './connected-groups.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
 import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
 import { type KeepLeases, type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
-import { recordUnconnected } from './record-unconnected.ts';
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
 import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
@@ -195,10 +199,11 @@ export class Controller {
       if (event.kind === 'decided') {
         held.passwordRefused = isRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
-        programs.noteStarts(group, event.decision.memory);
+        programs.rehearsals.noteStarts(group.spec, event.decision.memory);
         this.#warmUp.after(event.decision, event.situation);
       }
-      if (event.kind === 'acted' && event.action.kind === 'rehearse') programs.rehearsing(event.action.node);
+      if (event.kind === 'acted' && event.action.kind === 'rehearse')
+        programs.rehearsals.begun(event.action.node);
       if (event.kind === 'acted' && event.action.kind === 'record')
         notifier?.recorded(key, event.outcome.kind === 'done');
       tell({ ...event, key, pass });

@@ -1,10 +1,7 @@
-import type { Outcome } from '../../reconcilers/action.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 
 /** Every reason that this adapter gives in an outcome that is not `done`. */
 export const RedisReason = {
-  /** The command was sent and no answer came: it may or may not have been carried out. */
-  OutcomeUnknown: Reason.OutcomeUnknown,
   /** A controller with a higher epoch has announced itself at the node. */
   EpochTooOld: Reason.EpochTooOld,
   /** A mutating call came before any claim. Nothing was sent. */
@@ -25,13 +22,3 @@ export const RedisReason = {
 } as const;
 
 export type RedisReason = (typeof RedisReason)[keyof typeof RedisReason];
-
-export type Failure = Exclude<Outcome, { kind: 'done' }>;
-
-export function refused(reason: RedisReason, message: string): Failure {
-  return { kind: 'refused', reason, message };
-}
-
-export function unknown(message: string): Failure {
-  return { kind: 'unknown', reason: RedisReason.OutcomeUnknown, message };
-}

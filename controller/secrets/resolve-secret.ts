@@ -8,10 +8,8 @@ import { codeOf } from '../ports/error-code.ts';
 import { type Masker, Secret } from '../ports/secret.ts';
 import type { SecretPlace } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { decodeSecret, SavedSecret, withoutBom } from './saved-secret.ts';
-import { readablePath, secretOrigin } from './secret-path.ts';
-import { whyNoSecret } from './secret-text.ts';
-import { originOf, serviceOf, type UnitText } from './service-credentials.ts';
+import { originOf, readablePath, secretOrigin, serviceOf, type UnitText } from './secret-path.ts';
+import { decodeSecret, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
 
 /** Where secrets come from when there is no cluster. */
 export interface SecretSurroundings {
@@ -94,4 +92,14 @@ export function usable(text: string, origin: string, { field, isPassword = false
       ? 'put the secret itself there. Until then the one before stays in use, if there was one.'
       : `it is a copy. Nothing is changed on the servers until you put the secret itself into the file that LoadCredential= names (${commandLine(['systemctl', 'cat', service])}) and run: ${commandLine(['systemctl', 'restart', service])}`;
   throw new UnderstudyError('SecretUnavailable', `${field}: ${origin} ${why}: ${remedy}`);
+}
+
+/** The text of a file that an option of the command line names. Throws UnderstudyError. */
+export async function textIn(file: string, option: string): Promise<string> {
+  try {
+    return withoutBom(decodeSecret(await readFile(readablePath(file))));
+  } catch (cause) {
+    const code = codeOf(cause);
+    throw new UnderstudyError('BadUsage', `${option}: ${file} cannot be read (${code}).`, { cause });
+  }
 }

@@ -1,6 +1,7 @@
 import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
 import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
+import { attempt } from '../../ports/error-code.ts';
 import type {
   CopiedFile,
   CopyOrder,
@@ -12,30 +13,26 @@ import type {
 } from '../../ports/host.ts';
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
-import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
-import { acceptEpoch, readEpoch } from './accepted-epoch.ts';
-import { bootId, uptimeSeconds } from './boot.ts';
+import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { holdingFolder } from './folder-lock.ts';
 import { failureOf, HostFault, wordsOf } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
 import { LocalGate } from './local-gate.ts';
 import { checkIn, digestOf } from './local-rehearsal.ts';
 import { answers, touched } from './local-sign.ts';
+import { bootId, uptimeSeconds } from './process-stat.ts';
 import { RecordWatch } from './record-watch.ts';
 import { declarationsOf } from './redis/declarations.ts';
 import { roleAtStart } from './redis/role-at-start.ts';
 import { LocalStartRecord } from './redis/start-record.ts';
-import { answersOutsideUnit } from './redis-outside-unit.ts';
 import { stopTermsOf } from './unit-control.ts';
-import type { ParsedUnit } from './unit-file.ts';
-import { parseUnitFile } from './unit-file.ts';
-import type { UnitPlace } from './unit-folder.ts';
-import { UnitFolder } from './unit-folder.ts';
+import { type ParsedUnit, parseUnitFile } from './unit-file.ts';
+import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { lookAtUnit } from './unit-look.ts';
 import { someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
-import { killMain, stopProcesses } from './unit-stop.ts';
+import { answersOutsideUnit, killMain, stopProcesses } from './unit-stop.ts';
 
 export interface LocalHostOptions {
   /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */
@@ -258,12 +255,8 @@ export class LocalHost implements HostPort {
   }
 
   #redisCommand(): readonly string[] | undefined {
-    try {
-      const unit = this.#parsed(this.#open().place(this.#options.redisUnit));
-      return unit?.ok === true ? unit.definition.command : undefined;
-    } catch {
-      return undefined;
-    }
+    const unit = attempt(() => this.#parsed(this.#open().place(this.#options.redisUnit)));
+    return unit?.ok === true ? unit.definition.command : undefined;
   }
 
   onChange(listener: () => void): void {

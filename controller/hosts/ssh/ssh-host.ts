@@ -1,5 +1,4 @@
-import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
-import { hostOrders } from '../../../reconcilers/action.ts';
+import { type HostOrder, hostOrders, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import type {
   ConnectedProgram,
@@ -18,14 +17,12 @@ import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
-import { connectedPrograms } from './connected-programs.ts';
-import { declarationsIn } from './declarations.ts';
 import type { RedisAccess } from './lease-order.ts';
 import { NodeCommands } from './node-commands.ts';
 import type { ScriptCall } from './node-script.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
-import { rehearsedIn } from './rehearsed.ts';
 import { remoteText } from './remote-text.ts';
+import { connectedPrograms, declarationsIn, rehearsedIn } from './script-reply.ts';
 import { isEpoch, isPlainPath, isUnitName } from './script-words.ts';
 import { StartRecorder } from './start-recorder.ts';
 import { SshConnection } from './transport/ssh-connection.ts';
@@ -120,8 +117,7 @@ export class SshHost implements HostPort {
     const copied = reply.value
       .map((line) => /^copy (\d+) (\/.+)$/.exec(line))
       .find((match) => match !== null);
-    if (copied === undefined)
-      return { kind: 'unknown', reason: 'OutcomeUnknown', message: `${path}: the host reported no copy.` };
+    if (copied === undefined) return unknown(`${path}: the host reported no copy.`);
     return { kind: 'done', value: { path: copied[2] ?? '', bytes: Number(copied[1]) } };
   }
 
@@ -253,7 +249,7 @@ export class SshHost implements HostPort {
   ): Promise<Reply<readonly string[]>> {
     const call: ScriptCall = { verb, words: [this.#options.group, ...words], limitSeconds, input };
     const asked = await this.#commands.ask(call, new Deadline(limitSeconds * 1000 + wayMs));
-    if ('state' in asked) return { kind: 'unknown', reason: 'OutcomeUnknown', message: asked.detail };
+    if ('state' in asked) return unknown(asked.detail);
     const { reply } = asked;
     return reply.kind === 'done'
       ? reply
@@ -273,22 +269,13 @@ export class SshHost implements HostPort {
     const asked = await this.#commands.ask(call, new Deadline(limitSeconds * 1000 + wayMs));
     const { name } = this.#connection;
     if ('state' in asked)
-      return asked.state === 'unusable'
-        ? refused('HostUnusable', asked.detail)
-        : { kind: 'unknown', reason: 'OutcomeUnknown', message: asked.detail };
+      return asked.state === 'unusable' ? refused('HostUnusable', asked.detail) : unknown(asked.detail);
     const { reply } = asked;
     // Not done, and no refusal of what was asked either: whoever still wants it looks again.
-    if (reply.kind === 'refused' && reply.reason === 'TooLate')
-      return { kind: 'unknown', reason: 'OutcomeUnknown', message: `${name}: ${reply.message}` };
+    if (reply.kind === 'refused' && reply.reason === 'TooLate') return unknown(`${name}: ${reply.message}`);
     return reply.kind === 'done' ? reply : { ...reply, message: `${name}: ${reply.message}` };
   }
 }
-
-const refused = (reason: string, message: string): Exclude<Outcome, { kind: 'done' }> => ({
-  kind: 'refused',
-  reason,
-  message,
-});
 
 /** sshd allows a connection ten channels, so a reader that stops early must not leave its channel open. */
 async function* closing(

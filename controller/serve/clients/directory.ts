@@ -5,7 +5,7 @@ import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
 import type { StorePort } from '../../ports/store.ts';
-import { acceptsConnection } from '../../redis/transport/accepts-connection.ts';
+import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type Endpoints, endpointsOf, promotedEndpoints } from './group-endpoints.ts';
 
 /** A group as its clients need to know it. */

@@ -3,25 +3,30 @@ import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import type { Outcome } from '../../../reconcilers/action.ts';
+import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { writeRemedy } from '../../../reconcilers/facts/causes/file-errors.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { clearDrafts, NotFlushed, writeDurably } from './durable-write.ts';
-import { newestRecord } from './newest-record.ts';
+import { newestRecord } from './find-state.ts';
 import { stampNow } from './stamp.ts';
 import { serversOf } from './state-dir.ts';
-import type { StatusRecord } from './status-file.ts';
-import { readStatusFile, statusFileOf, unreadable, versionOnDisk, writeStatusFile } from './status-file.ts';
-
-const empty: StatusRecord = { generation: 0, specHash: '', status: {} };
+import {
+  absent,
+  readStatusFile,
+  type StatusRecord,
+  statusFileOf,
+  unreadable,
+  versionOnDisk,
+  writeStatusFile,
+} from './status-file.ts';
 
 /** One group's status file in the state directory, and the copy beside the group's file. */
 export class GroupRecord {
   readonly #file: string;
   readonly #path: string;
   readonly #copy: string | undefined;
-  #record = empty;
+  #record = absent;
   #version = '';
   #problem: string | undefined;
   /** The record was found elsewhere, and is not in the state directory yet. */
@@ -57,7 +62,7 @@ export class GroupRecord {
     const own = await readStatusFile(this.#path);
     const from = newest?.path ?? this.#copy ?? this.#path;
     const source = from === this.#path ? own : await readStatusFile(from);
-    this.#record = newest?.record ?? empty;
+    this.#record = newest?.record ?? absent;
     this.#version = own.version;
     this.#problem = own.problem ?? source.problem;
     this.#isBlind = source !== own && source.version === unreadable;
@@ -120,11 +125,7 @@ export class GroupRecord {
       if (this.#isBlind) return await this.#retryCopy();
       if (versionOnDisk(this.#path, this.#version) !== version || version !== this.#version) {
         await this.#reload();
-        return {
-          kind: 'refused',
-          reason: 'Conflict',
-          message: `${this.#path} was changed by somebody else.`,
-        };
+        return refused('Conflict', `${this.#path} was changed by somebody else.`);
       }
       if (!this.#hasClearedDrafts)
         await Promise.allSettled([this.#path, this.#copy ?? []].flat().map(clearDrafts));
@@ -139,14 +140,14 @@ export class GroupRecord {
     } catch (error) {
       if (error instanceof NotFlushed) {
         await this.#reload();
-        return { kind: 'unknown', reason: Reason.OutcomeUnknown, message: error.message };
+        return unknown(error.message);
       }
       const remedy = writeRemedy(
         codeOf(error),
         'Fix the permissions, or choose another directory with --state-dir.',
       );
       const message = `${this.#path} cannot be written (${codeOf(error)}), so nothing is changed on the nodes. ${remedy}`;
-      return { kind: 'refused', reason: Reason.StoreUnavailable, message };
+      return refused(Reason.StoreUnavailable, message);
     }
   }
 
@@ -154,9 +155,9 @@ export class GroupRecord {
     const { record, version, problem } = await readStatusFile(statusFileOf(this.#file));
     this.#problem = problem;
     this.#isBlind = version === unreadable;
-    if (this.#isBlind) return { kind: 'refused', reason: Reason.StoreUnavailable, message: problem ?? '' };
+    if (this.#isBlind) return refused(Reason.StoreUnavailable, problem ?? '');
     this.#record = { ...this.#record, status: record.status };
-    return { kind: 'refused', reason: 'Conflict', message: `${this.#copy} is readable again.` };
+    return refused('Conflict', `${this.#copy} is readable again.`);
   }
 
   async #reload(): Promise<void> {

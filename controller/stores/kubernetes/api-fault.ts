@@ -1,4 +1,6 @@
-import { firstError } from '../../ports/error-code.ts';
+import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
+import { attempt, firstError } from '../../ports/error-code.ts';
 
 /** Every way in which a request to the API server can fail. */
 export type ApiFaultCode =
@@ -96,10 +98,49 @@ function codeIn(cause: unknown): string | undefined {
 }
 
 function messageIn(body: string): string | undefined {
-  try {
-    const { message } = JSON.parse(body) as { message?: unknown };
-    return typeof message === 'string' ? message : undefined;
-  } catch {
-    return undefined;
+  const message: unknown = attempt(() => JSON.parse(body).message);
+  return typeof message === 'string' ? message : undefined;
+}
+
+/** Repeats a read and its conditional write while somebody else writes in between, as client-go's RetryOnConflict does. */
+export async function retryOnConflict<T>(attempts: number, readAndWrite: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await readAndWrite();
+    } catch (error) {
+      if (!isConflict(error) || attempt >= attempts) throw error;
+    }
+  }
+}
+
+/** Commands wrap the fault in an error of their own. */
+const isConflict = (error: unknown): boolean =>
+  error instanceof ApiFault ? error.code === 'Conflict' : error instanceof Error && isConflict(error.cause);
+
+/** Turns NotFound into undefined, and throws everything else again. */
+export function unlessNotFound(cause: unknown): undefined {
+  if (!(cause instanceof ApiFault) || cause.code !== 'NotFound') throw cause;
+}
+
+export const crowded: Outcome = refused(
+  Reason.StoreUnavailable,
+  'Nothing was sent: the API server is too slow for the number of status updates.',
+);
+
+export const nothingThere = (key: string): Outcome => refused('NotFound', `There is no group ${key}.`);
+
+export function outcomeOf(fault: ApiFault, key: string): Outcome {
+  switch (fault.code) {
+    case 'Unknown':
+      return unknown(fault.message);
+    case 'Conflict':
+      return refused('Conflict', `${key} was changed by somebody else.`);
+    case 'NotFound':
+      return nothingThere(key);
+    default:
+      return refused(
+        Reason.StoreUnavailable,
+        `${fault.message}. Nothing is changed on the nodes until status can be saved.`,
+      );
   }
 }

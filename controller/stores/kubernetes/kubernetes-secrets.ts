@@ -2,11 +2,12 @@ import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts
 import { type Masker, Secret } from '../../ports/secret.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { usable } from '../../secrets/resolve-secret.ts';
-import { decodeSecret, SavedSecret } from '../../secrets/saved-secret.ts';
+import { Deadline } from '../../redis/transport/deadline.ts';
+import { connectionSecrets } from '../../secrets/redis-secrets.ts';
+import { usable, withoutNewline } from '../../secrets/resolve-secret.ts';
 import { SecretHistory } from '../../secrets/secret-history.ts';
-import { connectionSecrets } from '../../secrets/secret-sources.ts';
-import type { ApiFault } from './api-fault.ts';
+import { decodeSecret, SavedSecret } from '../../secrets/secret-text.ts';
+import { ApiFault } from './api-fault.ts';
 import type { KubeAccess, KubeObject } from './kube-access.ts';
 import type { PasswordStore } from './password-store.ts';
 import { Reflector } from './reflector.ts';
@@ -95,13 +96,8 @@ export class KubernetesSecrets implements SecretsPort {
 
   async #mirrored(namespace: string, field: string): Promise<Reflector> {
     const known = this.#namespaces.get(namespace) ?? this.#mirror(namespace);
-    const late = AbortSignal.timeout(firstListMs);
-    const tooLate = new Promise<never>((_resolve, reject) => {
-      late.addEventListener('abort', () =>
-        reject(unavailable(`${field}: the Secrets of the namespace ${namespace} cannot be read yet.`)),
-      );
-    });
-    await Promise.race([known.listed, tooLate]);
+    if ((await new Deadline(firstListMs).race(known.listed, 'late')) === 'late')
+      throw unavailable(`${field}: the Secrets of the namespace ${namespace} cannot be read yet.`);
     return known.reflector;
   }
 
@@ -133,12 +129,45 @@ export class KubernetesSecrets implements SecretsPort {
 }
 
 /** The decoded value of a key, without one trailing newline: `kubectl create secret --from-file` keeps the file's. */
-export function valueIn(object: KubeObject | undefined, key: string): string | undefined {
+function valueIn(object: KubeObject | undefined, key: string): string | undefined {
   const data = (object?.data ?? {}) as Readonly<Record<string, unknown>>;
   const encoded = Object.hasOwn(data, key) ? data[key] : undefined;
   return typeof encoded === 'string'
-    ? decodeSecret(Buffer.from(encoded, 'base64')).replace(/\r?\n$/, '')
+    ? withoutNewline(decodeSecret(Buffer.from(encoded, 'base64')))
     : undefined;
 }
 
 const unavailable = (message: string): UnderstudyError => new UnderstudyError('SecretUnavailable', message);
+
+/** Reads each secret once, for a command. The user who runs it needs only the right to get those Secrets. */
+export class SecretReader {
+  readonly #access: Pick<KubeAccess, 'call'>;
+  readonly #masker: Masker | undefined;
+
+  constructor(access: Pick<KubeAccess, 'call'>, masker?: Masker) {
+    this.#masker = masker;
+    this.#access = access;
+  }
+
+  async read({ secret }: SecretSource, at: SecretPlace): Promise<SecretValue> {
+    const { field, namespace = '' } = at;
+    if (secret === undefined)
+      throw new UnderstudyError(
+        'NotSupported',
+        `${field}: in a cluster it comes from {secret: {name, key}} of the group's namespace.`,
+      );
+    const { name, key } = secret;
+    const place = `the key "${key}" of the Secret ${namespace}/${name}`;
+    const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+    const object = await this.#access.call({ method: 'GET', path }).catch((cause: unknown) => {
+      if (!(cause instanceof ApiFault)) throw cause;
+      throw new UnderstudyError('SecretUnavailable', `${field}: ${cause.message}.`, { cause });
+    });
+    const value = valueIn(object, key);
+    if (value === undefined)
+      throw new UnderstudyError('SecretUnavailable', `${field}: there is no ${place}. Add it.`);
+    const current = new SavedSecret(usable(value, place, at));
+    this.#masker?.add(current);
+    return { current };
+  }
+}

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { connectGroups, controllerPrefix } from '../../connect-group.ts';
+import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../connect-group.ts';
 import type { Term } from '../../leadership/election.ts';
-import { GuardedStore } from '../../leadership/guarded-store.ts';
+import { guardedStore } from '../../leadership/guarded-store.ts';
 import { runTerm } from '../../leadership/run-term.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
@@ -15,7 +15,6 @@ import type { ApiFault } from './api-fault.ts';
 import { EndpointPublisher } from './endpoints/endpoint-publisher.ts';
 import { EventRecorder } from './events/event-recorder.ts';
 import { GroupEvents } from './events/group-events.ts';
-import { FaultLog } from './fault-log.ts';
 import type { KubeAccess } from './kube-access.ts';
 import { KubernetesSecrets } from './kubernetes-secrets.ts';
 import { KubernetesStore } from './kubernetes-store.ts';
@@ -23,7 +22,7 @@ import { withoutLocalHosts } from './no-local-hosts.ts';
 import { PasswordStore } from './password-store.ts';
 import { ClaimApi } from './shards/claim-api.ts';
 import type { Shard } from './shards/shard.ts';
-import { ShardStore } from './shards/shard-store.ts';
+import { type ShardStore, shardStore } from './shards/shard-store.ts';
 
 export interface ReplicaTerms {
   /** Absent: the whole cluster. */
@@ -44,7 +43,6 @@ export interface ReplicaTerms {
   readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;
 }
 
-const commandTimeoutMs = 500;
 /** How long (ms) to wait at the end for unsent Events. */
 const flushMs = 1_000;
 
@@ -127,7 +125,7 @@ export class Replica {
     const passwords = this.#passwordStore();
     secrets.refresh(passwords);
     const { performTask, findingSources = [] } = this.#terms;
-    const store = this.#shardStore ?? new GuardedStore(this.store, term);
+    const store = this.#shardStore ?? guardedStore(this.store, term);
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
       identity: this.#terms.identity,
@@ -140,7 +138,7 @@ export class Replica {
     const { shard, namespace, log } = this.#terms;
     if (shard === undefined) return undefined;
     const api = new ClaimApi(this.#access, shard, namespace);
-    return new ShardStore({
+    return shardStore({
       ...{ shard, store: this.store, api, term, log },
       onFault: (fault) => this.faults.note('failovergroups', fault),
     });
@@ -167,4 +165,43 @@ export class Replica {
     this.secrets.close();
     await this.store.close();
   }
+}
+
+/** An outage is one log line, not one a second: a fault is logged again only after a pause of this length (ms). */
+const faultSilenceMs = 30_000;
+
+/** Logs the API server's faults, separately for each collection. */
+class FaultLog {
+  readonly #log: Log;
+  readonly #last = new Map<string, { readonly code: string; readonly at: number }>();
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  note(resource: string, { code, message }: ApiFault): void {
+    const last = this.#last.get(resource);
+    const at = performance.now();
+    const known = last?.code === code && at - last.at < faultSilenceMs;
+    this.#last.set(resource, { code, at });
+    this.#log.write(known ? 'debug' : 'warn', 'API server fault', {
+      reason: code,
+      detail: `${resource}: ${message}`,
+    });
+  }
+}
+
+/** A healthy watch is never silent for more than 25 s: then the server ends it, and a new one begins. */
+const longestHealthyMs = 30_000;
+const longestSilenceMs = 60_000;
+
+/** Whether a mirror of this age (ms) may tell clients which node is primary. Older than that, another controller knows better. */
+export const mayNamePrimary = (staleMs: number | undefined): boolean =>
+  staleMs !== undefined && staleMs <= longestHealthyMs;
+
+/** Why a replica is not ready when its mirror of the groups is this old (ms); undefined when it is ready. */
+export function whyNotReady(staleMs: number | undefined): string | undefined {
+  if (staleMs === undefined) return 'the groups have not been listed yet';
+  if (staleMs <= longestSilenceMs) return undefined;
+  return `the API server has said nothing about the groups for ${Math.round(staleMs / 1000)} s`;
 }

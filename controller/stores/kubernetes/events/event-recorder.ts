@@ -1,9 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { Deadline } from '../../../redis/transport/deadline.ts';
 import { ApiFault } from '../api-fault.ts';
-import type { ApiCall, KubeAccess } from '../kube-access.ts';
-import type { KubeEvent } from './event-object.ts';
-import { eventName, eventObject, type ObjectRef } from './event-object.ts';
-import { TokenBuckets } from './token-buckets.ts';
+import { type KubeAccess, PatchType } from '../kube-access.ts';
+import { eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';
 
 interface RecorderTerms {
   /** The reporting component: the same in every replica. */
@@ -34,7 +33,6 @@ const longestQueue = 200;
 const mostSeries = 2_000;
 /** Pauses before the next attempt, after a lost answer or a short outage. Sending a request twice does no harm. */
 const retryMs: readonly number[] = [200, 1_000, 3_000];
-const mergePatch: NonNullable<ApiCall['patch']> = 'application/merge-patch+json';
 
 /**
  * Writes core/v1 Events, as client-go does: a message that repeats within 10 minutes is one Event with a count, and a
@@ -80,12 +78,7 @@ export class EventRecorder {
 
   /** Waits at most that long (ms) until all events are sent; the rest is dropped. */
   async flush(milliseconds: number): Promise<void> {
-    const late = new AbortController();
-    await Promise.race([
-      this.#sending,
-      delay(milliseconds, undefined, { signal: late.signal }).catch(() => undefined),
-    ]);
-    late.abort();
+    await new Deadline(milliseconds).race(Promise.resolve(this.#sending), undefined);
     this.#dropped += this.#queue.splice(0).length;
     this.#ending.abort();
   }
@@ -170,6 +163,44 @@ export class EventRecorder {
       return;
     }
     const body = { count, lastTimestamp: new Date(series.lastAt).toISOString() };
-    await this.#access.call({ method: 'PATCH', path: `${collection}/${name}`, patch: mergePatch, body });
+    await this.#access.call({ method: 'PATCH', path: `${collection}/${name}`, patch: PatchType.Merge, body });
+  }
+}
+
+interface Bucket {
+  tokens: number;
+  at: number;
+}
+
+const mostBuckets = 5_000;
+
+/** A token bucket for each key: `burst` tokens at once, then one every `everyMs`. The caller gives the times (ms). */
+class TokenBuckets {
+  readonly #burst: number;
+  readonly #everyMs: number;
+  readonly #buckets = new Map<string, Bucket>();
+
+  constructor(burst: number, everyMs: number) {
+    this.#burst = burst;
+    this.#everyMs = everyMs;
+  }
+
+  /** Takes one; false when there is none. */
+  take(key: string, now: number): boolean {
+    const { tokens } = this.#filled(key, now);
+    if (tokens < 1) return false;
+    this.#buckets.set(key, { tokens: tokens - 1, at: now });
+    if (this.#buckets.size > mostBuckets) this.#forgetFull(now);
+    return true;
+  }
+
+  #filled(key: string, now: number): Bucket {
+    const { tokens, at } = this.#buckets.get(key) ?? { tokens: this.#burst, at: now };
+    return { tokens: Math.min(this.#burst, tokens + Math.max(0, now - at) / this.#everyMs), at: now };
+  }
+
+  #forgetFull(now: number): void {
+    for (const key of [...this.#buckets.keys()])
+      if (this.#filled(key, now).tokens >= this.#burst) this.#buckets.delete(key);
   }
 }

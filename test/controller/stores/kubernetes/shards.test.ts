@@ -4,10 +4,15 @@ import { setImmediate as settled } from 'node:timers/promises';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { KubeObject } from '../../../../controller/stores/kubernetes/kube-access.ts';
 import { KubernetesStore } from '../../../../controller/stores/kubernetes/kubernetes-store.ts';
-import { type Claim, claimOn } from '../../../../controller/stores/kubernetes/shards/claim.ts';
-import { Contest, holdMs, takeoverMs } from '../../../../controller/stores/kubernetes/shards/contest.ts';
+import {
+  type Claim,
+  Contest,
+  claimOn,
+  holdMs,
+  takeoverMs,
+} from '../../../../controller/stores/kubernetes/shards/claim.ts';
 import { shardedName, shardOf } from '../../../../controller/stores/kubernetes/shards/shard.ts';
-import { ShardStore } from '../../../../controller/stores/kubernetes/shards/shard-store.ts';
+import { shardStore } from '../../../../controller/stores/kubernetes/shards/shard-store.ts';
 import { stderrLog } from '../../../../controller/telemetry/log.ts';
 import { ScriptedApi } from '../../../e2e/kubernetes/scripted-api.ts';
 import { group } from '../../conformance/store.suite.ts';
@@ -26,7 +31,7 @@ async function withLaggingWatch(context: TestContext, listed: (claim: Claim) => 
   api.answer = async () => object;
   const mirror = new KubernetesStore(api.access, 'ns');
   const released: string[] = [];
-  const store = new ShardStore({
+  const store = shardStore({
     ...{ shard, store: mirror, term: { leftMs: () => 15_000 }, log: stderrLog('silent') },
     onFault: assert.ifError,
     api: {
