@@ -1,7 +1,6 @@
 import type { GroupAccess, GroupChoice, Listing } from '../ports/group-access.ts';
 import { databaseFileOf } from './database/choose-database.ts';
-import { openFileGroup } from './file/file-access.ts';
-import { listFiles } from './file/file-listing.ts';
+import { listFiles, openFileGroup } from './file/file-access.ts';
 import { withFreezeCheck } from './frozen-controller.ts';
 
 /** The caller closes the result. Throws UnderstudyError. */

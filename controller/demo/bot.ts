@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { BotRecord } from './bot-record.ts';
-import type { BotSettings } from './bot-settings.ts';
+import { BotRecord, type BotSettings } from './bot-record.ts';
 
 const tickMs = 10;
 /** Every so many ticks the bot looks whether anyone still reads its record. */

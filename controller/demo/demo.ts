@@ -5,7 +5,16 @@ import { closeAdmin, connectAdmin } from './admin-connection.ts';
 import { readBotRuns } from './bot-record.ts';
 import { overlapMs, ownStartMs, unitsGap } from './bot-runs.ts';
 import { countKept, lostKeys } from './missing-keys.ts';
-import { isReady, type Play, type Played, playStep } from './play.ts';
+import {
+  isReady,
+  type Play,
+  type Played,
+  playStep,
+  timeoutMs,
+  untilBotsWorkOn,
+  untilClientsWrite,
+  untilStatus,
+} from './play.ts';
 import type { Session } from './session.ts';
 import { nodeNames, redisUnit, type Stage } from './stage.ts';
 import type { StepResult } from './step-result.ts';
@@ -13,7 +22,6 @@ import { failback, failover, hang, rejoin, switchover } from './steps.ts';
 import type { AckedKeys } from './traffic/acked-keys.ts';
 import { Traffic, type TrafficOptions } from './traffic/traffic.ts';
 import type { Narrator } from './view/narrator.ts';
-import { timeoutMs, untilBotsWorkOn, untilClientsWrite, untilStatus } from './waits.ts';
 import { WriteMeter } from './write-meter.ts';
 
 const measuredSteps = [switchover, failover, rejoin, failback, hang];

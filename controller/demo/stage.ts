@@ -5,9 +5,9 @@ import { join, resolve } from 'node:path';
 import { shellWord } from '../../reconcilers/facts/shell-word.ts';
 import { freePort } from '../backup/free-port.ts';
 import { serverProgram } from '../backup/server-program.ts';
+import { entryPoint } from '../ports/shipped-files.ts';
 import type { RedisAddress } from './admin-connection.ts';
-import type { BotSettings } from './bot-settings.ts';
-import { botProgram } from './child-programs.ts';
+import type { BotSettings } from './bot-record.ts';
 
 export const nodeNames = ['ct100', 'ct101'] as const;
 export type NodeName = (typeof nodeNames)[number];
@@ -75,7 +75,7 @@ async function writeNode(stage: Stage, node: NodeName): Promise<void> {
     };
     const settingsFile = join(stage.folder, node, `${bot}.json`);
     await writeFile(settingsFile, JSON.stringify(settings, null, 2));
-    const command = [process.execPath, botProgram, settingsFile];
+    const command = [process.execPath, entryPoint('bot'), settingsFile];
     await writeFile(join(stage.units(node), `${bot}.service`), unitFile(`${bot} of ${node}`, command));
   }
 }

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { apiGroup, type FailoverGroup, type SecretSource } from '../../../crd/failover-group.ts';
 import { validateFailoverGroup } from '../../../crd/parse.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
+import type { SeenLease } from '../../leadership/lease-port.ts';
 import type {
   GroupAccess,
   GroupChoice,
@@ -14,12 +15,13 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { clusterAdvice } from '../../render/controller-advice.ts';
 import { ApiFault } from '../../stores/kubernetes/api-fault.ts';
 import { readGroupObject, withSpec } from '../../stores/kubernetes/group-object.ts';
-import type { ApiCall } from '../../stores/kubernetes/kube-access.ts';
-import { KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
+import { type ApiCall, KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
+import { seen } from '../../stores/kubernetes/leader-lease.ts';
 import { retryOnConflict } from '../../stores/kubernetes/retry-on-conflict.ts';
 import { SecretReader } from '../../stores/kubernetes/secret-reader.ts';
+import { claimOn } from '../../stores/kubernetes/shards/claim.ts';
+import { leaseName } from '../../stores/kubernetes/shards/shard.ts';
 import { revertingTool } from './gitops-tools.ts';
-import { mayHaveLeader } from './leader-probe.ts';
 
 type ClusterChoice = Omit<GroupChoice, 'file'> & { readonly namespace: string };
 
@@ -193,3 +195,40 @@ async function called<T = KubeObject>(api: KubeAccess, call: ApiCall): Promise<T
     throw cause;
   }
 }
+
+/** Longer than the interval (ms) at which a leader renews its Lease and a standby tries to take it. */
+const renewalMs = 3_000;
+
+/** Whether any replica holds the Lease of the group's controller. True also if the caller cannot list Leases. */
+export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeObject): Promise<boolean> {
+  const { holder, challenge } = claimOn(group);
+  // A controller without a selector ignores the claim that a shard has left behind.
+  const names = [leaseName, ...[holder, challenge].flatMap((shard) => shard?.split(/[/ ]/)[1] ?? [])];
+  const leases = async (): Promise<readonly SeenLease[]> =>
+    (await Promise.all(names.map((name) => leasesNamed(api, name)))).flat();
+  try {
+    const before = await leases();
+    if (before.length === 0) return false;
+    if (before.some(isHeld)) return true;
+    // The caller's clock may be ahead, or a standby about to take over.
+    await delay(renewalMs);
+    return (await leases()).some(({ version }) => before.every((lease) => lease.version !== version));
+  } catch (cause) {
+    if (cause instanceof ApiFault) return true;
+    throw cause;
+  }
+}
+
+/** The Lease is in the controller's namespace, which a command does not know. */
+async function leasesNamed(api: Pick<KubeAccess, 'call'>, name: string): Promise<readonly SeenLease[]> {
+  const { items } = await api.call<{ items: readonly KubeObject[] }>({
+    method: 'GET',
+    path: '/apis/coordination.k8s.io/v1/leases',
+    query: { fieldSelector: `metadata.name=${name}` },
+  });
+  return items.map(seen);
+}
+
+const isHeld = ({ record }: SeenLease): boolean =>
+  record.holderIdentity !== '' &&
+  Date.now() < Date.parse(record.renewTime) + record.leaseDurationSeconds * 1000;

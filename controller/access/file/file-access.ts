@@ -1,18 +1,31 @@
+import { execFile } from 'node:child_process';
 import { type FSWatcher, watch } from 'node:fs';
-import { dirname } from 'node:path';
+import { readFile, realpath } from 'node:fs/promises';
+import { basename, dirname, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
+import { readStatus } from '../../../crd/read-status.ts';
 import { setPaused, setSpecPrimary } from '../../../crd/yaml/edit.ts';
-import type { GroupAccess, GroupChoice, SpecEdit } from '../../ports/group-access.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import type {
+  GroupAccess,
+  GroupChoice,
+  Listing,
+  RecordedStatus,
+  SpecEdit,
+} from '../../ports/group-access.ts';
 import { fileAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { unitText } from '../../secrets/service-credentials.ts';
-import { findStateDir } from '../../stores/file/find-state.ts';
+import { isControllerRunning, isControllerSilent } from '../../stores/file/announcement.ts';
+import { findStateDir, recordFileOf } from '../../stores/file/find-state.ts';
+import { hashOf } from '../../stores/file/group-record.ts';
 import { changeRequest } from '../../stores/file/requests.ts';
-import { isLookedAfter, isUnresponsive } from './controller-probe.ts';
+import { withFullDisk } from '../../stores/file/state-disk.ts';
+import { withFreezeCheck } from '../frozen-controller.ts';
 import { editGroupFile } from './edit-group-file.ts';
-import { isRevertedByGit } from './git-checkout.ts';
-import { optionsHere, readGroup } from './group-document.ts';
-import { readRecordedStatus } from './recorded-status.ts';
+import { optionsHere, readDocuments, readGroup } from './group-document.ts';
 import { writableFile } from './writable-file.ts';
 
 /** A group in a YAML file. Throws UnderstudyError. */
@@ -41,6 +54,31 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   };
 }
 
+export async function listFiles(choice: GroupChoice): Promise<Listing> {
+  const path = resolve(choice.file);
+  const { documents } = await readDocuments(path);
+  const options = await Promise.all(
+    documents.map(({ file, parsed }) =>
+      optionsHere(file, parsed.ok ? parsed.group.metadata.name : undefined),
+    ),
+  );
+  return {
+    location: path,
+    whenEmpty: `${path} has no YAML file with a group.`,
+    documents: documents.map(({ file, parsed }, at) =>
+      withFreezeCheck({
+        location: file,
+        parsed,
+        commandOptions: options[at],
+        controllerAdvice: fileAdvice(path),
+        record: () => readRecordedStatus(file, choice.stateDir),
+        isControllerRunning: () => isLookedAfter(file),
+        isUnresponsive: () => isUnresponsive(file),
+      }),
+    ),
+  };
+}
+
 /** A field that already has the value, if only by default, is left alone. */
 function editedSpec(text: string, file: string, { primary, paused }: SpecEdit): string {
   const parsed = parseFailoverGroup(text, file);
@@ -65,4 +103,60 @@ function watchFolder(folder: string, onChange: () => void): () => void {
     clearInterval(timer);
     watcher?.close();
   };
+}
+
+const onFileOrFolder = async (file: string, is: (path: string) => Promise<boolean>): Promise<boolean> =>
+  (await Promise.all([file, dirname(file)].map((path) => is(path).catch(() => false)))).includes(true);
+
+/** Whether a controller on this machine works on the file, or on the folder that it is in. */
+export const isLookedAfter = (file: string): Promise<boolean> => onFileOrFolder(file, isControllerRunning);
+
+const isUnresponsive = (file: string): Promise<boolean> => onFileOrFolder(file, isControllerSilent);
+
+/** The record of a group's file; an empty one when no controller has written any. Never rejects. */
+export async function readRecordedStatus(
+  file: string,
+  stateDir?: string,
+  group?: FailoverGroup,
+): Promise<RecordedStatus> {
+  const statusFile = await recordFileOf(file, stateDir, group);
+  const nothing = { generation: 0, status: {} };
+  let text: string;
+  try {
+    text = await readFile(statusFile, 'utf8');
+  } catch (error) {
+    const code = codeOf(error);
+    return code === 'ENOENT' ? nothing : { ...nothing, problem: `${statusFile} cannot be read (${code}).` };
+  }
+  try {
+    const record = JSON.parse(text) as { generation?: unknown; specHash?: unknown; status?: unknown };
+    // The controller counts a generation only when it has read the edit.
+    const isEdited = group !== undefined && hashOf(group.spec) !== record.specHash;
+    const generation = (typeof record.generation === 'number' ? record.generation : 0) + Number(isEdited);
+    const read = readStatus(record.status);
+    if (read !== undefined)
+      return { generation, status: withFullDisk(read.status, await findStateDir(file, stateDir)) };
+  } catch {
+    // Reported below, like a file without a status.
+  }
+  return { ...nothing, problem: `${statusFile} cannot be understood. Another version may have written it.` };
+}
+
+/** Whether Git tracks the file, and its committed version contradicts the edit. */
+async function isRevertedByGit(file: string, edit: SpecEdit): Promise<boolean> {
+  try {
+    const target = await realpath(file);
+    const { stdout } = await promisify(execFile)('git', ['cat-file', 'blob', `HEAD:./${basename(target)}`], {
+      cwd: dirname(target),
+      env: { ...process.env, LC_ALL: 'C' },
+      timeout: 5_000,
+    });
+    const committed = parseFailoverGroup(stdout, file);
+    if (!committed.ok) return true;
+    const { primary, paused } = committed.group.spec;
+    return (edit.primary ?? primary) !== primary || (edit.paused ?? paused) !== paused;
+  } catch (cause) {
+    // Git refuses to read another user's checkout, but the refusal shows that there is one.
+    return String((cause as { stderr?: unknown }).stderr).includes('safe.directory');
+  }
 }

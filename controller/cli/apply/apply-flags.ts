@@ -23,7 +23,7 @@ export function addApplyCommands(program: Command, { terminal, ended, choice }: 
     .description('print the YAML of a group in the database, to edit and apply it')
     .option(...json)
     .action(async (flags: GroupFlags) => {
-      const { exportCommand } = await import('./export-command.ts');
+      const { exportCommand } = await import('./apply-command.ts');
       ended(await exportCommand(terminal, { ...choice(), ...flags, databaseFrom: databaseFrom() }));
     });
 }

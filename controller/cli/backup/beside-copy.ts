@@ -1,3 +1,4 @@
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { findCopy } from '../../backup/find-copy.ts';
@@ -10,7 +11,6 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { LiveProgress } from '../live-progress.ts';
 import type { Terminal } from '../terminal.ts';
 import type { BackupOptions } from './backup-command.ts';
-import { growYoungGeneration } from './young-generation.ts';
 
 export interface CopyOptions extends BackupOptions {
   readonly id: string;
@@ -73,4 +73,28 @@ function primaryOf(node: GroupNode | undefined, username: string | undefined): L
   if (password === undefined)
     throw new UnderstudyError('BadUsage', `Put the password of ${username} into $REDISCLI_AUTH first.`);
   return new LivePrimary(node, { username, password });
+}
+
+/** Both semi-spaces together. */
+const wantedBytes = 16 * 1_048_576;
+const checkMs = 20;
+
+/**
+ * Lets V8's young generation grow until the returned function is called. main.ts keeps it so small that every batch of keys
+ * outlives it, which doubles the CPU time. Its maximum cannot be set after start-up, so growth is switched off at that size.
+ */
+function growYoungGeneration(): () => void {
+  let factor = 1;
+  const setFactor = (wanted: number): void => {
+    if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`);
+    factor = wanted;
+  };
+  const timer = setInterval(() => {
+    const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+    setFactor(young !== undefined && young.space_size < wantedBytes ? 2 : 1);
+  }, checkMs);
+  return () => {
+    clearInterval(timer);
+    setFactor(1);
+  };
 }

@@ -1,17 +1,18 @@
+import { writeFile } from 'node:fs/promises';
 import { drillAnnotation } from '../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
-import type { Drill, DrillKind, DrillStep } from '../../../crd/spec/drill-spec.ts';
+import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../crd/status.ts';
+import { drillNames } from '../../../reconcilers/drill/drill-names.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
+import { formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { confirmed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
+import { type OutputOptions, printOutcome } from '../outcome.ts';
 import { recordedAfterBackup, refused, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
-import { reportOf, reportText, writeReport } from './drill-report.ts';
 
 interface DrillOptions extends OutputOptions {
   readonly kind: DrillKind;
@@ -94,3 +95,72 @@ const words: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
   Restore: ({ from }) => `waiting until all is whole again on ${from}`,
   Return: ({ from }) => `moving the primary back to ${from}`,
 };
+
+interface DrillReport {
+  /** It passed, and clients stood still no longer than they may. */
+  readonly ok: boolean;
+  readonly outcome: string;
+  readonly drill: DrillRecord;
+  readonly targetSeconds: number;
+}
+
+function reportOf(drill: DrillRecord, targetSeconds: number): DrillReport {
+  const isInTime = (drill.clientGapSeconds ?? 0) <= targetSeconds;
+  const outcome = drill.outcome === 'Passed' && !isInTime ? 'TooSlow' : drill.outcome;
+  return { ok: outcome === 'Passed', outcome, drill, targetSeconds };
+}
+
+const stepNames: Readonly<Record<DrillStep, (drill: DrillRecord) => string>> = {
+  Watch: () => 'a client wrote while all was well',
+  Strike: ({ from }) => `ended without warning on ${from}`,
+  TakeOver: () => 'another node was primary, with the programs',
+  Restore: ({ kind, from }) =>
+    kind === 'kill-programs' ? 'the programs ran again' : `${from} was a standby again`,
+  Return: ({ from }) => `${from} was primary again`,
+};
+
+function clientLines({ drill, targetSeconds }: DrillReport): string[] {
+  const { writes, lostWrites, clientGapSeconds, clientProblem } = drill;
+  if (clientProblem !== undefined) return [`What clients saw was not measured. ${clientProblem}`];
+  if (writes === undefined) return ['What clients saw is not known: the controller was replaced meanwhile.'];
+  const lost =
+    lostWrites === undefined
+      ? 'which of them were lost is not known'
+      : lostWrites === 0
+        ? 'none lost'
+        : `${lostWrites} lost`;
+  return [
+    `A client wrote ${writes} times: ${lost}.`,
+    `It stood still for ${formatSeconds(clientGapSeconds ?? 0)}; the target is ${formatSeconds(targetSeconds)}.`,
+  ];
+}
+
+const verdicts: Readonly<Record<string, string>> = {
+  Passed: 'has passed',
+  TooSlow: 'went well, but clients stood still for too long',
+  Failed: 'has failed',
+  Stopped: 'was stopped',
+};
+
+const headOf = ({ drill, outcome }: DrillReport): string =>
+  `${drillNames[drill.kind]} ${verdicts[outcome] ?? outcome}. ${drill.message}`;
+
+const stepLines = ({ drill }: DrillReport): string[] =>
+  drill.steps.map(({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](drill)}`);
+
+const reportText = (report: DrillReport): string =>
+  [headOf(report), ...[...stepLines(report), ...clientLines(report)].map((line) => `  ${line}`)].join('\n');
+
+/** The same for the file of an audit. */
+async function writeReport(path: string, report: DrillReport): Promise<void> {
+  const { drill } = report;
+  const lines = [
+    `# Drill of ${formatTime(drill.startTime)}: ${drill.kind}`,
+    '',
+    headOf(report),
+    '',
+    ...[...stepLines(report), ...clientLines(report)].map((line) => `- ${line}`),
+    '',
+  ];
+  await writeFile(path, lines.join('\n'));
+}

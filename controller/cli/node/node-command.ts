@@ -1,20 +1,27 @@
+import { existsSync } from 'node:fs';
+import { appendFile, readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import type { SecretSource } from '../../../crd/failover-group.ts';
 import { userName } from '../../../crd/field-formats.ts';
 import { withGroup } from '../../access/open-group.ts';
-import { installNode, installTried } from '../../hosts/ssh/node-installation.ts';
+import { type Installed, installNode, installTried } from '../../hosts/ssh/node-installation.ts';
 import { sshLogins } from '../../hosts/ssh/transport/connect-ssh.ts';
-import type { SshLogin } from '../../hosts/ssh/transport/ssh-login.ts';
+import { shownHostKey } from '../../hosts/ssh/transport/host-key-scan.ts';
+import { fingerprint, KnownHosts, keyType, knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
+import { publicKeyOf } from '../../hosts/ssh/transport/private-key.ts';
+import { loginName, type SshLogin } from '../../hosts/ssh/transport/ssh-login.ts';
+import { writeFailure } from '../../ports/error-code.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { resolveSecret } from '../../secrets/resolve-secret.ts';
 import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
+import { type OutputOptions, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 import { installationOf, type Source } from './installation.ts';
-import { acceptNewHostKey } from './new-host-key.ts';
-import { byFirstAccepted, withKey, withOwnKeys } from './own-keys.ts';
 
-export interface NodeOptions extends GroupChoice, OutputOptions {
+interface NodeOptions extends GroupChoice, OutputOptions {
   readonly node: string;
   /** A login with full rights on the node: root, or one that needs no password for sudo. */
   readonly as: string;
@@ -102,4 +109,106 @@ function advice(how: 'install' | 'remove', { node, user }: NodeOptions, { host, 
   if (how === 'remove') return `Removed from ${node}. The controller's key no longer works there.`;
   const address = port === 22 ? host : `${host}, port: ${port}`;
   return `Tested: the controller's key can run understudy-node on ${node}, and nothing else. Check that the spec has this for ${node}:\n  ssh: { host: ${address}, user: ${user} }`;
+}
+
+/** Where ssh(1) looks for a key when it is given none. */
+const usualKeys = () => ['id_ed25519', 'id_ecdsa', 'id_rsa'].map((name) => join(homedir(), '.ssh', name));
+
+/** The same login with the key in that file. `field`: where the path comes from, for messages. */
+function withKey(login: SshLogin, path: string, field: string): SshLogin {
+  const read = async () => {
+    const surroundings = { env: process.env, folder: process.cwd() };
+    return {
+      ...(await login.read()),
+      privateKey: await resolveSecret({ file: path }, { field }, surroundings),
+    };
+  };
+  return { ...login, read, places: { ...login.places, privateKey: `${field} (${path})` } };
+}
+
+/** The login with each key that may work: the one in the spec, then those that ssh(1) would try without asking. */
+async function withOwnKeys(login: SshLogin): Promise<readonly SshLogin[]> {
+  const own = usualKeys()
+    .filter((path) => existsSync(path))
+    .map((path) => withKey(login, path, 'your own key'));
+  const readable = await Promise.all(own.map(isReadable));
+  return [login, ...own.filter((_login, index) => readable[index])];
+}
+
+/** A key with a passphrase is not: its place is the ssh-agent. */
+async function isReadable({ read, places }: SshLogin): Promise<boolean> {
+  try {
+    publicKeyOf((await read()).privateKey, places.privateKey);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Tries the logins in turn, until the node takes the key of one. */
+async function byFirstAccepted(
+  logins: readonly SshLogin[],
+  install: (login: SshLogin) => Promise<Installed>,
+): Promise<Installed> {
+  const refused: SshLogin[] = [];
+  for (const login of logins) {
+    const installed = await install(login);
+    if (installed.kind !== 'unreached' || !installed.refusesKey) return installed;
+    refused.push(login);
+  }
+  const [first] = refused;
+  const keys = refused.map(({ places }) => places.privateKey).join(', nor of ');
+  const who = first === undefined ? 'The node' : loginName(first);
+  return { kind: 'unreached', message: `${who} does not take the key of ${keys}.`, refusesKey: true };
+}
+
+/**
+ * Trusts the key that a host shows, because an operator asked for it. Only for a host without a known key: a key that
+ * differs from the known one is still refused. Returns the login that knows the key.
+ */
+async function acceptNewHostKey(
+  login: SshLogin,
+  source: SecretSource,
+  terminal: Terminal,
+): Promise<SshLogin> {
+  const { host, port } = login;
+  const text = source.file === undefined ? '' : await begin(source.file);
+  const { knownHosts } = await login.read();
+  if (new KnownHosts(knownHosts).keysOf(host, port).accepted.length > 0) return login;
+  const key = await shownHostKey(host, port);
+  if (!Buffer.isBuffer(key)) throw new UnderstudyError('EditFailed', key.detail);
+  const line = `${knownHostsName(host, port)} ${keyType(key)} ${key.toString('base64')}`;
+  terminal.err(`Accepted the host key of ${host}: ${fingerprint(key)}\n${line}\n`);
+  if (source.file === undefined)
+    terminal.err(
+      `Add this line to ${login.places.knownHosts} yourself: it is not a file that this command can write.\n`,
+    );
+  else {
+    await append(source.file, `${text.endsWith('\n') ? '' : '\n'}${line}\n`);
+    terminal.err(`Added to ${source.file}.\n`);
+  }
+  return {
+    ...login,
+    read: async () => ({ ...(await login.read()), knownHosts: `${knownHosts}\n${line}\n` }),
+  };
+}
+
+/**
+ * What the file holds. For the first host of all it may not be there yet, and an empty one is taken for a
+ * mistake elsewhere.
+ */
+async function begin(file: string): Promise<string> {
+  const text = await readFile(file, 'utf8').catch(() => '');
+  if (text.trim() !== '') return text;
+  const title = '# Host keys, as ssh-keyscan gives them.\n';
+  await append(file, title);
+  return title;
+}
+
+async function append(file: string, text: string): Promise<void> {
+  try {
+    await appendFile(file, text);
+  } catch (cause) {
+    throw writeFailure(file, cause);
+  }
 }

@@ -3,8 +3,8 @@ import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts'
 import { unitLog } from '../../../reconcilers/facts/programs/unit-log.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
+import { HiddenNodesError, reliableLook } from '../../operations/look.ts';
 import { type Rehearsal, type Result, rehearseStandbys } from '../../operations/rehearse.ts';
-import { HiddenNodesError, reliableLook } from '../../operations/reliable-look.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { type Account, accountOf, recordedAccount } from '../../render/conditions.ts';
 import type { GroupDocument } from '../../render/look.ts';

@@ -6,12 +6,12 @@ import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { findCopy } from '../../backup/find-copy.ts';
+import { restoreKeys } from '../../backup/keys/restore-keys.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { whyNotNow } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { CopyOptions } from '../backup/beside-copy.ts';
-import { restoreKeysCommand } from '../backup/restore-keys-command.ts';
+import { besideCopy, type CopyOptions } from '../backup/beside-copy.ts';
 import { confirmed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
@@ -46,6 +46,29 @@ interface RestoreOptions extends Omit<CopyOptions, 'id'> {
   readonly node?: string | undefined;
   readonly undo?: boolean | undefined;
   readonly yes?: boolean | undefined;
+}
+
+/** `understudy restore --keys`. */
+async function restoreKeysCommand(
+  terminal: Terminal,
+  options: CopyOptions & { readonly replace?: boolean | undefined },
+): Promise<ExitCode> {
+  const { id, name, result } = await besideCopy(terminal, options, (selection, primary) =>
+    restoreKeys(selection, primary, options.replace === true),
+  );
+  const { restored, kept, expired } = result;
+  const text = [
+    `${restored} keys were copied to ${name}.`,
+    ...(expired === 0 ? [] : [`${expired} have expired.`]),
+    ...(kept === 0
+      ? []
+      : [`${kept} were left alone, since ${name} has them. To overwrite them, add --replace.`]),
+  ].join(' ');
+  return printOutcome(terminal, options, {
+    code: ExitCode.done,
+    text,
+    document: { outcome: 'done', id, ...result },
+  });
 }
 
 /** How long the command waits for the programs after the restore. */

@@ -1,9 +1,10 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { HttpOptions } from '../../daemon/http-side.ts';
 import type { SentinelOptions } from '../../daemon/sentinel-side.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type LogFormat, type LogLevel, logFormats, logLevels } from '../../telemetry/log.ts';
 import { type Frame, milliseconds } from '../program-frame.ts';
-import { bindEnvironment } from './environment-options.ts';
+import type { Terminal } from '../terminal.ts';
 
 interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions> {
   readonly probeMs: number;
@@ -101,4 +102,40 @@ function placeAt(text: string, usual: string): string {
   const [, host = usual, port = ''] = /^(?:([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]):)?(\d+)$/.exec(text) ?? [];
   if (port !== '' && Number(port) < 65_536) return `${host}:${port}`;
   throw new InvalidArgumentError('must be HOST:PORT or a port, such as 127.0.0.1:8080.');
+}
+
+const help = `
+A variable can set each option that takes a value, such as UNDERSTUDY_HTTP for --http.
+The service reads them from /etc/default/understudy.`;
+
+const variableOf = (option: Option): string =>
+  `UNDERSTUDY_${option.name().toUpperCase().replaceAll('-', '_')}`;
+
+/** Fills the options that the command line omits from the environment. An empty variable counts as unset. */
+function bindEnvironment(command: Command, terminal: Terminal): void {
+  command.addHelpText('after', help).hook('preAction', async () => {
+    const options = command.options.filter(({ required }) => required);
+    for (const option of options) {
+      const [key, text] = [option.attributeName(), process.env[variableOf(option)]];
+      if (text && command.getOptionValueSource(key) !== 'cli')
+        command.setOptionValueWithSource(key, parsed(option, text), 'env');
+    }
+    const { closest, distance } = await import('fastest-levenshtein');
+    const names = options.map(variableOf);
+    for (const name of Object.keys(process.env).filter((key) => !names.includes(key))) {
+      const meant = closest(name, names);
+      if (distance(name, meant) <= 2) terminal.err(`${name} is not an option. Did you mean ${meant}?\n`);
+    }
+  });
+}
+
+function parsed(option: Option, text: string): unknown {
+  try {
+    if (option.parseArg !== undefined) return option.parseArg(text, option.defaultValue);
+    return option.variadic ? text.split(/\s+/) : text;
+  } catch (cause) {
+    if (!(cause instanceof InvalidArgumentError)) throw cause;
+    const message = `${variableOf(option)}=${text} is invalid: ${cause.message} The service reads it from /etc/default/understudy.`;
+    throw new UnderstudyError('BadUsage', message, { cause });
+  }
 }

@@ -4,7 +4,26 @@ import { confirmed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { CommandOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
-import type { ChangeFlags } from './setup-options.ts';
+
+export interface ChangeFlags {
+  readonly file?: string | undefined;
+  readonly group?: string | undefined;
+  readonly stateDir?: string | undefined;
+  readonly databaseFrom?: string | undefined;
+  readonly as?: string;
+  readonly identity?: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+  readonly json?: boolean;
+}
+
+export interface SetupFlags extends ChangeFlags {
+  readonly paused?: boolean;
+  readonly fileMode?: boolean;
+  readonly name?: string;
+  readonly port?: number;
+  readonly passwordFrom?: string;
+}
 
 /** One step of setup or teardown. It is listed before anything is changed, and is safe to repeat. */
 export interface Change {

@@ -12,9 +12,9 @@ import { checkFree, givenPassword, groupName, whatIsThere } from '../adopt/adopt
 import { ExitCode } from '../exit-code.ts';
 import type { CommandOutcome } from '../outcome.ts';
 import type { AdminLogin, Session } from './admin-logins.ts';
+import type { SetupFlags } from './changes.ts';
 import { groupsFolder, secretsFolder, textOf } from './local-files.ts';
 import { databaseOf, type ServiceGroup, serviceGroups } from './service-group.ts';
-import type { SetupFlags } from './setup-options.ts';
 
 const fixedBySetup = ['restarts-itself', 'starts-at-boot'];
 /** These may be intended. Every other obstacle stops the setup. */

@@ -4,12 +4,18 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { KnownHosts, knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
-import { sshConfigOf } from '../../operations/survey/ssh-config.ts';
+import { sshConfigOf } from '../../operations/survey/ssh-program.ts';
 import { passwordAt, type SurveyTerms } from '../../operations/survey/survey.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { AdminLogin, Session } from './admin-logins.ts';
+import {
+  type AdminLogin,
+  fingerprintLines,
+  type HostKeys,
+  hostKeysOf,
+  knownHostsLines,
+  type Session,
+} from './admin-logins.ts';
 import { type Change, thisMachine } from './changes.ts';
-import { fingerprintLines, type HostKeys, hostKeysOf, knownHostsLines } from './host-keys.ts';
 import { putFile, textOf } from './local-files.ts';
 import { secretFile } from './service-group.ts';
 

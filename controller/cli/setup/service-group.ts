@@ -2,16 +2,18 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../crd/failover-group.ts';
 import { formatProblem } from '../../../crd/parse.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
+import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { databaseFileOf } from '../../access/database/choose-database.ts';
-import { listFiles } from '../../access/file/file-listing.ts';
+import { listFiles } from '../../access/file/file-access.ts';
 import { listDocuments, withGroup } from '../../access/open-group.ts';
-import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-config.ts';
+import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-program.ts';
 import type { GroupChoice, ListedDocument } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { originOf, serviceOf, unitText } from '../../secrets/service-credentials.ts';
 import { type AdminLogin, type Destination, destinationOf, logIn, type Session } from './admin-logins.ts';
+import type { ChangeFlags, SetupFlags } from './changes.ts';
 import { groupsFolder, secretsFolder } from './local-files.ts';
-import type { ChangeFlags, SetupFlags } from './setup-options.ts';
 import { readRecord } from './setup-record.ts';
 
 /** A group of understudy.service. */
@@ -145,4 +147,22 @@ export async function secretFile(source: SecretSource | undefined): Promise<stri
   const file = resolve(groupsFolder, source.file);
   if (serviceOf(file) === undefined) return file;
   return (await originOf(file, unitText)) ?? join(secretsFolder, basename(file));
+}
+
+/** The primary, or the work that the controller is in the middle of. */
+const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
+  withGroup(choice, async (access) => {
+    const { status } = await access.record();
+    const running = blocker({ commandOptions: access.commandOptions, status, now: Date.now() }, 'setup');
+    return running ?? status.currentPrimary ?? access.group.spec.primary;
+  });
+
+export const isStillPrimary = async (choice: GroupChoice, node: string | undefined): Promise<boolean> =>
+  (await primaryOrWork(choice)) === node;
+
+/** The primary. Throws UnderstudyError unless the group is at rest. */
+export async function checkSettled(choice: GroupChoice): Promise<string> {
+  const found = await primaryOrWork(choice);
+  if (typeof found === 'string') return found;
+  throw new UnderstudyError('EditFailed', `Nothing was changed. ${found.message}`);
 }

@@ -10,7 +10,15 @@ import { type CommandOutcome, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 import { awaitController, awaitProtection, resumeAfterPlan } from './activation.ts';
 import { type AdminLogin, destinationOf, logIn, type Session, withSession } from './admin-logins.ts';
-import { applyChanges, type Change, changeDocuments, review, textTerminal, thisMachine } from './changes.ts';
+import {
+  applyChanges,
+  type Change,
+  changeDocuments,
+  review,
+  type SetupFlags,
+  textTerminal,
+  thisMachine,
+} from './changes.ts';
 import { type StorePlan, storePlan } from './database/store-plan.ts';
 import { secretsFolder } from './local-files.ts';
 import { type DraftedGroup, newGroup, surveyTerms } from './new-group.ts';
@@ -18,7 +26,6 @@ import { inspectNodes, type NodeState, needsInstallation, nodeChanges } from './
 import { hostKeyChanges, keyChanges, passwordChanges } from './secret-changes.ts';
 import { checkMachine } from './service.ts';
 import { choiceOf, groupOfHosts, logInToNodes, secretFile, unfinishedTeardown } from './service-group.ts';
-import type { SetupFlags } from './setup-options.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
 /** Compares the machines with what the group needs, lists the differences, asks, and applies them. */

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { type Frame, portNumber } from '../program-frame.ts';
-import type { ChangeFlags, SetupFlags } from './setup-options.ts';
+import type { ChangeFlags, SetupFlags } from './changes.ts';
 
 const withChangeFlags = (command: Command): Command =>
   command

@@ -9,15 +9,25 @@ import { ExitCode } from '../exit-code.ts';
 import { printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 import { type AdminLogin, asRoot, withSession } from './admin-logins.ts';
-import { applyChanges, type Change, changeDocuments, review, textTerminal, thisMachine } from './changes.ts';
+import {
+  applyChanges,
+  type Change,
+  type ChangeFlags,
+  changeDocuments,
+  review,
+  textTerminal,
+  thisMachine,
+} from './changes.ts';
 import { machinesOf } from './database/machines.ts';
 import { forgetDatabaseHere, moveOut } from './database/move-out.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes, installedParts, type NodeState, restartDropIn, runInstaller } from './node-changes.ts';
 import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
 import {
+  checkSettled,
   choiceOf,
   chosenGroup,
+  isStillPrimary,
   logInToNodes,
   removingSuffix,
   type ServiceGroup,
@@ -25,8 +35,6 @@ import {
   serviceGroups,
   unfinishedTeardown,
 } from './service-group.ts';
-import { checkSettled, isStillPrimary } from './settled.ts';
-import type { ChangeFlags } from './setup-options.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
 interface Removal extends ServiceGroup {

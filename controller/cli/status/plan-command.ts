@@ -2,7 +2,7 @@ import { withFormerNames } from '../../../crd/former-names.ts';
 import type { Action } from '../../../reconcilers/action.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { withGroup } from '../../access/open-group.ts';
-import { reliableLook } from '../../operations/reliable-look.ts';
+import { reliableLook } from '../../operations/look.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import type { Look } from '../../render/look.ts';
 import { planText } from '../../render/plan-text.ts';

@@ -1,5 +1,5 @@
 import { openGroup } from '../../access/open-group.ts';
-import { reliableLook } from '../../operations/reliable-look.ts';
+import { reliableLook } from '../../operations/look.ts';
 import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { type OutputOptions, printOutcome } from '../outcome.ts';

@@ -1,6 +1,6 @@
 import { withFormerNames } from '../../../crd/former-names.ts';
 import { listDocuments } from '../../access/open-group.ts';
-import { HiddenNodesError } from '../../operations/reliable-look.ts';
+import { HiddenNodesError } from '../../operations/look.ts';
 import type { GroupAccess, GroupChoice, ListedDocument } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type Account, accountOf, isReady, recordedAccount } from '../../render/conditions.ts';

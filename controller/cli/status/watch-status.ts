@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { openGroup } from '../../access/open-group.ts';
-import { Looker } from '../../operations/look.ts';
-import { reliableLook } from '../../operations/reliable-look.ts';
+import { Looker, reliableLook } from '../../operations/look.ts';
 import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
 import type { ExitCode as Code } from '../exit-code.ts';

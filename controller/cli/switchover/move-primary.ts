@@ -1,19 +1,72 @@
 import { withFormerNames } from '../../../crd/former-names.ts';
+import type { Status } from '../../../crd/status.ts';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatTime } from '../../../reconcilers/report/quantities.ts';
 import { followStatus, type Unfinished } from '../../operations/follow-status.ts';
-import { submitMove } from '../../operations/move-request.ts';
+import { knowsLessThanController, lookBeforeChange, reliableLook } from '../../operations/look.ts';
+import {
+  isPrimaryAlready,
+  type MoveRequest,
+  moveRequest,
+  type RequestRefusal,
+  submitMove,
+  whyInactive,
+  whyRefused,
+} from '../../operations/move-request.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { GroupDocument } from '../../render/look.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
 import type { CommandOutcome } from '../outcome.ts';
 import { withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
-import type { CheckedMove } from './move-check.ts';
-import type { MoveVerdict } from './move-verdict.ts';
-import { moveStep, moveVerdict } from './move-verdict.ts';
+import { type MoveVerdict, moveStep, moveVerdict } from './move-verdict.ts';
+
+/** What is known about a change of primary before it is requested. */
+interface CheckedMove {
+  readonly recorded: Status;
+  readonly from: string | undefined;
+  readonly request: MoveRequest;
+  readonly isThere: boolean;
+  readonly refusal: RequestRefusal | undefined;
+}
+
+/** Runs the planner on a fresh probe. A caller that sees less than the running controller leaves the decision to it. */
+export async function checkMove(access: GroupAccess, to: string): Promise<CheckedMove> {
+  try {
+    const look = await (access.isRemote === true ? reliableLook(access) : lookBeforeChange(access));
+    if (knowsLessThanController(look)) return await checkByRecord(access, to);
+    const { recorded } = look;
+    const from = look.decision.verdict.current;
+    const request = moveRequest(recorded, to, from);
+    return {
+      recorded,
+      from,
+      request,
+      isThere: isPrimaryAlready(look, to),
+      refusal: whyRefused(look, request),
+    };
+  } catch (error) {
+    if (access.isRemote === true && error instanceof UnderstudyError) return checkByRecord(access, to);
+    throw error;
+  }
+}
+
+async function checkByRecord(access: GroupAccess, to: string): Promise<CheckedMove> {
+  const isRunning = await access.isControllerRunning();
+  const { status: recorded } = await access.record();
+  const { currentPrimary: from, transition } = recorded;
+  return {
+    recorded,
+    from,
+    request: moveRequest(recorded, to, from),
+    isThere: isRunning && from === to && transition === undefined && isTrue(recorded, 'PrimaryAvailable'),
+    refusal: whyInactive(access, isRunning),
+  };
+}
 
 /** Submits a request unless it was refused, and follows the record until the move has ended. */
 export async function movePrimary(

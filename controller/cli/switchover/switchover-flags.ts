@@ -12,7 +12,7 @@ export function addMoveCommands(program: Command, { terminal, runOnGroup }: Fram
   editsSpec(program.command('failback'), 60)
     .description('after a failover, switch back to the node in spec.primary')
     .action(async (flags: WaitFlags) => {
-      const { failbackCommand } = await import('./failback-command.ts');
+      const { failbackCommand } = await import('./switchover-command.ts');
       await runOnGroup(flags, (access) => failbackCommand(terminal, access, flags));
     });
 }

@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { writerProgram } from '../child-programs.ts';
+import { entryPoint } from '../../ports/shipped-files.ts';
 import { reapOnExit } from '../reap-on-exit.ts';
 import {
   type ClientSettings,
@@ -65,7 +65,7 @@ export class Traffic {
   static async start(options: TrafficOptions): Promise<Traffic> {
     const node = [process.execPath, ...process.execArgv, YOUNG_GENERATION];
     const [execPath = process.execPath, ...execArgv] = [...(options.behind ?? []), ...node];
-    const child = fork(writerProgram, { execPath, execArgv });
+    const child = fork(entryPoint('writer-process'), { execPath, execArgv });
     reapOnExit(child);
     const traffic = new Traffic(child);
     const client: ClientSettings = {

@@ -1,7 +1,9 @@
-import { longestGap, type Window } from './gap.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type AckedKeys, keyOf, toRanges } from './acked-keys.ts';
+import { EndpointClient } from './endpoint-client.ts';
+import { type Gap, longestGap, type Window } from './gap.ts';
 import { monotonicMs } from './monotonic.ts';
-import type { TrafficReport, TrafficSettings } from './traffic-protocol.ts';
-import { Writer } from './writer.ts';
+import type { OnUnknown, TrafficReport, TrafficSettings } from './traffic-protocol.ts';
 
 /** The concurrent writers of one process. */
 export class WriterPool {
@@ -77,5 +79,98 @@ export class WriterPool {
       this.#waits.splice(index, 1);
       wait.reached();
     }
+  }
+}
+
+/** Writes one key after the other, each once acknowledged, and remembers when. */
+class Writer {
+  readonly #writer: number;
+  readonly #client: EndpointClient;
+  readonly #onUnknown: OnUnknown;
+  readonly #restMs: number;
+  readonly #log = new AckLog();
+  readonly errors = new Map<string, number>();
+  unknownWrites = 0;
+
+  constructor(writer: number, settings: TrafficSettings) {
+    this.#writer = writer;
+    this.#client = new EndpointClient(settings.client);
+    this.#onUnknown = settings.onUnknown;
+    this.#restMs = settings.restMs;
+  }
+
+  /** Monotonic times of the acknowledgements, ascending. */
+  get ackTimes(): Float64Array {
+    return this.#log.times;
+  }
+
+  /** Writes until the signal is aborted; `onAck` is called after each acknowledgement. */
+  async run(signal: AbortSignal, onAck: () => void): Promise<void> {
+    let seq = 0;
+    await this.#client.warmUp();
+    while (!signal.aborted) {
+      const outcome = await this.#client.set(keyOf(this.#writer, seq), String(seq));
+      if (outcome.kind === 'acked') {
+        this.#log.add(seq, monotonicMs());
+        seq += 1;
+        onAck();
+        if (this.#restMs > 0) await delay(this.#restMs);
+      } else {
+        this.errors.set(outcome.error, (this.errors.get(outcome.error) ?? 0) + 1);
+        if (outcome.kind === 'unknown') {
+          this.unknownWrites += 1;
+          if (this.#onUnknown === 'skip') seq += 1;
+        }
+      }
+    }
+    this.#client.close();
+  }
+
+  /** The keys acknowledged inside the window. */
+  acked(window: Window): AckedKeys {
+    const inside = this.#log.seqsBetween(window.from, window.to);
+    return { writer: this.#writer, ranges: toRanges(inside) };
+  }
+
+  gap(window: Window): Gap {
+    return longestGap(this.#log.times, window);
+  }
+}
+
+const FIRST_CAPACITY = 1 << 18;
+
+/** One writer's acknowledgements, in order. Typed arrays, so that garbage collection makes no gaps of its own. */
+class AckLog {
+  #times = new Float64Array(FIRST_CAPACITY);
+  #seqs = new Uint32Array(FIRST_CAPACITY);
+  #length = 0;
+
+  add(seq: number, time: number): void {
+    if (this.#length === this.#times.length) this.#grow();
+    this.#times[this.#length] = time;
+    this.#seqs[this.#length] = seq;
+    this.#length += 1;
+  }
+
+  /** Ascending; a view that further acknowledgements do not change. */
+  get times(): Float64Array {
+    return this.#times.subarray(0, this.#length);
+  }
+
+  /** The sequence numbers acknowledged from `from` to `to`, both included. */
+  seqsBetween(from: number, to: number): number[] {
+    return [...this.#seqs.subarray(0, this.#length)].filter((_, index) => {
+      const time = this.#times[index] ?? 0;
+      return time >= from && time <= to;
+    });
+  }
+
+  #grow(): void {
+    const times = new Float64Array(this.#times.length * 2);
+    const seqs = new Uint32Array(this.#seqs.length * 2);
+    times.set(this.#times);
+    seqs.set(this.#seqs);
+    this.#times = times;
+    this.#seqs = seqs;
   }
 }

@@ -1,7 +1,40 @@
-import { formatMs } from './format-ms.ts';
-import type { DemoEvent, NodeScene, Scene, StepState } from './scene.ts';
-import { sparkline } from './sparkline.ts';
-import { fit, paint, wrap } from './styled.ts';
+import type { Status } from '../../../crd/status.ts';
+import type { StepResult } from '../step-result.ts';
+import { fit, formatMs, paint, wrap } from './styled.ts';
+
+export type StepState = 'todo' | 'now' | 'done' | 'failed';
+
+/** Everything that a picture of the demo shows at one moment; the view is a pure function of it. */
+export interface Scene {
+  readonly elapsedMs: number;
+  /** The address of the controller's page. */
+  readonly page: string;
+  readonly steps: readonly { readonly name: string; readonly state: StepState }[];
+  /** What is being shown now, in a sentence or two. */
+  readonly says: string;
+  readonly status: Status;
+  readonly nodes: readonly NodeScene[];
+  readonly bots: readonly string[];
+  /** Acknowledged writes per second, oldest first. */
+  readonly rates: readonly number[];
+  readonly ackedWrites: number;
+  readonly events: readonly DemoEvent[];
+  readonly results: readonly StepResult[];
+}
+
+export interface NodeScene {
+  readonly name: string;
+  readonly port: number;
+  /** The bots whose own records grew a moment ago on this node. */
+  readonly working: readonly string[];
+}
+
+export interface DemoEvent {
+  readonly elapsedMs: number;
+  /** Who says so. */
+  readonly by: 'demo' | 'understudy';
+  readonly text: string;
+}
 
 /** A picture fits a terminal of 80x24 with a column and a line to spare. */
 export const frameColumns = 79;
@@ -98,4 +131,14 @@ function events(all: readonly DemoEvent[], count: number): string[] {
 
 function seconds(milliseconds: number): string {
   return `${(milliseconds / 1_000).toFixed(1)} s`;
+}
+
+const bars = '▁▂▃▄▅▆▇█';
+
+/** One character a value: its height beside the largest one; a value of 0 is a blank that stands out. */
+export function sparkline(values: readonly number[]): string {
+  const most = Math.max(1, ...values);
+  return values
+    .map((value) => (value === 0 ? ' ' : (bars[Math.ceil((value / most) * bars.length) - 1] ?? ' ')))
+    .join('');
 }

@@ -1,7 +1,6 @@
 import Table from 'cli-table3';
 import { faultsOf, type StepResult } from '../step-result.ts';
-import { formatMs } from './format-ms.ts';
-import { paint, wrap } from './styled.ts';
+import { formatMs, paint, wrap } from './styled.ts';
 
 const textColumns = 78;
 const head = [

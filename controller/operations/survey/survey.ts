@@ -8,8 +8,7 @@ import { NodeScript, type ScriptCall } from '../../hosts/ssh/node-script.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { surveyInfo } from '../../redis/survey-info.ts';
 import { cutOffFrom } from '../doctor/machine-exam.ts';
-import { sshConfigOf } from './ssh-config.ts';
-import { identityOptions, runOverSsh } from './ssh-program.ts';
+import { identityOptions, runOverSsh, sshConfigOf } from './ssh-program.ts';
 
 export interface SurveyTerms {
   /** How ssh is told of each machine: a name, an address, LOGIN@HOST. */

@@ -10,8 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type BotRun, readBotRuns } from '../../../controller/demo/bot-record.ts';
-import type { BotSettings } from '../../../controller/demo/bot-settings.ts';
+import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/demo/bot-record.ts';
 import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { LabPaths } from '../../e2e/lab/lab-paths.ts';

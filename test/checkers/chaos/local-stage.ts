@@ -1,14 +1,13 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type BotRun, readBotRuns } from '../../../controller/demo/bot-record.ts';
-import type { BotSettings } from '../../../controller/demo/bot-settings.ts';
-import { botProgram } from '../../../controller/demo/child-programs.ts';
+import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/demo/bot-record.ts';
 import { endProcessesOf, processesOf } from '../../../controller/demo/own-processes.ts';
 import { livingProcess } from '../../../controller/hosts/local/process-stat.ts';
 import { startUnit, stopUnit } from '../../../controller/hosts/local/unit-control.ts';
 import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
 import { readRecord } from '../../../controller/hosts/local/unit-record.ts';
+import { entryPoint } from '../../../controller/ports/shipped-files.ts';
 import type { Weather } from '../../support/network/passage.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
@@ -194,6 +193,6 @@ export class LocalStage extends ChaosStage {
     };
     const file = join(node, `${bot}.json`);
     this.#stage.writeFile(file, JSON.stringify(settings));
-    return `${process.execPath} ${botProgram} ${join(this.folder, file)}`;
+    return `${process.execPath} ${entryPoint('bot')} ${join(this.folder, file)}`;
   }
 }

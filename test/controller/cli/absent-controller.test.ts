@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { openFileGroup } from '../../../controller/access/file/file-access.ts';
-import { readRecordedStatus } from '../../../controller/access/file/recorded-status.ts';
+import { openFileGroup, readRecordedStatus } from '../../../controller/access/file/file-access.ts';
 import { withFreezeCheck } from '../../../controller/access/frozen-controller.ts';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import { drainCommand } from '../../../controller/cli/drain/drain-command.ts';

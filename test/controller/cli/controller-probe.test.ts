@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isLookedAfter } from '../../../controller/access/file/controller-probe.ts';
+import { isLookedAfter } from '../../../controller/access/file/file-access.ts';
 import { claimPath } from '../../../controller/stores/file/exclusive.ts';
 import { folderStage } from '../stores/file/file-stage.ts';
 

@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import { recordReport } from '../../../controller/cli/status/status-report.ts';
-import { checkMove } from '../../../controller/cli/switchover/move-check.ts';
+import { checkMove } from '../../../controller/cli/switchover/move-primary.ts';
 import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
-import { Looker } from '../../../controller/operations/look.ts';
-import { reliableLook } from '../../../controller/operations/reliable-look.ts';
+import { Looker, reliableLook } from '../../../controller/operations/look.ts';
 import { plainPaint } from '../../../controller/render/paint.ts';
 import { GroupStage } from './group-stage.ts';
 

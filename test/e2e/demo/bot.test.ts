@@ -5,11 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { readBotRuns } from '../../../controller/demo/bot-record.ts';
-import type { BotSettings } from '../../../controller/demo/bot-settings.ts';
-import { botProgram } from '../../../controller/demo/child-programs.ts';
+import { type BotSettings, readBotRuns } from '../../../controller/demo/bot-record.ts';
 import { countKept, missingKeys } from '../../../controller/demo/missing-keys.ts';
 import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
+import { entryPoint } from '../../../controller/ports/shipped-files.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
@@ -33,7 +32,7 @@ function startBot(t: TestContext, servers: readonly RedisServer[]): Bot {
   };
   writeFileSync(settings.passwordFile, `${servers[0]?.password ?? ''}\n`, { mode: 0o600 });
   writeFileSync(join(folder, 'bot.json'), JSON.stringify(settings));
-  const arguments_ = [botProgram, join(folder, 'bot.json')];
+  const arguments_ = [entryPoint('bot'), join(folder, 'bot.json')];
   const child = spawn(process.execPath, arguments_, { stdio: 'inherit' });
   reapOnExit(child);
   t.after(async () => {

@@ -3,10 +3,14 @@ import { test } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import type { StepResult } from '../../../controller/demo/step-result.ts';
 import { faultsOf } from '../../../controller/demo/step-result.ts';
-import { frame, frameColumns, frameLines } from '../../../controller/demo/view/frame.ts';
+import {
+  frame,
+  frameColumns,
+  frameLines,
+  type Scene,
+  sparkline,
+} from '../../../controller/demo/view/frame.ts';
 import { resultLines } from '../../../controller/demo/view/result-lines.ts';
-import type { Scene } from '../../../controller/demo/view/scene.ts';
-import { sparkline } from '../../../controller/demo/view/sparkline.ts';
 
 const result: StepResult = {
   name: 'switchover',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { mayHaveLeader } from '../../../controller/access/cluster/leader-probe.ts';
+import { mayHaveLeader } from '../../../controller/access/cluster/cluster-access.ts';
 import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
 import { claimOn } from '../../../controller/stores/kubernetes/shards/claim.ts';
 import { holdMs } from '../../../controller/stores/kubernetes/shards/contest.ts';

@@ -11,8 +11,7 @@ import { importGroup, rowsIfAny, validGroup } from '../../../stores/postgres/sto
 import { type Change, thisMachine } from '../changes.ts';
 import type { DraftedGroup } from '../new-group.ts';
 import { service, stopService, systemctl } from '../service.ts';
-import type { ServiceGroup } from '../service-group.ts';
-import { checkSettled } from '../settled.ts';
+import { checkSettled, type ServiceGroup } from '../service-group.ts';
 
 /** Throws UnderstudyError if the database cannot take this new group, or this group from a file. */
 export async function checkMoveIn(

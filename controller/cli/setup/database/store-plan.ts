@@ -2,12 +2,11 @@ import { operatorCommand } from '../../../../reconcilers/facts/operator-command.
 import { usesDatabase } from '../../../access/database/choose-database.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { AdminLogin } from '../admin-logins.ts';
-import { type Change, thisMachine } from '../changes.ts';
+import { type Change, type SetupFlags, thisMachine } from '../changes.ts';
 import { putFile } from '../local-files.ts';
 import type { DraftedGroup } from '../new-group.ts';
 import { serviceChanges } from '../service.ts';
 import { choiceOf, databaseOf, type ServiceGroup, serviceGroups } from '../service-group.ts';
-import type { SetupFlags } from '../setup-options.ts';
 import { type Machines, machinesOf } from './machines.ts';
 import { checkMoveIn, moveIn, retireService, storeDraft } from './move-in.ts';
 import { forgetDatabaseHere, moveOut } from './move-out.ts';
