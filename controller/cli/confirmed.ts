@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Whether the person at the terminal types yes. */
@@ -10,4 +11,14 @@ export async function confirmed(terminal: Terminal, what: string): Promise<boole
   } finally {
     lines.close();
   }
+}
+
+/** The same, but throws UnderstudyError if there is no terminal to ask on. */
+export async function agreed(
+  terminal: Terminal,
+  plan: string,
+  purpose = 'do it without a question',
+): Promise<boolean> {
+  if (terminal.isInteractive) return confirmed(terminal, plan);
+  throw new UnderstudyError('BadUsage', `${plan}\nTo ${purpose}, add --yes.`);
 }

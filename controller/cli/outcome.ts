@@ -1,4 +1,4 @@
-import type { ExitCode } from './exit-code.ts';
+import { ExitCode } from './exit-code.ts';
 import type { Terminal } from './terminal.ts';
 
 /** How a command ended: as text, and as the JSON document of --json. */
@@ -11,6 +11,16 @@ export interface CommandOutcome {
   /** The output is the user's own data, such as a stored spec. */
   readonly isData?: boolean;
 }
+
+const endingWith =
+  (code: ExitCode, outcome: string) =>
+  (text: string, fields: object = {}): CommandOutcome => ({ code, text, document: { outcome, ...fields } });
+
+/** The usual outcomes, from their text and the other fields of their JSON document. */
+export const done = endingWith(ExitCode.done, 'done');
+export const failed = endingWith(ExitCode.failed, 'failed');
+export const refused = endingWith(ExitCode.refused, 'refused');
+export const timedOut = endingWith(ExitCode.timeout, 'timeout');
 
 export interface OutputOptions {
   readonly json?: boolean | undefined;

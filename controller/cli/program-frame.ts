@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { GroupAccess, GroupChoice } from '../ports/group-access.ts';
 import type { ExitCode } from './exit-code.ts';
+import type { CommandOutcome } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
 /** What every command of the program works with. */
@@ -8,10 +9,10 @@ export interface Frame {
   readonly terminal: Terminal;
   readonly ended: (code: ExitCode) => void;
   readonly choice: () => GroupChoice;
-  /** Opens the selected group, runs a command on it and sets the exit code. */
+  /** Opens the selected group, runs a command on it, prints its outcome and sets the exit code. */
   readonly runOnGroup: (
     flags: GroupFlags,
-    command: (access: GroupAccess) => Promise<ExitCode>,
+    command: (access: GroupAccess) => Promise<CommandOutcome>,
   ) => Promise<void>;
 }
 

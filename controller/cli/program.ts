@@ -149,7 +149,8 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
   };
   const runOnGroup: Frame['runOnGroup'] = async (flags, command) => {
     const { withGroup } = await import('../access/open-group.ts');
-    ended(await withGroup({ ...choice(), ...flags }, command));
+    const { printOutcome } = await import('./outcome.ts');
+    ended(printOutcome(terminal, flags, await withGroup({ ...choice(), ...flags }, command)));
   };
   for (const add of commands) add(program, { terminal, ended, choice, runOnGroup });
   return program;

@@ -10,7 +10,7 @@ import { whyNotNow } from '../operations/who-acts.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import { ExitCode } from './exit-code.ts';
 import { LiveProgress } from './live-progress.ts';
-import type { CommandOutcome } from './outcome.ts';
+import { type CommandOutcome, refused } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
 /** How long the controller may take to begin or refuse, in seconds. */
@@ -49,11 +49,8 @@ export async function recordedAfterBackup(terminal: Terminal, access: GroupAcces
   return { status: (await access.record()).status, commandOptions: access.commandOptions, now: Date.now() };
 }
 
-export const refused = (kind: Kind, { reason, message }: RequestRefusal): CommandOutcome => ({
-  code: ExitCode.refused,
-  text: `The ${kind} was refused: ${message}`,
-  document: { outcome: 'refused', reason, message },
-});
+export const refusedRequest = (kind: Kind, { reason, message }: RequestRefusal): CommandOutcome =>
+  refused(`The ${kind} was refused: ${message}`, { reason, message });
 
 /** Submits a request and follows it to its end. The controller decides whether it begins, and carries it out. */
 export async function submitAndFollow(
@@ -63,7 +60,7 @@ export async function submitAndFollow(
 ): Promise<CommandOutcome> {
   const { kind, seconds, follow } = submission;
   const refusal = (await whyNobodyActs(access)) ?? (await submit(terminal, access, submission));
-  if (refusal !== undefined) return refused(kind, refusal);
+  if (refusal !== undefined) return refusedRequest(kind, refusal);
   const progress = new LiveProgress(terminal);
   const result = await followStatus(access, seconds, (status) =>
     follow(status, (text) => progress.step(text)),

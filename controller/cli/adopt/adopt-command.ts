@@ -5,8 +5,7 @@ import { dnsLabel, dnsSubdomain } from '../../../crd/field-formats.ts';
 import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
 import { foundPrograms, isSingle } from '../../../reconcilers/adopt/programs.ts';
-import type { SurveyedHost } from '../../../reconcilers/adopt/surveyed-host.ts';
-import { isReplica } from '../../../reconcilers/adopt/surveyed-host.ts';
+import { isReplica, type SurveyedHost } from '../../../reconcilers/adopt/surveyed-host.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { commandLine, optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import { listDocuments } from '../../access/open-group.ts';
@@ -16,9 +15,8 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';
 import { writeDurably } from '../../stores/file/durable-write.ts';
-import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
+import type { ExitCode } from '../exit-code.ts';
+import { done, type OutputOptions, printOutcome, refused } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
 export interface AdoptOptions extends OutputOptions {
@@ -51,32 +49,27 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   const hosts = await survey(terms);
   const again = (...more: string[]): string => operatorCommand({}, 'adopt', ...argumentsOf(options), ...more);
   const blocking = blockingObstacles(hosts, again);
-  if (blocking.length > 0)
-    return printOutcome(terminal, options, {
-      code: ExitCode.refused,
-      text: [
-        'Nothing was written, and nothing changed. In the way:',
-        ...ailmentLines(blocking, terminal),
-      ].join('\n'),
-      document: { outcome: 'refused', obstacles: blocking },
-    });
+  if (blocking.length > 0) {
+    const lines = [
+      'Nothing was written, and nothing changed. In the way:',
+      ...ailmentLines(blocking, terminal),
+    ];
+    return printOutcome(terminal, options, refused(lines.join('\n'), { obstacles: blocking }));
+  }
   const name = groupName(options.name, hosts);
   await checkFree(dirname(file(name)), hosts);
   const written = await write(file(name), groupDraft(name, hosts, namespace));
   const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;
   const obstacles = obstaclesOf(hosts, again);
-  return printOutcome(terminal, options, {
-    code: ExitCode.done,
-    text: [
-      ...hosts.map(whatIsThere),
-      `Written to ${written}. Nothing was changed on the machines.`,
-      ...(kept === undefined ? [] : [kept]),
-      ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...ailmentLines(obstacles, terminal)]),
-      '',
-      nextStep(options, written),
-    ].join('\n'),
-    document: { outcome: 'done', group: name, file: written, obstacles },
-  });
+  const text = [
+    ...hosts.map(whatIsThere),
+    `Written to ${written}. Nothing was changed on the machines.`,
+    ...(kept === undefined ? [] : [kept]),
+    ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...ailmentLines(obstacles, terminal)]),
+    '',
+    nextStep(options, written),
+  ].join('\n');
+  return printOutcome(terminal, options, done(text, { group: name, file: written, obstacles }));
 }
 
 function nextStep({ namespace, kubeconfig }: AdoptOptions, file: string): string {
@@ -94,16 +87,8 @@ export async function givenPassword(file: string | undefined): Promise<string | 
 }
 
 /** The arguments of this command, to repeat it. */
-function argumentsOf({
-  file,
-  places,
-  name,
-  namespace,
-  as,
-  identity,
-  port,
-  passwordFrom,
-}: AdoptOptions): string[] {
+function argumentsOf(options: AdoptOptions): string[] {
+  const { file, places, name, namespace, as, identity, port, passwordFrom } = options;
   const user = as === 'root' ? undefined : as;
   return [
     ...optionsOf({ file, name, namespace, as: user, identity, port, 'password-from': passwordFrom }),

@@ -1,13 +1,6 @@
 import type { Command } from 'commander';
-import { type Frame, type GroupFlags, onGroup, portNumber } from '../program-frame.ts';
-
-interface AdoptFlags extends GroupFlags {
-  readonly name?: string;
-  readonly as: string;
-  readonly identity?: string;
-  readonly port?: number;
-  readonly passwordFrom?: string;
-}
+import { type Frame, onGroup, portNumber } from '../program-frame.ts';
+import type { AdoptOptions } from './adopt-command.ts';
 
 export function addAdoptCommand(program: Command, { terminal, ended }: Frame): void {
   onGroup(program.command('adopt'))
@@ -20,15 +13,10 @@ export function addAdoptCommand(program: Command, { terminal, ended }: Frame): v
     .option('--identity <file>', 'SSH private key for that user (default: same as ssh)')
     .option('--port <n>', 'Redis port, if a host runs several instances', portNumber)
     .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)')
-    .action(async (places: string[], flags: AdoptFlags) => {
+    .action(async (places: string[], flags: Omit<AdoptOptions, 'file' | 'places'>) => {
       const { adoptCommand } = await import('./adopt-command.ts');
       // Never the service's own folder: it would begin to work at once.
-      ended(
-        await adoptCommand(terminal, {
-          file: program.opts<{ file?: string }>().file ?? '.',
-          places,
-          ...flags,
-        }),
-      );
+      const { file = '.' } = program.opts<{ file?: string }>();
+      ended(await adoptCommand(terminal, { file, places, ...flags }));
     });
 }

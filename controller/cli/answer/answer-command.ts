@@ -10,11 +10,8 @@ import { untilTrue } from '../../operations/follow-status.ts';
 import { expectsController, nobodyActs } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { checkNode } from '../check-node.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
-import { ExitCode } from '../exit-code.ts';
-import { printOutcome } from '../outcome.ts';
+import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 import type { WaitFlags } from '../program-frame.ts';
-import type { Terminal } from '../terminal.ts';
 
 /** An operator's answers to what status asks: the annotation that holds each, and its effect. */
 const answers = {
@@ -33,25 +30,17 @@ export type Answer = keyof typeof answers;
 
 /** Writes an operator's answer to a question of the controller. The answer holds for the present epoch only. */
 export async function answerCommand(
-  terminal: Terminal,
   access: GroupAccess,
   answer: Answer,
   options: WaitFlags & { readonly node: string },
-): Promise<Code> {
+): Promise<CommandOutcome> {
   const { node } = options;
-  checkNode(
-    access.group.spec.nodes.map(({ name }) => name),
-    node,
-  );
+  checkNode(access.group, node);
   const { epoch = 0, nodes = [] } = (await access.record()).status;
   // Units are on record only where the host answers.
   const isOn = nodes.some((one) => one.name === node && (one.reachable || one.units !== undefined));
   const refuse = (reason: string, message: string) =>
-    printOutcome(terminal, options, {
-      code: ExitCode.refused,
-      text: `Refused, nothing changed: ${message}`,
-      document: { outcome: 'refused', node, reason, message },
-    });
+    refused(`Refused, nothing changed: ${message}`, { node, reason, message });
   if (answer === 'confirm-off' && isOn && (await expectsController(access)))
     return refuse('NodeAnswers', `${node} still answers the controller. Power it off, then run this again.`);
   const { annotation, effect } = answers[answer];
@@ -63,19 +52,13 @@ export async function answerCommand(
     );
   await access.request(annotation, () => value);
   const nobody = await nobodyActs(access);
-  const end = (code: Code, outcome: 'done' | 'timeout', state: string): Code =>
-    printOutcome(terminal, options, {
-      code,
-      text: `${effect(node)} ${state}`,
-      document: { outcome, node, epoch },
-    });
-  if (options.wait !== true) return end(ExitCode.done, 'done', nobody ?? 'The controller acts on it now.');
-  if (nobody !== undefined) return end(ExitCode.timeout, 'timeout', nobody);
+  const end = (as: typeof done, state: string) => as(`${effect(node)} ${state}`, { node, epoch });
+  if (options.wait !== true) return end(done, nobody ?? 'The controller acts on it now.');
+  if (nobody !== undefined) return end(timedOut, nobody);
   if (await untilTrue(access, options.timeout, isServing))
-    return end(ExitCode.done, 'done', 'The primary is available, and its programs run.');
+    return end(done, 'The primary is available, and its programs run.');
   return end(
-    ExitCode.timeout,
-    'timeout',
+    timedOut,
     `The group has not recovered yet. To see why, run: ${operatorCommand(access, 'status')}`,
   );
 }

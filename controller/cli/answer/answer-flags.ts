@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { type Frame, onGroup, seconds, type WaitFlags } from '../program-frame.ts';
 import type { Answer } from './answer-command.ts';
 
-export function addAnswerCommands(program: Command, { terminal, runOnGroup }: Frame): void {
+export function addAnswerCommands(program: Command, { runOnGroup }: Frame): void {
   const answers: readonly (readonly [Answer, string])[] = [
     [
       'confirm-off',
@@ -20,6 +20,6 @@ export function addAnswerCommands(program: Command, { terminal, runOnGroup }: Fr
       .option('--timeout <seconds>', 'how long to wait', seconds, 60)
       .action(async (node: string, flags: WaitFlags) => {
         const { answerCommand } = await import('./answer-command.ts');
-        await runOnGroup(flags, (access) => answerCommand(terminal, access, answer, { ...flags, node }));
+        await runOnGroup(flags, (access) => answerCommand(access, answer, { ...flags, node }));
       });
 }

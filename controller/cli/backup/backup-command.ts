@@ -1,28 +1,26 @@
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
-import { withGroup } from '../../access/open-group.ts';
 import { type Backup, isGood, isRestorable } from '../../backup/manifest.ts';
 import type { BackupChoice } from '../../backup/manual-backup.ts';
-import type { GroupChoice } from '../../ports/group-access.ts';
+import type { GroupAccess } from '../../ports/group-access.ts';
 import { ExitCode } from '../exit-code.ts';
-import { type OutputOptions, printOutcome } from '../outcome.ts';
+import type { CommandOutcome } from '../outcome.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
-export interface BackupOptions extends GroupChoice, OutputOptions, BackupChoice {}
-
 /** Makes a backup now, and verifies it. */
-export async function backupCommand(terminal: Terminal, options: BackupOptions): Promise<ExitCode> {
-  const { from, to } = options;
-  const { result, runBy } = await withGroup(options, (access) =>
-    runTask(terminal, access, { kind: 'backup', from, to }),
-  );
+export async function backupCommand(
+  terminal: Terminal,
+  access: GroupAccess,
+  { from, to }: BackupChoice,
+): Promise<CommandOutcome> {
+  const { result, runBy } = await runTask(terminal, access, { kind: 'backup', from, to });
   const { place, backup, warnings } = result;
   const what = `${backup.id}: ${formatBytes(backup.bytes)} from ${backup.node}, in ${place}.`;
-  return printOutcome(terminal, options, {
+  return {
     code: isGood(backup) ? ExitCode.done : ExitCode.failed,
     text: [`${what} ${verdictOf(backup)}`, ...warnings].join('\n'),
     document: { outcome: isGood(backup) ? 'done' : 'notProved', place, backup, warnings, runBy },
-  });
+  };
 }
 
 function verdictOf(backup: Backup): string {

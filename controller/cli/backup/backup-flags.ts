@@ -20,12 +20,12 @@ export function addBackupCommands(program: Command, { terminal, ended, choice, r
     .option('--from <node>', 'the node to back up')
     .action(async (flags: GroupFlags & { to?: string; from?: string }) => {
       const { backupCommand } = await import('./backup-command.ts');
-      ended(await backupCommand(terminal, { ...choice(), ...flags }));
+      await runOnGroup(flags, (access) => backupCommand(terminal, access, flags));
     });
   withStore(program, 'backups', 'list backups and preserved snapshots').action(
     async (flags: GroupFlags & { to?: string }) => {
       const { backupsCommand } = await import('./backups-command.ts');
-      ended(await backupsCommand(terminal, { ...choice(), ...flags }));
+      await runOnGroup(flags, (access) => backupsCommand(access, flags.to));
     },
   );
   ofKeys(withStore(program, 'diff', 'list keys in a backup or preserved snapshot that the primary lacks'))

@@ -5,14 +5,16 @@ import { findCopy } from '../../backup/find-copy.ts';
 import type { KeySelection } from '../../backup/keys/key-source.ts';
 import { LivePrimary } from '../../backup/keys/live-primary.ts';
 import { withNodes } from '../../operations/connect-nodes.ts';
-import type { GroupAccess } from '../../ports/group-access.ts';
+import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { LiveProgress } from '../live-progress.ts';
+import type { OutputOptions } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
-import type { BackupOptions } from './backup-command.ts';
 
-export interface CopyOptions extends BackupOptions {
+export interface CopyOptions extends GroupChoice, OutputOptions {
+  /** A local backup directory. */
+  readonly to?: string | undefined;
   readonly id: string;
   /** Which keys, as KEYS and SCAN take it. */
   readonly keys?: string | undefined;

@@ -49,52 +49,26 @@ function* pagesOf(lists: readonly KeyNames[]): Generator<readonly string[]> {
   for (const list of lists) yield* list.pages();
 }
 
-const paged = (...lists: readonly KeyNames[]): PagedList => ({ pagedItems: pagesOf(lists) });
-
-function printJson(terminal: Terminal, id: string, comparison: Comparison): Promise<ExitCode> {
+/** Prints the same JSON as printOutcome, page by page: the lists may be too long to hold in memory. */
+async function printJson(terminal: Terminal, id: string, comparison: Comparison): Promise<ExitCode> {
   const { compared, expired, missing, otherValue, otherExpiry } = comparison;
-  return printPaged(terminal, {
-    code: ExitCode.done,
-    document: {
-      outcome: 'done',
-      id,
-      compared,
-      expired,
-      missing: paged(missing),
-      other: paged(otherValue, otherExpiry),
-      otherExpiry: paged(otherExpiry),
-    },
-  });
-}
-
-/** A JSON list that is too long to hold in memory. */
-interface PagedList {
-  readonly pagedItems: Iterable<readonly string[]>;
-}
-
-interface PagedOutcome {
-  readonly code: ExitCode;
-  readonly document: Readonly<Record<string, string | number | PagedList>>;
-}
-
-/** Prints the same JSON as printOutcome, page by page. */
-async function printPaged(terminal: Terminal, { code, document }: PagedOutcome): Promise<ExitCode> {
-  terminal.out(`{"ok":${code === ExitCode.done},"exitCode":${code}`);
-  for (const [field, value] of Object.entries(document)) {
+  const lists = { missing: [missing], other: [otherValue, otherExpiry], otherExpiry: [otherExpiry] };
+  terminal.out(`{"ok":true,"exitCode":${ExitCode.done}`);
+  for (const [field, value] of Object.entries({ outcome: 'done', id, compared, expired, ...lists })) {
     terminal.out(`,"${field}":`);
     if (typeof value === 'object') await printList(terminal, value);
     else terminal.out(json(value));
   }
   terminal.out('}\n');
-  return code;
+  return ExitCode.done;
 }
 
 const json = (value: unknown): string => terminalText(JSON.stringify(value));
 
-async function printList(terminal: Terminal, { pagedItems }: PagedList): Promise<void> {
+async function printList(terminal: Terminal, lists: readonly KeyNames[]): Promise<void> {
   let separator = '';
   terminal.out('[');
-  for (const page of pagedItems) {
+  for (const page of pagesOf(lists)) {
     terminal.out(separator + json(page).slice(1, -1), true);
     separator = ',';
     await terminal.drain();

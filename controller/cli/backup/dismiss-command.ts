@@ -5,13 +5,12 @@ import { untilTrue } from '../../operations/follow-status.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { confirmed } from '../confirmed.ts';
-import { ExitCode } from '../exit-code.ts';
-import { type OutputOptions, printOutcome } from '../outcome.ts';
+import { agreed } from '../confirmed.ts';
+import { type CommandOutcome, done, failed } from '../outcome.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
-interface DismissOptions extends OutputOptions {
+interface DismissOptions {
   readonly ids: readonly string[];
   readonly all?: boolean | undefined;
   readonly yes?: boolean | undefined;
@@ -25,30 +24,23 @@ export async function dismissCommand(
   terminal: Terminal,
   access: GroupAccess,
   options: DismissOptions,
-): Promise<ExitCode> {
+): Promise<CommandOutcome> {
   const snapshots = await selected(access, options);
   if (snapshots.length === 0)
-    return printOutcome(terminal, options, {
-      code: ExitCode.done,
-      text: 'There is no preserved snapshot.',
-      document: { outcome: 'done', runBy: 'command', dismissed: [], failed: [] },
-    });
+    return done('There is no preserved snapshot.', { runBy: 'command', dismissed: [], failed: [] });
   if (options.yes !== true) await confirm(terminal, snapshots);
   const { result, runBy } = await runTask(terminal, access, { kind: 'dismiss', snapshots });
-  const { dismissed, failed } = result;
+  const { dismissed, failed: kept } = result;
   if (runBy === 'controller')
     await untilTrue(access, probeSeconds, ({ preserved = [] }) =>
       preserved.every((snapshot) => !dismissed.includes(keptId(snapshot))),
     );
   const lines = [
     ...dismissed.map((id) => `Deleted ${id}.`),
-    ...failed.map(({ id, message }) => `Could not delete ${id}. ${message}`),
+    ...kept.map(({ id, message }) => `Could not delete ${id}. ${message}`),
   ];
-  return printOutcome(terminal, options, {
-    code: failed.length === 0 ? ExitCode.done : ExitCode.failed,
-    text: lines.map(terminalText).join('\n'),
-    document: { outcome: failed.length === 0 ? 'done' : 'failed', runBy, dismissed, failed },
-  });
+  const text = lines.map(terminalText).join('\n');
+  return (kept.length === 0 ? done : failed)(text, { runBy, dismissed, failed: kept });
 }
 
 /** The request names each snapshot, so one that is preserved meanwhile is never deleted unseen. */
@@ -68,7 +60,5 @@ async function selected(access: GroupAccess, { ids, all = false }: DismissOption
 
 async function confirm(terminal: Terminal, ids: readonly string[]): Promise<void> {
   const plan = `This deletes ${terminalText(ids.join(', '))}. Writes that exist nowhere else are then lost for good.`;
-  if (!terminal.isInteractive)
-    throw new UnderstudyError('BadUsage', `${plan}\nTo do it without a question, add --yes.`);
-  if (!(await confirmed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was deleted.');
+  if (!(await agreed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was deleted.');
 }

@@ -3,6 +3,7 @@ import { drainAnnotation } from '../../../crd/annotations.ts';
 import { parseDrains } from '../../../crd/requests/drains.ts';
 import { formatTimedNames, type TimedName } from '../../../crd/requests/timed-names.ts';
 import type { Status } from '../../../crd/status.ts';
+import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
@@ -10,13 +11,10 @@ import { endedStates } from '../../operations/unit-states.ts';
 import { nobodyActs, stillAbsent } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { checkNode } from '../check-node.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
-import type { Terminal } from '../terminal.ts';
+import { type CommandOutcome, refused } from '../outcome.ts';
 
-interface DrainOptions extends OutputOptions {
+interface DrainOptions {
   readonly node: string;
   /** How long (ms) it stays drained; absent: until undrain. */
   readonly forMs?: number | undefined;
@@ -32,16 +30,9 @@ const lookSeconds = 2;
 const settleMs = 1_000;
 
 /** Moves the primary and the programs away from a node, and keeps them away, so that it can be switched off. */
-export async function drainCommand(
-  terminal: Terminal,
-  access: GroupAccess,
-  options: DrainOptions,
-): Promise<Code> {
+export async function drainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
   const { node, forMs } = options;
-  checkNode(
-    access.group.spec.nodes.map(({ name }) => name),
-    node,
-  );
+  checkNode(access.group, node);
   const known = drainsNow(access.group.metadata.annotations?.[drainAnnotation] ?? '').find(
     ({ name }) => name === node,
   );
@@ -65,11 +56,7 @@ export async function drainCommand(
     : `Do not shut ${node} down yet. ${nobody ?? (await stillAbsent(access)) ?? whatIsLeft((await access.record()).status, node)} ${howOn(access, options, undrain)}`;
   const code = isFree || options.wait !== true ? ExitCode.done : ExitCode.timeout;
   const outcome = isFree ? 'done' : code === ExitCode.done ? 'requested' : 'timeout';
-  return printOutcome(terminal, options, {
-    code,
-    text,
-    document: { outcome, node, canBeShutDown: isFree, ...until },
-  });
+  return { code, text, document: { outcome, node, canBeShutDown: isFree, ...until } };
 }
 
 const howOn = (access: GroupAccess, { node, wait }: DrainOptions, undrain: string): string =>
@@ -78,21 +65,13 @@ const howOn = (access: GroupAccess, { node, wait }: DrainOptions, undrain: strin
     : `To wait for it, run: ${operatorCommand(access, 'drain', node, '--wait')}`;
 
 /** Lets the node take over again. */
-export async function undrainCommand(
-  terminal: Terminal,
-  access: GroupAccess,
-  options: DrainOptions,
-): Promise<Code> {
+export async function undrainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
   const { node } = options;
-  checkNode(
-    access.group.spec.nodes.map(({ name }) => name),
-    node,
-  );
+  checkNode(access.group, node);
   await access.request(drainAnnotation, (value) => formatTimedNames(othersDrained(value, node)));
   if (access.group.spec.nodes.find(({ name }) => name === node)?.drain === true) {
     const message = `the spec drains ${node}, too: remove "drain: true" from it in spec.nodes.`;
-    const document = { outcome: 'refused', reason: 'DrainedBySpec', message, node };
-    return printOutcome(terminal, options, { code: ExitCode.refused, text: `Refused: ${message}`, document });
+    return refused(`Refused: ${message}`, { reason: 'DrainedBySpec', message, node });
   }
   const nobody = await nobodyActs(access);
   const isOver =
@@ -105,11 +84,8 @@ export async function undrainCommand(
   const back = isElsewhere ? ` To make it primary again, run: ${operatorCommand(access, 'failback')}` : '';
   const why = nobody ?? (isOver ? undefined : await stillAbsent(access));
   const text = `${node} is no longer drained: it may take over again.${why === undefined ? back : ` ${why}`}`;
-  return printOutcome(terminal, options, {
-    code: nobody !== undefined || isOver ? ExitCode.done : ExitCode.timeout,
-    text,
-    document: { outcome: isOver ? 'done' : 'requested', node },
-  });
+  const code = nobody !== undefined || isOver ? ExitCode.done : ExitCode.timeout;
+  return { code, text, document: { outcome: isOver ? 'done' : 'requested', node } };
 }
 
 /** Without those whose time is over. */
@@ -126,25 +102,23 @@ const programsOn = ({ nodes = [] }: Status, node: string): readonly string[] =>
 
 /** The controller knows of the drain, another node works as the primary, and every program is proved to run there only. */
 function canBeShutDown(status: Status, node: string): boolean {
-  const { drainedNodes = [], currentPrimary, transition, failedAttempt, conditions = [] } = status;
+  const { drainedNodes = [], currentPrimary, transition, failedAttempt } = status;
   const isKnown = drainedNodes.some(({ name }) => name === node);
   const isAway = currentPrimary !== undefined && currentPrimary !== node && transition === undefined;
-  const isWell = (['PrimaryAvailable', 'UnitsPlaced'] as const).every(
-    (type) => conditions.find((condition) => condition.type === type)?.status === 'True',
-  );
+  const isWell = isTrue(status, 'PrimaryAvailable') && isTrue(status, 'UnitsPlaced');
   return isKnown && isAway && isWell && failedAttempt?.back !== node && programsOn(status, node).length === 0;
 }
 
 function whatIsLeft(status: Status, node: string): string {
-  const { currentPrimary, transition, conditions = [] } = status;
+  const { currentPrimary, transition } = status;
   if (transition !== undefined) return 'The primary is on its way to another node.';
   if (currentPrimary === node) {
-    const asked = conditions.find(({ type }) => type === 'PrimaryAsRequested');
+    const asked = conditionOf(status, 'PrimaryAsRequested');
     const why = asked?.status === 'False' ? ` ${asked.message}` : '';
     return `It is still the primary.${why}`;
   }
   const programs = programsOn(status, node);
   if (programs.length > 0) return `These programs still run there: ${programs.join(', ')}.`;
-  const ready = conditions.find(({ type }) => type === 'Ready');
+  const ready = conditionOf(status, 'Ready');
   return ready?.status === 'False' ? ready.message : 'The controller has not taken the request up yet.';
 }

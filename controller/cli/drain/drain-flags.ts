@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { type Frame, onGroup, seconds, type TimeoutFlags, timeSpan } from '../program-frame.ts';
 
-export function addDrainCommands(program: Command, { terminal, runOnGroup }: Frame): void {
+export function addDrainCommands(program: Command, { runOnGroup }: Frame): void {
   onGroup(
     program
       .command('drain')
@@ -14,7 +14,7 @@ export function addDrainCommands(program: Command, { terminal, runOnGroup }: Fra
     .action(
       async (node: string, { for: forMs, ...flags }: TimeoutFlags & { for?: number; wait?: boolean }) => {
         const { drainCommand } = await import('./drain-command.ts');
-        await runOnGroup(flags, (access) => drainCommand(terminal, access, { ...flags, node, forMs }));
+        await runOnGroup(flags, (access) => drainCommand(access, { ...flags, node, forMs }));
       },
     );
   onGroup(program.command('undrain').description('make <node> eligible for promotion again'))
@@ -22,6 +22,6 @@ export function addDrainCommands(program: Command, { terminal, runOnGroup }: Fra
     .option('--timeout <seconds>', 'how long to wait for the controller to confirm', seconds, 10)
     .action(async (node: string, flags: TimeoutFlags) => {
       const { undrainCommand } = await import('./drain-command.ts');
-      await runOnGroup(flags, (access) => undrainCommand(terminal, access, { ...flags, node }));
+      await runOnGroup(flags, (access) => undrainCommand(access, { ...flags, node }));
     });
 }

@@ -7,14 +7,13 @@ import { drillNames } from '../../../reconcilers/drill/drill-names.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
 import { formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
-import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { confirmed } from '../confirmed.ts';
+import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
-import { type OutputOptions, printOutcome } from '../outcome.ts';
-import { recordedAfterBackup, refused, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
+import type { CommandOutcome } from '../outcome.ts';
+import { recordedAfterBackup, refusedRequest, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 
-interface DrillOptions extends OutputOptions {
+export interface DrillOptions {
   readonly kind: DrillKind;
   /** Do not ask before it begins. */
   readonly yes?: boolean | undefined;
@@ -34,23 +33,19 @@ export async function drillCommand(
   terminal: Terminal,
   access: GroupAccess,
   options: DrillOptions,
-): Promise<ExitCode> {
+): Promise<CommandOutcome> {
   const { kind } = options;
   const { group, commandOptions } = access;
   const obstacle = (status: Status) =>
     whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now() }, kind);
   const why = (await whyNobodyActs(access)) ?? obstacle((await recordedAfterBackup(terminal, access)).status);
-  if (why !== undefined) return printOutcome(terminal, options, refused('drill', why));
+  if (why !== undefined) return refusedRequest('drill', why);
   const plan = planText(kind, (await access.record()).status);
-  if (options.yes !== true) {
-    if (!terminal.isInteractive)
-      throw new UnderstudyError('BadUsage', `${plan}\nTo hold it without a question, add --yes.`);
-    if (!(await confirmed(terminal, plan)))
-      return printOutcome(terminal, options, refused('drill', notConfirmed));
-  }
+  if (options.yes !== true && !(await agreed(terminal, plan, 'hold it without a question')))
+    return refusedRequest('drill', notConfirmed);
   const request = formatDrillRequest({ kind, at: Date.now() });
   let endedAt: number | undefined;
-  let report: ReturnType<typeof reportOf> | undefined;
+  let report: DrillReport | undefined;
   const outcome = await submitAndFollow(terminal, access, {
     kind: 'drill',
     annotation: drillAnnotation,
@@ -69,7 +64,7 @@ export async function drillCommand(
     },
   });
   if (report !== undefined && options.output !== undefined) await writeReport(options.output, report);
-  return printOutcome(terminal, options, outcome);
+  return outcome;
 }
 
 function planText(kind: DrillKind, { currentPrimary: from = 'the primary', nodes = [] }: Status): string {

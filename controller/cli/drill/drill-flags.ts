@@ -1,12 +1,7 @@
 import { Argument, type Command } from 'commander';
 import { type DrillKind, drillKinds } from '../../../crd/spec/drill-spec.ts';
-import { type Frame, onGroup, seconds, type TimeoutFlags } from '../program-frame.ts';
-
-interface DrillFlags {
-  readonly yes?: boolean;
-  readonly targetSeconds: number;
-  readonly output?: string;
-}
+import { type Frame, type GroupFlags, onGroup, seconds } from '../program-frame.ts';
+import type { DrillOptions } from './drill-command.ts';
 
 export function addDrillCommand(program: Command, { terminal, runOnGroup }: Frame): void {
   onGroup(
@@ -18,7 +13,7 @@ export function addDrillCommand(program: Command, { terminal, runOnGroup }: Fram
     .option('--yes', 'skip the confirmation prompt')
     .option('--target-seconds <seconds>', 'maximum acceptable client downtime', seconds, 30)
     .option('--output <file>', 'also write the report to this file, as Markdown')
-    .action(async (kind: DrillKind, { timeout: _none, ...flags }: TimeoutFlags & DrillFlags) => {
+    .action(async (kind: DrillKind, flags: GroupFlags & Omit<DrillOptions, 'kind'>) => {
       const { drillCommand } = await import('./drill-command.ts');
       await runOnGroup(flags, (access) => drillCommand(terminal, access, { ...flags, kind }));
     });

@@ -1,7 +1,6 @@
 import { holdAnnotation } from '../../../crd/annotations.ts';
 import { didYouMean } from '../../../crd/nearest-name.ts';
-import type { Hold } from '../../../crd/requests/holds.ts';
-import { formatHolds, parseHolds } from '../../../crd/requests/holds.ts';
+import { formatHolds, type Hold, parseHolds } from '../../../crd/requests/holds.ts';
 import type { Status } from '../../../crd/status.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
@@ -10,13 +9,10 @@ import { endedStates } from '../../operations/unit-states.ts';
 import { nobodyActs } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
-import type { Terminal } from '../terminal.ts';
+import { type CommandOutcome, done, timedOut } from '../outcome.ts';
 
-interface HoldOptions extends OutputOptions {
+interface HoldOptions {
   readonly unit: string;
   /** How long to hold it (ms); absent: until it is released. */
   readonly forMs?: number | undefined;
@@ -25,11 +21,7 @@ interface HoldOptions extends OutputOptions {
 }
 
 /** Keeps one unit stopped on every node, while everything else goes on. */
-export async function holdCommand(
-  terminal: Terminal,
-  access: GroupAccess,
-  options: HoldOptions,
-): Promise<Code> {
+export async function holdCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
   const unit = namedUnit(access, options.unit);
   const until = options.forMs === undefined ? {} : { until: wholeSecond(Date.now() + options.forMs) };
   await access.request(holdAnnotation, (value) =>
@@ -43,19 +35,11 @@ export async function holdCommand(
   const text = isOver
     ? `${unit} is stopped on every node, and nothing starts it again${end}. ${release}`
     : `${unit} is held${end}: nothing starts it. But it ${await whereItRuns(access, unit)}. ${nobody ?? `To look again, run: ${operatorCommand(access, 'status')}`}`;
-  return printOutcome(terminal, options, {
-    code: isOver ? ExitCode.done : ExitCode.timeout,
-    text,
-    document: { outcome: isOver ? 'done' : 'timeout', unit, held: true, ...until },
-  });
+  return (isOver ? done : timedOut)(text, { unit, held: true, ...until });
 }
 
 /** Lets the controller start a held unit again. */
-export async function releaseCommand(
-  terminal: Terminal,
-  access: GroupAccess,
-  options: HoldOptions,
-): Promise<Code> {
+export async function releaseCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
   let wasHeld = false;
   const held = parseHolds(access.group.metadata.annotations?.[holdAnnotation] ?? '').holds.map(
     (hold) => hold.unit,
@@ -66,30 +50,24 @@ export async function releaseCommand(
     return wasHeld ? formatHolds(othersHeld(access, value, unit)) : value;
   });
   const inSpec = access.group.spec.units.find(({ name }) => name === unit);
-  const end = (code: Code, text: string, document: Readonly<Record<string, unknown>>) =>
-    printOutcome(terminal, options, { code, text, document: { unit, held: false, ...document } });
   if (inSpec?.hold === true) {
     const message = `the spec holds ${unit}, too: ${howToRelease(access, unit)}`;
-    return end(ExitCode.refused, `Refused: ${message}`, {
-      outcome: 'refused',
-      reason: 'HeldBySpec',
-      message,
-      held: true,
-    });
+    const document = { unit, held: true, outcome: 'refused', reason: 'HeldBySpec', message };
+    return { code: ExitCode.refused, text: `Refused: ${message}`, document };
   }
+  const end = (code: ExitCode, outcome: string, text: string) => ({
+    code,
+    text,
+    document: { unit, held: false, outcome },
+  });
   const what = wasHeld ? 'is released' : 'was not held';
-  if (inSpec === undefined)
-    return end(ExitCode.done, `${unit} ${what}. The group no longer has it.`, { outcome: 'done' });
+  if (inSpec === undefined) return end(ExitCode.done, 'done', `${unit} ${what}. The group no longer has it.`);
   const nobody = await nobodyActs(access);
-  if (nobody !== undefined) return end(ExitCode.done, `${unit} ${what}. ${nobody}`, { outcome: 'requested' });
-  const isOver = await untilTrue(access, options.timeout, (status) => isUp(status, unit));
-  return isOver
-    ? end(ExitCode.done, `${unit} ${what}. It runs beside the primary.`, { outcome: 'done' })
-    : end(
-        ExitCode.timeout,
-        `${unit} ${what}, but does not run yet. To see why, run: ${operatorCommand(access, 'status')}`,
-        { outcome: 'timeout' },
-      );
+  if (nobody !== undefined) return end(ExitCode.done, 'requested', `${unit} ${what}. ${nobody}`);
+  if (await untilTrue(access, options.timeout, (status) => isUp(status, unit)))
+    return end(ExitCode.done, 'done', `${unit} ${what}. It runs beside the primary.`);
+  const text = `${unit} ${what}, but does not run yet. To see why, run: ${operatorCommand(access, 'status')}`;
+  return end(ExitCode.timeout, 'timeout', text);
 }
 
 const howToRelease = (access: GroupAccess, unit: string): string =>

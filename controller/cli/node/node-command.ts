@@ -4,7 +4,6 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { SecretSource } from '../../../crd/failover-group.ts';
 import { userName } from '../../../crd/field-formats.ts';
-import { withGroup } from '../../access/open-group.ts';
 import { type Installed, installNode, installTried } from '../../hosts/ssh/node-installation.ts';
 import { sshLogins } from '../../hosts/ssh/transport/connect-ssh.ts';
 import { shownHostKey } from '../../hosts/ssh/transport/host-key-scan.ts';
@@ -12,16 +11,16 @@ import { fingerprint, KnownHosts, keyType, knownHostsName } from '../../hosts/ss
 import { publicKeyOf } from '../../hosts/ssh/transport/private-key.ts';
 import { loginName, type SshLogin } from '../../hosts/ssh/transport/ssh-login.ts';
 import { writeFailure } from '../../ports/error-code.ts';
-import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';
 import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
-import { type OutputOptions, printOutcome } from '../outcome.ts';
+import { type CommandOutcome, done } from '../outcome.ts';
+import type { GroupFlags } from '../program-frame.ts';
 import type { Terminal } from '../terminal.ts';
 import { installationOf, type Source } from './installation.ts';
 
-interface NodeOptions extends GroupChoice, OutputOptions {
+export interface NodeOptions extends GroupFlags {
   readonly node: string;
   /** A login with full rights on the node: root, or one that needs no password for sudo. */
   readonly as: string;
@@ -36,18 +35,10 @@ interface NodeOptions extends GroupChoice, OutputOptions {
 /** Installs or removes the one command that the controller's key may run on a node. */
 export async function nodeCommand(
   terminal: Terminal,
-  how: 'install' | 'remove',
-  options: NodeOptions,
-): Promise<ExitCode> {
-  return withGroup(options, (access) => changeNode(terminal, access, how, options));
-}
-
-async function changeNode(
-  terminal: Terminal,
   source: Source,
   how: 'install' | 'remove',
   options: NodeOptions,
-): Promise<ExitCode> {
+): Promise<CommandOutcome> {
   const { admins, controller } = await loginsOf(source, options, terminal);
   const installation = await installationOf(source, how, options);
   const { node } = options;
@@ -62,14 +53,10 @@ async function changeNode(
     const message = `${installed.message}${isRefused ? advice : ''}`;
     // `did` and `next` are for scripts written against c05b4ec.
     const document = { outcome: installed.kind, node, message, did: [] as string[], next: message };
-    return printOutcome(terminal, options, { code: ExitCode.failed, text: message, document });
+    return { code: ExitCode.failed, text: message, document };
   }
   const last = advice(how, options, controller);
-  return printOutcome(terminal, options, {
-    code: ExitCode.done,
-    text: [...installed.lines, last].join('\n'),
-    document: { outcome: 'done', node, did: installed.lines, next: last },
-  });
+  return done([...installed.lines, last].join('\n'), { node, did: installed.lines, next: last });
 }
 
 async function loginsOf(
@@ -78,9 +65,8 @@ async function loginsOf(
   terminal: Terminal,
 ): Promise<{ admins: readonly SshLogin[]; controller: SshLogin }> {
   const { spec } = group;
-  const names = spec.nodes.map(({ name }) => name);
-  checkNode(names, options.node);
-  const index = names.indexOf(options.node);
+  checkNode(group, options.node);
+  const index = spec.nodes.findIndex(({ name }) => name === options.node);
   const target = spec.nodes[index]?.ssh;
   if (target === undefined || spec.ssh === undefined)
     throw new UnderstudyError(

@@ -1,19 +1,8 @@
 import type { Command } from 'commander';
 import type { Frame } from '../program-frame.ts';
+import type { NodeOptions } from './node-command.ts';
 
-interface NodeFlags {
-  readonly node: string;
-  readonly as: string;
-  readonly identity?: string;
-  readonly user: string;
-  readonly data?: string;
-  readonly namespace?: string;
-  readonly kubeconfig?: string;
-  readonly acceptNewHostKey?: boolean;
-  readonly json?: boolean;
-}
-
-export function addNodeCommands(program: Command, { terminal, ended, choice }: Frame): void {
+export function addNodeCommands(program: Command, { terminal, runOnGroup }: Frame): void {
   const nodes = program.command('node').description('install or uninstall Understudy on a node');
   for (const [name, how, description] of [
     [
@@ -38,8 +27,10 @@ export function addNodeCommands(program: Command, { terminal, ended, choice }: F
       .option('--kubeconfig <file>', 'with --namespace: kubeconfig file (default: same as kubectl)')
       .option('--accept-new-host-key', 'trust the SSH host key on first use; a changed key is still rejected')
       .option('--json', 'print one JSON document')
-      .action(async ({ data, ...flags }: NodeFlags) => {
+      .action(async ({ data, ...flags }: NodeOptions & { data?: string }) => {
         const { nodeCommand } = await import('./node-command.ts');
-        ended(await nodeCommand(terminal, how, { ...choice(), ...flags, dataFolder: data }));
+        await runOnGroup(flags, (access) =>
+          nodeCommand(terminal, access, how, { ...flags, dataFolder: data }),
+        );
       });
 }

@@ -1,15 +1,8 @@
 import type { Command } from 'commander';
-import type { Frame } from '../program-frame.ts';
-
-interface NotifyFlags {
-  readonly sink?: string;
-  readonly namespace?: string;
-  readonly kubeconfig?: string;
-  readonly json?: boolean;
-}
+import type { Frame, GroupFlags } from '../program-frame.ts';
 
 /** The commands about spec.notify. */
-export function addNotifyCommands(program: Command, { terminal, ended, choice }: Frame): void {
+export function addNotifyCommands(program: Command, { terminal, runOnGroup }: Frame): void {
   const notify = program.command('notify').description('test the notifications in spec.notify');
   notify
     .command('test')
@@ -18,8 +11,8 @@ export function addNotifyCommands(program: Command, { terminal, ended, choice }:
     .option('-n, --namespace <name>', 'Kubernetes namespace of the group and its Secrets')
     .option('--kubeconfig <file>', 'with --namespace: kubeconfig file (default: same as kubectl)')
     .option('--json', 'print one JSON document')
-    .action(async (flags: NotifyFlags) => {
+    .action(async (flags: GroupFlags & { sink?: string }) => {
       const { notifyTestCommand } = await import('./notify-command.ts');
-      ended(await notifyTestCommand(terminal, { ...choice(), ...flags }));
+      await runOnGroup(flags, (access) => notifyTestCommand(terminal, access, flags.sink));
     });
 }

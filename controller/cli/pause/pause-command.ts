@@ -1,36 +1,33 @@
-import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { followStatus } from '../../operations/follow-status.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { CommandOutcome } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
+import { type CommandOutcome, done } from '../outcome.ts';
 import { shouldWait, type WaitFlags } from '../program-frame.ts';
 import { requested, withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Sets spec.paused and waits until the controller has read it. */
-export async function pauseCommand(
+export function pauseCommand(
   terminal: Terminal,
   access: GroupAccess,
   paused: boolean,
   options: WaitFlags,
-): Promise<Code> {
-  const outcome = await withGitWarning(terminal, access, { paused }, async () => {
+): Promise<CommandOutcome> {
+  return withGitWarning(terminal, access, { paused }, async () => {
     await access.editSpec({ paused });
     if (!shouldWait(options)) return requested(access, { kind: 'paused', paused });
     return (await access.isControllerRunning())
       ? awaitRead(access, paused, options.timeout)
       : noController(access, paused);
   });
-  return printOutcome(terminal, options, outcome);
 }
 
 async function awaitRead(access: GroupAccess, paused: boolean, seconds: number): Promise<CommandOutcome> {
   const wanted = paused ? 'True' : 'False';
   const read = await followStatus(access, seconds, (status) => {
-    const isRead = status.conditions?.find(({ type }) => type === 'Paused')?.status === wanted;
+    const isRead = conditionOf(status, 'Paused')?.status === wanted;
     // A controller of 0.2.0 releases the guard first.
     return isRead && !(paused && isTrue(status, 'ResyncGuarded')) ? true : undefined;
   });
@@ -45,7 +42,7 @@ async function awaitRead(access: GroupAccess, paused: boolean, seconds: number):
   const text = paused
     ? `Paused: the controller watches the group and changes no role. There is no failover until you resume it. The resync guard stays on until the controller stops. To resume, run: ${operatorCommand(access, 'resume')}`
     : 'Resumed: the controller manages the group again.';
-  return { code: ExitCode.done, text, document: { outcome: 'done', paused } };
+  return done(text, { paused });
 }
 
 function noController(access: GroupAccess, paused: boolean): CommandOutcome {

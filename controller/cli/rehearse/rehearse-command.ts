@@ -8,27 +8,14 @@ import { type Rehearsal, type Result, rehearseStandbys } from '../../operations/
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { type Account, accountOf, recordedAccount } from '../../render/conditions.ts';
 import type { GroupDocument } from '../../render/look.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
-import { ExitCode } from '../exit-code.ts';
-import type { CommandOutcome, OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
-import type { Terminal } from '../terminal.ts';
-
-interface RehearseOptions extends OutputOptions {
-  /** How long the checks may take (s). */
-  readonly timeout: number;
-}
+import { type CommandOutcome, done, refused } from '../outcome.ts';
 
 /** Runs the checks of all programs on the standbys now, and says whether a failover would succeed. */
-export async function rehearseCommand(
-  terminal: Terminal,
-  access: GroupAccess,
-  options: RehearseOptions,
-): Promise<Code> {
-  const rehearsal = await rehearseStandbys(access, options.timeout);
+export async function rehearseCommand(access: GroupAccess, seconds: number): Promise<CommandOutcome> {
+  const rehearsal = await rehearseStandbys(access, seconds);
   const problems = problemsOf(access, rehearsal);
   const account = await accountAfter(access, rehearsal, problems.length === 0);
-  return printOutcome(terminal, options, rehearsalOutcome(access, account, rehearsal));
+  return rehearsalOutcome(access, account, rehearsal);
 }
 
 /** How long (s) the controller gets to notice a fix, such as a check that passes now. */
@@ -103,11 +90,10 @@ export function rehearsalOutcome(
     const passed = results.some((result) => result.checks.length > 0)
       ? `every check passed on ${names}.`
       : 'but no program has a check (units[].check), so none was tried.';
-    const text = `A failover would succeed now: ${passed}`;
-    return { code: ExitCode.done, text, document: { outcome: 'done', checks } };
+    return done(`A failover would succeed now: ${passed}`, { checks });
   }
   const again = operatorCommand(document, 'rehearse');
   const message = problems.join('\n');
   const text = `The standby could not take over.\n${message}\nTo try again, run: ${again}`;
-  return { code: ExitCode.refused, text, document: { outcome: 'refused', message, checks } };
+  return refused(text, { message, checks });
 }

@@ -12,10 +12,10 @@ import { whyNotNow } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { besideCopy, type CopyOptions } from '../backup/beside-copy.ts';
-import { confirmed } from '../confirmed.ts';
+import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
-import { type CommandOutcome, printOutcome } from '../outcome.ts';
+import { type CommandOutcome, done, printOutcome, timedOut } from '../outcome.ts';
 import { recordedAfterBackup } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 import { followRestore } from './follow-restore.ts';
@@ -64,11 +64,7 @@ async function restoreKeysCommand(
       ? []
       : [`${kept} were left alone, since ${name} has them. To overwrite them, add --replace.`]),
   ].join(' ');
-  return printOutcome(terminal, options, {
-    code: ExitCode.done,
-    text,
-    document: { outcome: 'done', id, ...result },
-  });
+  return printOutcome(terminal, options, done(text, { id, ...result }));
 }
 
 /** How long the command waits for the programs after the restore. */
@@ -150,15 +146,13 @@ async function confirmedBackup(
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
   const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
-  if (!terminal.isInteractive)
-    throw new UnderstudyError('BadUsage', `${plan}\nTo do it without a question, add --yes.`);
-  if (!(await confirmed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
+  if (!(await agreed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
   return copy?.id ?? id;
 }
 
 function unattended({ controllerAdvice: { absent, start } }: GroupAccess): CommandOutcome {
   const message = `${absent}. The next one finishes the restore or rolls it back; until then the programs may stay stopped. ${start}`;
-  return { code: ExitCode.timeout, text: message, document: { outcome: 'timeout', message } };
+  return timedOut(message, { message });
 }
 
 /** A node that is down keeps the group from becoming Ready. */
@@ -192,11 +186,9 @@ async function outcomeOf(
     const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}\nToday's data is in ${before}.`;
     return { code: ExitCode.failed, text: message, document: { outcome: 'notSettled', id, before, message } };
   }
-  return {
-    code: ExitCode.done,
-    text: `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo')}`,
-    document: { outcome: 'done', id, primary, before },
-  };
+  const undo = storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo');
+  const text = `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${undo}`;
+  return done(text, { id, primary, before });
 }
 
 /** The result is recorded just before the primary is opened. A config file that cannot be written stays listed. */

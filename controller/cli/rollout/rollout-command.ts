@@ -4,26 +4,22 @@ import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts'
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { stepText } from '../../render/rollout-text.ts';
 import { ExitCode } from '../exit-code.ts';
-import { type CommandOutcome, type OutputOptions, printOutcome } from '../outcome.ts';
+import { type CommandOutcome, done } from '../outcome.ts';
 import { submitAndFollow } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 
-interface RolloutOptions extends OutputOptions {
-  readonly timeout: number;
-}
-
 /** Requests a rollout and waits for its result. */
-export async function rolloutCommand(
+export function rolloutCommand(
   terminal: Terminal,
   access: GroupAccess,
-  options: RolloutOptions,
-): Promise<ExitCode> {
+  seconds: number,
+): Promise<CommandOutcome> {
   const request = formatRolloutRequest(Date.now());
-  const outcome = await submitAndFollow(terminal, access, {
+  return submitAndFollow(terminal, access, {
     kind: 'rollout',
     annotation: rolloutAnnotation,
     request,
-    seconds: options.timeout,
+    seconds,
     follow: ({ rollouts: { open, last } = {}, currentPrimary, failedAttempt }, step) => {
       if (open?.request === request) step(stepText(open));
       // After a failed trial the primary is still on its way back.
@@ -32,14 +28,12 @@ export async function rolloutCommand(
         : undefined;
     },
   });
-  return printOutcome(terminal, options, outcome);
 }
 
 function ended(access: GroupAccess, rollout: RolloutRecord, primary: string | undefined): CommandOutcome {
   const { outcome, message } = rollout;
   const details = { message, primary, rollout };
-  if (outcome === 'Completed')
-    return { code: ExitCode.done, text: message, document: { outcome: 'done', ...details } };
+  if (outcome === 'Completed') return done(message, details);
   const [word, verb] = outcome === 'Failed' ? ['failed', 'failed'] : ['stopped', 'was stopped'];
   const text = `The rollout ${verb} while ${stepText(rollout)}: ${message}\nThe primary is ${primary ?? 'unknown'}. Once the cause is fixed, run: ${operatorCommand(access, 'rollout')}`;
   return { code: ExitCode.failed, text, document: { outcome: word, ...details } };

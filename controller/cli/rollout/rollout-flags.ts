@@ -7,6 +7,6 @@ export function addRolloutCommand(program: Command, { terminal, runOnGroup }: Fr
     .option('--timeout <seconds>', 'how long to wait for completion', seconds, 900)
     .action(async (flags: TimeoutFlags) => {
       const { rolloutCommand } = await import('./rollout-command.ts');
-      await runOnGroup(flags, (access) => rolloutCommand(terminal, access, flags));
+      await runOnGroup(flags, (access) => rolloutCommand(terminal, access, flags.timeout));
     });
 }

@@ -6,20 +6,19 @@ import type { Status } from '../../../crd/status.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { formatTime } from '../../../reconcilers/report/quantities.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
-import { withGroup } from '../../access/open-group.ts';
 import { withNodes } from '../../operations/connect-nodes.ts';
 import { followStatus, untilTrue } from '../../operations/follow-status.ts';
 import { connectedClients, type RedisClient, refusedClients } from '../../operations/redis-clients.ts';
 import { whyNotNow } from '../../operations/who-acts.ts';
 import { codeOf } from '../../ports/error-code.ts';
-import type { GroupAccess, GroupChoice, WritableSecret } from '../../ports/group-access.ts';
+import type { GroupAccess, WritableSecret } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ExitCode } from '../exit-code.ts';
-import { type OutputOptions, printOutcome } from '../outcome.ts';
+import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 import { recordedAfterBackup } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 
-interface RotateOptions extends GroupChoice, OutputOptions {
+interface RotateOptions {
   /** Only say how far a change is. */
   readonly show?: boolean | undefined;
   /** End the former password now. */
@@ -36,17 +35,18 @@ type Rotation = NonNullable<Status['passwordRotation']>;
 const refusalSeconds = 3;
 
 /** Changes the password of Redis, and says which programs still have the former one. It never begins a second change. */
-export const rotatePasswordCommand = (terminal: Terminal, options: RotateOptions): Promise<ExitCode> =>
-  withGroup(options, (target) => rotate(terminal, options, target));
-
-async function rotate(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<ExitCode> {
+export async function rotatePasswordCommand(
+  terminal: Terminal,
+  target: GroupAccess,
+  options: RotateOptions,
+): Promise<CommandOutcome> {
   const problem = await whyNotNow(target);
   if (problem !== undefined) throw new UnderstudyError('AlreadyRunning', problem);
   const { passwordRotation: open } = (await target.record()).status;
   if (options.finish === true && open !== undefined) return finish(terminal, options, { target, open });
   if (open === undefined && options.finish !== true && options.show !== true)
     await begin(terminal, options, target);
-  return tell(terminal, options, target);
+  return tell(target);
 }
 
 const silentNodes = async (target: GroupAccess): Promise<readonly string[]> =>
@@ -87,16 +87,14 @@ const nameOf = ({ program, address, node }: RedisClient): string =>
 const listOf = (clients: readonly RedisClient[]): readonly string[] =>
   [...new Set(clients.map(nameOf))].sort().map((line) => `  ${line}`);
 
-async function tell(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<ExitCode> {
+async function tell(target: GroupAccess): Promise<CommandOutcome> {
   const { passwordRotation: open } = (await target.record()).status;
   if (open === undefined)
-    return printOutcome(terminal, options, {
-      code: ExitCode.done,
-      text: 'No change of the password is under way: every node takes the present one only.',
-      document: { outcome: 'done', former: [] },
+    return done('No change of the password is under way: every node takes the present one only.', {
+      former: [],
     });
   const former = await stillFormer(target, open);
-  return printOutcome(terminal, options, {
+  return {
     code: ExitCode.done,
     text: [
       await howFar(open, target),
@@ -111,7 +109,7 @@ async function tell(terminal: Terminal, options: RotateOptions, target: GroupAcc
       `To end the former one now, run: ${operatorCommand(target, 'rotate-password', '--finish')}`,
     ].join('\n'),
     document: { outcome: 'requested', ...open, former },
-  });
+  };
 }
 
 async function howFar({ formerUntil }: Rotation, target: GroupAccess): Promise<string> {
@@ -137,59 +135,46 @@ async function finish(
   terminal: Terminal,
   options: RotateOptions,
   { target, open }: { readonly target: GroupAccess; readonly open: Rotation },
-): Promise<ExitCode> {
+): Promise<CommandOutcome> {
   const former = await stillFormer(target, open);
-  if (former.length > 0 && options.yes !== true)
-    return printOutcome(terminal, options, {
-      code: ExitCode.refused,
-      text: [
-        'Refused: these are connected with the former password, and could not connect again:',
-        ...listOf(former),
-        `Restart them with the new one first. To lock them out, run: ${operatorCommand(target, 'rotate-password', '--finish', '--yes')}`,
-      ].join('\n'),
-      document: { outcome: 'refused', reason: 'FormerInUse', former },
-    });
+  if (former.length > 0 && options.yes !== true) {
+    const lines = [
+      'Refused: these are connected with the former password, and could not connect again:',
+      ...listOf(former),
+      `Restart them with the new one first. To lock them out, run: ${operatorCommand(target, 'rotate-password', '--finish', '--yes')}`,
+    ];
+    return refused(lines.join('\n'), { reason: 'FormerInUse', former });
+  }
   const running = await whyNotRevoked(target);
   if (running !== undefined) terminal.err(`${running}\n`);
   const requestedAt = performance.now();
   await target.request(endFormerAnnotation, () => open.startTime);
   if (await untilTrue(target, options.timeout, (status) => status.passwordRotation === undefined)) {
     await target.request(endFormerAnnotation, () => '');
-    return await tellRefused(terminal, options, { target, requestedAt });
+    return tellRefused(target, requestedAt);
   }
   const silent = (await silentNodes(target)).join(', ') || 'a node';
   const text =
     (await whyNotRevoked(target)) ??
     `The former password ends as soon as every node answers. Missing: ${silent}.`;
-  return printOutcome(terminal, options, {
-    code: ExitCode.timeout,
-    text,
-    document: { outcome: 'timeout', message: text },
-  });
+  return timedOut(text, { message: text });
 }
 
 /**
  * Every program connects again: who has the former password, in its settings or as a thief, is refused now, while somebody is
  * watching, and not at the next failover.
  */
-async function tellRefused(
-  terminal: Terminal,
-  options: RotateOptions,
-  { target, requestedAt }: { readonly target: GroupAccess; readonly requestedAt: number },
-): Promise<ExitCode> {
+async function tellRefused(target: GroupAccess, requestedAt: number): Promise<CommandOutcome> {
   await delay(refusalSeconds * 1000);
-  const refused = (await withNodes(target, refusedClients)).filter(
+  const lockedOut = (await withNodes(target, refusedClients)).filter(
     ({ age }) => age * 1000 <= performance.now() - requestedAt,
   );
   const who =
-    refused.length === 0
+    lockedOut.length === 0
       ? ['Every program had to connect again, and none was refused.']
-      : ['These were refused. Give them the new one, and restart them:', ...listOf(refused)];
-  return printOutcome(terminal, options, {
-    code: ExitCode.done,
-    text: ['The former password is no longer accepted anywhere.', ...who].join('\n'),
-    document: { outcome: 'done', former: [], refused },
-  });
+      : ['These were refused. Give them the new one, and restart them:', ...listOf(lockedOut)];
+  const text = ['The former password is no longer accepted anywhere.', ...who].join('\n');
+  return done(text, { former: [], refused: lockedOut });
 }
 
 /** The controller needs less than this to add the password or to give up. */

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { type Frame, onGroup, seconds, type TimeoutFlags } from '../program-frame.ts';
 
-export function addPasswordCommand(program: Command, { terminal, ended, choice }: Frame): void {
+export function addPasswordCommand(program: Command, { terminal, runOnGroup }: Frame): void {
   onGroup(
     program
       .command('rotate-password')
@@ -13,6 +13,6 @@ export function addPasswordCommand(program: Command, { terminal, ended, choice }
     .option('--timeout <seconds>', 'how long to wait for the nodes', seconds, 60)
     .action(async (flags: TimeoutFlags & { show?: boolean; finish?: boolean; yes?: boolean }) => {
       const { rotatePasswordCommand } = await import('./rotate-password-command.ts');
-      ended(await rotatePasswordCommand(terminal, { ...choice(), ...flags }));
+      await runOnGroup(flags, (access) => rotatePasswordCommand(terminal, access, flags));
     });
 }

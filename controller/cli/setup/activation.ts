@@ -10,7 +10,7 @@ import type { Look } from '../../render/look.ts';
 import { planText } from '../../render/plan-text.ts';
 import { confirmed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { CommandOutcome } from '../outcome.ts';
+import { type CommandOutcome, done, timedOut } from '../outcome.ts';
 import { asResumed } from '../status/plan-command.ts';
 import type { Session } from './admin-logins.ts';
 
@@ -90,12 +90,12 @@ export async function awaitProtection({ terminal }: Session, access: GroupAccess
   });
   if (!isDone) {
     const message = `${metadata.name} is installed, but not protected yet. To follow it, run: ${operatorCommand(access, 'status', '--watch')}`;
-    return { code: ExitCode.timeout, text: message, document: { outcome: 'timeout', message } };
+    return timedOut(message, { message });
   }
   const { status } = await access.record();
   const { currentPrimary: primary } = status;
   const scope = isTrue(status, 'FailoverReady') ? '' : ' against a crash of Redis only';
   const standby = spec.nodes.find(({ name }) => name !== primary)?.name;
   const text = `${metadata.name} is protected${scope}, and ${primary} is primary. To try it, run: ${operatorCommand(access, 'switchover', standby ?? 'NODE')}`;
-  return { code: ExitCode.done, text, document: { outcome: 'done', primary } };
+  return done(text, { primary });
 }

@@ -9,7 +9,7 @@ import { shownHostKey } from '../../hosts/ssh/transport/host-key-scan.ts';
 import { fingerprint, KnownHosts, keyType, knownHostsName } from '../../hosts/ssh/transport/known-hosts.ts';
 import { identityOptions, type SshConfig, ssh, sshConfigOf } from '../../operations/survey/ssh-program.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { confirmed } from '../confirmed.ts';
+import { agreed } from '../confirmed.ts';
 import type { Terminal } from '../terminal.ts';
 import type { SetupFlags } from './changes.ts';
 import { textOf } from './local-files.ts';
@@ -86,9 +86,7 @@ async function confirmNewKeys({ terminal, flags }: Session, all: readonly HostKe
     "Compare these host keys with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on each host's console:",
     ...lines,
   ].join('\n  ');
-  if (!terminal.isInteractive)
-    throw new UnderstudyError('BadUsage', `${question}\nTo trust them, add --yes.`);
-  if (!(await confirmed(terminal, question)))
+  if (!(await agreed(terminal, question, 'trust them')))
     throw new UnderstudyError('EditFailed', 'The host keys were not confirmed. Nothing was changed.');
 }
 

@@ -2,7 +2,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { describeFault } from '../../telemetry/event-log.ts';
 import { confirmed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { CommandOutcome } from '../outcome.ts';
+import { type CommandOutcome, failed } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
 export interface ChangeFlags {
@@ -84,11 +84,7 @@ export async function applyChanges(
       await apply((line) => terminal.err(`      ${line}\n`));
     } catch (error) {
       const message = `Step ${index + 1} failed on ${on}: ${describeFault(error)}\nFix that and run the same command again. It continues from here.`;
-      return {
-        code: ExitCode.failed,
-        text: message,
-        document: { outcome: 'failed', message, changes: changeDocuments(changes.slice(0, index)) },
-      };
+      return failed(message, { message, changes: changeDocuments(changes.slice(0, index)) });
     }
   }
   return undefined;

@@ -9,8 +9,7 @@ import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/su
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
 import { checkFree, givenPassword, groupName, whatIsThere } from '../adopt/adopt-command.ts';
-import { ExitCode } from '../exit-code.ts';
-import type { CommandOutcome } from '../outcome.ts';
+import { type CommandOutcome, refused } from '../outcome.ts';
 import type { AdminLogin, Session } from './admin-logins.ts';
 import type { SetupFlags } from './changes.ts';
 import { groupsFolder, secretsFolder, textOf } from './local-files.ts';
@@ -66,12 +65,8 @@ export async function newGroup(
       blockingObstacles(hosts, again).length > 0
         ? []
         : ['If this is intended, write the group by hand: see "New hosts" in docs/two-hosts.md.'];
-    const text = [
-      'Nothing was changed. Fix this first:',
-      ...ailmentLines(obstacles, terminal),
-      ...wayOut,
-    ].join('\n');
-    return { code: ExitCode.refused, text, document: { outcome: 'refused', obstacles } };
+    const lines = ['Nothing was changed. Fix this first:', ...ailmentLines(obstacles, terminal), ...wayOut];
+    return refused(lines.join('\n'), { obstacles });
   }
   if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
   await checkFree(groupsFolder, hosts);

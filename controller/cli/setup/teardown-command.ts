@@ -5,8 +5,8 @@ import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { usesDatabase } from '../../access/database/choose-database.ts';
 import { forgetState } from '../../access/file/forget-state.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { ExitCode } from '../exit-code.ts';
-import { printOutcome } from '../outcome.ts';
+import type { ExitCode } from '../exit-code.ts';
+import { done, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 import { type AdminLogin, asRoot, withSession } from './admin-logins.ts';
 import {
@@ -50,11 +50,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
   checkMachine();
   const removal = await findRemoval(flags);
   if (removal === undefined)
-    return printOutcome(terminal, flags, {
-      code: ExitCode.done,
-      text: 'The service has no group: nothing to undo.',
-      document: { outcome: 'done', changes: [] },
-    });
+    return printOutcome(terminal, flags, done('The service has no group: nothing to undo.', { changes: [] }));
   const { group, primary, others } = removal;
   const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
     const logins = await logInToNodes(session, removal, []);
@@ -68,13 +64,11 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ...(others.length === 0 ? [serviceRemoval()] : []),
       await fileRemoval(removal),
     ];
-    const done = {
-      code: ExitCode.done,
-      text: `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`,
-      document: { outcome: 'done', group: group.metadata.name, primary, changes: changeDocuments(changes) },
-    };
+    const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
     return (
-      (await review(session.terminal, changes, flags)) ?? (await applyChanges(terminal, changes)) ?? done
+      (await review(session.terminal, changes, flags)) ??
+      (await applyChanges(terminal, changes)) ??
+      done(text, { group: group.metadata.name, primary, changes: changeDocuments(changes) })
     );
   });
   return printOutcome(terminal, flags, outcome);
@@ -107,15 +101,7 @@ async function findRemoval(given: ChangeFlags): Promise<Removal | undefined> {
     begun === undefined
       ? await checkSettled({ ...choiceOf(found), stateDir })
       : (record.lastPrimary ?? found.group.spec.primary);
-  return {
-    file,
-    group: found.group,
-    database: found.database,
-    stateDir,
-    record,
-    primary,
-    others: all.filter((one) => one.file !== file),
-  };
+  return { ...found, file, stateDir, record, primary, others: all.filter((one) => one.file !== file) };
 }
 
 /** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */

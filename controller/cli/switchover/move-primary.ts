@@ -20,7 +20,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { GroupDocument } from '../../render/look.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
-import type { CommandOutcome } from '../outcome.ts';
+import { type CommandOutcome, done, refused } from '../outcome.ts';
 import { withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
 import { type MoveVerdict, moveStep, moveVerdict } from './move-verdict.ts';
@@ -42,13 +42,8 @@ export async function checkMove(access: GroupAccess, to: string): Promise<Checke
     const { recorded } = look;
     const from = look.decision.verdict.current;
     const request = moveRequest(recorded, to, from);
-    return {
-      recorded,
-      from,
-      request,
-      isThere: isPrimaryAlready(look, to),
-      refusal: whyRefused(look, request),
-    };
+    const isThere = isPrimaryAlready(look, to);
+    return { recorded, from, request, isThere, refusal: whyRefused(look, request) };
   } catch (error) {
     if (access.isRemote === true && error instanceof UnderstudyError) return checkByRecord(access, to);
     throw error;
@@ -79,7 +74,7 @@ export async function movePrimary(
   const { refusal } = move;
   if (refusal !== undefined) {
     const text = `Refused, nothing changed: ${refusal.reason}.\n${refusal.message}`;
-    return { code: ExitCode.refused, text, document: { outcome: 'refused', to, ...refusal } };
+    return refused(text, { to, ...refusal });
   }
   return withGitWarning(terminal, access, { primary: to }, () => {
     const progress = new LiveProgress(terminal);
@@ -149,11 +144,7 @@ function ended(
     const change = record && describeChange(record);
     const details = change === undefined ? [] : [...change.downtime, ...change.losses];
     const text = [`${to} is primary now (${seconds.toFixed(2)} s).`, ...details].join('\n');
-    return {
-      code: ExitCode.done,
-      text,
-      document: { outcome: 'done', from, to, seconds, change: withFormerNames(record) },
-    };
+    return done(text, { from, to, seconds, change: withFormerNames(record) });
   }
   const { reason, message } = verdict;
   return {

@@ -1,4 +1,5 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 
@@ -43,10 +44,10 @@ export function moveVerdict(before: Status, status: Status, to: string): MoveVer
   return refusalOf(before, status);
 }
 
-function refusalOf(before: Status, { observedGeneration, conditions }: Status): MoveVerdict | undefined {
-  if ((observedGeneration ?? 0) <= (before.observedGeneration ?? 0)) return undefined;
-  const asRequested = conditions?.find(({ type }) => type === 'PrimaryAsRequested');
-  const available = conditions?.find(({ type }) => type === 'PrimaryAvailable');
+function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
+  if ((status.observedGeneration ?? 0) <= (before.observedGeneration ?? 0)) return undefined;
+  const asRequested = conditionOf(status, 'PrimaryAsRequested');
+  const available = conditionOf(status, 'PrimaryAvailable');
   if (asRequested?.status !== 'False' || asRequested.reason.endsWith('InProgress')) return undefined;
   // The controller has read the spec, but not yet the failback request that follows it.
   if (asRequested.reason === 'FailedOver') return undefined;
@@ -57,19 +58,19 @@ function refusalOf(before: Status, { observedGeneration, conditions }: Status): 
 }
 
 /** Whether a rollback has started the units again. A unit that is slow to stop starts only after it has ended. */
-function areUnitsStarted({ conditions }: Status): boolean {
-  return conditions?.find((condition) => condition.type === 'UnitsPlaced')?.reason !== 'UnitsNotRunning';
+function areUnitsStarted(status: Status): boolean {
+  return conditionOf(status, 'UnitsPlaced')?.reason !== 'UnitsNotRunning';
 }
 
 /** The progress of a move in words, or the reason why it waits. */
 export function moveStep(status: Status, to: string): string | undefined {
-  const { transition, conditions } = status;
+  const { transition } = status;
   if (transition !== undefined) {
     if (status.currentPrimary === to) return `${to} is primary; checking that its programs keep running`;
     const from = transition.from === undefined ? '' : ` from ${transition.from}`;
     return `${transition.kind.toLowerCase()}${from} to ${transition.to} started (epoch ${transition.epoch})`;
   }
-  const condition = conditions?.find(({ type }) => type === 'PrimaryAsRequested');
+  const condition = conditionOf(status, 'PrimaryAsRequested');
   const past: readonly (string | undefined)[] = ['FailedOver', 'SwitchoverFailed'];
   const isNews = condition?.status === 'False' && !past.includes(condition.reason);
   return isNews ? `waiting: ${condition.message}` : undefined;

@@ -3,7 +3,7 @@ import { moveRequest, submitMove } from '../../operations/move-request.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
-import { type CommandOutcome, printOutcome } from '../outcome.ts';
+import type { CommandOutcome } from '../outcome.ts';
 import { shouldWait, type WaitFlags } from '../program-frame.ts';
 import { requested, withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
@@ -15,15 +15,13 @@ export async function switchoverCommand(
   access: GroupAccess,
   node: string,
   options: WaitFlags,
-): Promise<ExitCode> {
-  const names = access.group.spec.nodes.map(({ name }) => name);
-  checkNode(names, node);
+): Promise<CommandOutcome> {
+  checkNode(access.group, node);
   const edit = (apply: typeof submit): Promise<CommandOutcome> =>
     withGitWarning(terminal, access, { primary: node }, () => apply(access, node));
-  if (!shouldWait(options)) return printOutcome(terminal, options, await edit(submit));
+  if (!shouldWait(options)) return edit(submit);
   const move = await checkMove(access, node);
-  const outcome = move.isThere ? edit(alreadyThere) : movePrimary(terminal, access, move, options.timeout);
-  return printOutcome(terminal, options, await outcome);
+  return move.isThere ? edit(alreadyThere) : movePrimary(terminal, access, move, options.timeout);
 }
 
 async function submit(access: GroupAccess, node: string): Promise<CommandOutcome> {
@@ -48,18 +46,12 @@ export async function failbackCommand(
   terminal: Terminal,
   access: GroupAccess,
   options: WaitFlags,
-): Promise<ExitCode> {
-  const outcome = shouldWait(options) ? failBack(terminal, access, options.timeout) : submitFailback(access);
-  return printOutcome(terminal, options, await outcome);
-}
-
-async function submitFailback(access: GroupAccess): Promise<CommandOutcome> {
-  const { epoch = 0 } = (await access.record()).status;
-  await access.request(failbackAnnotation, () => String(epoch));
-  return requested(access, { kind: 'failback' });
-}
-
-async function failBack(terminal: Terminal, access: GroupAccess, seconds: number): Promise<CommandOutcome> {
+): Promise<CommandOutcome> {
+  if (!shouldWait(options)) {
+    const { epoch = 0 } = (await access.record()).status;
+    await access.request(failbackAnnotation, () => String(epoch));
+    return requested(access, { kind: 'failback' });
+  }
   const to = access.group.spec.primary;
   const move = await checkMove(access, to);
   if (move.isThere) {
@@ -70,5 +62,5 @@ async function failBack(terminal: Terminal, access: GroupAccess, seconds: number
     terminal.err(
       `This is a switchover, not a failback: ${to} has not been primary since spec.primary was set to it.\n`,
     );
-  return movePrimary(terminal, access, move, seconds);
+  return movePrimary(terminal, access, move, options.timeout);
 }

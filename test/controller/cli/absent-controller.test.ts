@@ -4,7 +4,6 @@ import { openFileGroup, readRecordedStatus } from '../../../controller/access/fi
 import { withFreezeCheck } from '../../../controller/access/frozen-controller.ts';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import { drainCommand } from '../../../controller/cli/drain/drain-command.ts';
-import { processTerminal } from '../../../controller/cli/terminal.ts';
 import { closeNodes, connectNodes } from '../../../controller/operations/connect-nodes.ts';
 import { examineGroup } from '../../../controller/operations/doctor/examine-group.ts';
 import { untilTrue } from '../../../controller/operations/follow-status.ts';
@@ -126,11 +125,10 @@ test('no command trusts a stopped controller or waits for it, even while no Redi
 
 test('drain says so when no controller in the cluster has taken its request', async () => {
   await stage.endController();
-  const said: string[] = [];
-  const terminal = { ...(await processTerminal()), err: (text: string) => void said.push(text) };
-  await withGroup({ file: stage.file }, (access) => {
+  const { code, text } = await withGroup({ file: stage.file }, (access) => {
     const remote = { ...access, isRemote: true, controllerAdvice: clusterAdvice() };
-    return drainCommand(terminal, remote, { node: 'a', wait: true, timeout: 0.1 });
+    return drainCommand(remote, { node: 'a', wait: true, timeout: 0.1 });
   });
-  assert.match(said.join(''), /^Do not shut a down yet\. No controller in this cluster manages this group/);
+  assert.equal(code, 4);
+  assert.match(text, /^Do not shut a down yet\. No controller in this cluster manages this group/);
 });
