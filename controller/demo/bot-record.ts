@@ -40,15 +40,11 @@ export class BotRecord {
   constructor(folder: string, bot: string, node: string) {
     this.file = join(folder, `${bot}@${node}.${process.pid}.log`);
     this.#descriptor = openSync(this.file, 'a');
-    this.#write('start', monotonicMs());
+    this.note('start');
   }
 
-  note(kind: Exclude<Kind, 'start'>): void {
-    this.#write(kind, monotonicMs());
-  }
-
-  #write(kind: Kind, time: number): void {
-    writeSync(this.#descriptor, `${kind} ${time.toFixed(3)}\n`);
+  note(kind: Kind): void {
+    writeSync(this.#descriptor, `${kind} ${monotonicMs().toFixed(3)}\n`);
   }
 }
 

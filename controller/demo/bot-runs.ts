@@ -7,7 +7,7 @@ import { type Gap, longestGap, type Window } from './traffic/gap.ts';
  */
 export function overlapMs(runs: readonly BotRun[], window: Window): number {
   let total = 0;
-  for (const own of byBot(runs).values()) {
+  for (const own of Map.groupBy(runs, ({ bot }) => bot).values()) {
     const edges = own.flatMap((run) => {
       const [from, to] = [Math.max(run.start, window.from), Math.min(run.last, window.to)];
       return from < to
@@ -35,7 +35,7 @@ export function overlapMs(runs: readonly BotRun[], window: Window): number {
  * from its last tick on the old node to its first on the new one.
  */
 export function unitsGap(runs: readonly BotRun[], window: Window): Gap {
-  const gaps = [...byBot(runs).values()].map((own) =>
+  const gaps = [...Map.groupBy(runs, ({ bot }) => bot).values()].map((own) =>
     longestGap(
       own.flatMap((run) => run.ticks).sort((a, b) => a - b),
       window,
@@ -69,8 +69,4 @@ export function allWorkOn(
   return bots.every((bot) =>
     runs.some((run) => run.bot === bot && run.node === node && (run.acks.at(-1) ?? 0) > since),
   );
-}
-
-function byBot(runs: readonly BotRun[]): Map<string, BotRun[]> {
-  return Map.groupBy(runs, (run) => run.bot);
 }

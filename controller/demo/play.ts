@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../crd/status.ts';
+import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { readBotRuns } from './bot-record.ts';
 import { allWorkOn } from './bot-runs.ts';
 import { botNames, type NodeName, type Stage } from './stage.ts';
@@ -11,7 +12,12 @@ import type { Traffic } from './traffic/traffic.ts';
 import type { Narrator } from './view/narrator.ts';
 
 /** What the steps play with. */
-export interface Play extends Observed {
+export interface Play {
+  readonly stage: Stage;
+  readonly status: StatusWatch;
+  readonly traffic: Traffic;
+  /** Aborted, with the reason, when the demo must stop early. */
+  readonly ended: AbortSignal;
   readonly narrator: Narrator;
   /** Time (ms) to read what is about to be shown, and again to see what came of it. */
   readonly pauseMs: number;
@@ -50,9 +56,7 @@ export async function playStep(play: Play, step: Step): Promise<Played> {
   };
 }
 
-export function isReady({ conditions }: Status): boolean {
-  return conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
-}
+export const isReady = (status: Status): boolean => isTrue(status, 'Ready');
 
 function toldTimes({ lastTransition: last }: Status): ToldTimes {
   const [detect, promote, units] = [last?.detectSeconds, last?.promoteSeconds, last?.unitsSeconds];
@@ -67,18 +71,9 @@ function toldTimes({ lastTransition: last }: Status): ToldTimes {
 export const timeoutMs = 120_000;
 const pollMs = 20;
 
-/** What the demo observes while it waits. */
-interface Observed {
-  readonly stage: Stage;
-  readonly status: StatusWatch;
-  readonly traffic: Traffic;
-  /** Aborted, with the reason, when the demo must stop early. */
-  readonly ended: AbortSignal;
-}
-
 /** Polls until the condition holds. Throws at the timeout, or when the demo is aborted. */
 export async function until(
-  { ended }: Pick<Observed, 'ended'>,
+  { ended }: Pick<Play, 'ended'>,
   what: string,
   holds: () => boolean | Promise<boolean>,
 ): Promise<void> {
@@ -92,7 +87,7 @@ export async function until(
 }
 
 export function untilStatus(
-  play: Pick<Observed, 'status' | 'ended'>,
+  play: Pick<Play, 'status' | 'ended'>,
   what: string,
   passes: StatusProbe,
 ): Promise<void> {
@@ -100,7 +95,7 @@ export function untilStatus(
 }
 
 /** Waits until each bot on the node has logged a new acknowledged write. */
-export function untilBotsWorkOn(play: Pick<Observed, 'stage' | 'ended'>, node: NodeName): Promise<void> {
+export function untilBotsWorkOn(play: Pick<Play, 'stage' | 'ended'>, node: NodeName): Promise<void> {
   const since = monotonicMs();
   return until(play, `both bots work on ${node}`, () =>
     allWorkOn(readBotRuns(play.stage.records, node), botNames, { node, since }),
@@ -108,7 +103,7 @@ export function untilBotsWorkOn(play: Pick<Observed, 'stage' | 'ended'>, node: N
 }
 
 /** Waits until every writer is connected to the primary. */
-export function untilClientsWrite(play: Pick<Observed, 'traffic' | 'ended'>): Promise<void> {
+export function untilClientsWrite(play: Pick<Play, 'traffic' | 'ended'>): Promise<void> {
   const from = monotonicMs();
   return until(play, 'all clients write', async () => {
     const { acked } = await play.traffic.report({ from });
@@ -117,7 +112,7 @@ export function untilClientsWrite(play: Pick<Observed, 'traffic' | 'ended'>): Pr
 }
 
 /** Waits until the standby is in sync and its bots wait at their gates. */
-export function untilStandbyReady(play: Pick<Observed, 'status' | 'ended'>, node: NodeName): Promise<void> {
+export function untilStandbyReady(play: Pick<Play, 'status' | 'ended'>, node: NodeName): Promise<void> {
   return untilStatus(play, `${node} is ready to take over`, (status: Status) => {
     const { units = [], inSync } = status.nodes?.find(({ name }) => name === node) ?? {};
     return (

@@ -63,24 +63,17 @@ export const refusedClients = (nodes: readonly GroupNode[]): Promise<readonly Re
     });
   });
 
-const clientsOf = (
+/** Asks the Redis of every node. One that does not answer, or whose user may not ask, has nothing to say. */
+async function clientsOf(
   nodes: readonly GroupNode[],
   ask: (client: DirectClient) => Promise<readonly Seen[]>,
-): Promise<readonly RedisClient[]> =>
-  askEach(nodes, async (client, node) =>
-    (await ask(client)).filter(({ fields }) => isProgram(fields)).map((seen) => describe(node, seen)),
-  );
-
-/** Asks the Redis of every node. One that does not answer, or whose user may not ask, has nothing to say. */
-async function askEach<T>(
-  nodes: readonly GroupNode[],
-  ask: (client: DirectClient, node: string) => Promise<readonly T[]>,
-): Promise<readonly T[]> {
+): Promise<readonly RedisClient[]> {
   const answers = await Promise.all(
     nodes.map(async ({ name, direct }) => {
       const client = direct?.();
       try {
-        return client === undefined ? [] : await ask(client, name);
+        const seen = client === undefined ? [] : await ask(client);
+        return seen.filter(({ fields }) => isProgram(fields)).map((one) => describe(name, one));
       } catch {
         return [];
       } finally {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { didYouMean } from '../../../crd/nearest-name.ts';
 import { formatProblem } from '../../../crd/parse.ts';
-import { EditError, setPaused, setSpecPrimary } from '../../../crd/yaml/edit.ts';
+import { EditError } from '../../../crd/yaml/edit.ts';
 import type {
   GroupAccess,
   GroupChoice,
@@ -23,6 +23,7 @@ import {
   type SpecValue,
 } from '../../stores/postgres/group-rows.ts';
 import { changeSpec, validGroup, withDocument } from '../../stores/postgres/stored-groups.ts';
+import { editedSpec } from '../file/edit-group-file.ts';
 import { databaseFileOf } from './choose-database.ts';
 import { DatabaseView } from './database-view.ts';
 import { sharedSecret } from './shared-secret.ts';
@@ -178,18 +179,9 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
   };
 }
 
-/** A field that already has the value, if only by default, is left alone. */
-function withEdit(
-  value: SpecValue,
-  document: string,
-  { primary, paused }: SpecEdit,
-  location: string,
-): SpecValue {
+function withEdit(value: SpecValue, document: string, edit: SpecEdit, location: string): SpecValue {
   try {
-    const { spec } = validGroup(document, location);
-    const moved =
-      primary === undefined || primary === spec.primary ? document : setSpecPrimary(document, primary);
-    const edited = paused === undefined || paused === spec.paused ? moved : setPaused(moved, paused);
+    const edited = editedSpec(document, validGroup(document, location).spec, edit);
     return withDocument(value, edited, validGroup(edited, location));
   } catch (cause) {
     if (!(cause instanceof UnderstudyError || cause instanceof EditError)) throw cause;

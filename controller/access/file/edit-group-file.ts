@@ -3,8 +3,10 @@ import { type FileHandle, open, readFile, realpath, rename, rm, stat } from 'nod
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
-import { EditError } from '../../../crd/yaml/edit.ts';
+import { EditError, setPaused, setSpecPrimary } from '../../../crd/yaml/edit.ts';
 import { decodeText, editBytes } from '../../../crd/yaml/encoding.ts';
+import { codeOf } from '../../ports/error-code.ts';
+import type { SpecEdit } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 /**
@@ -26,10 +28,15 @@ export async function editGroupFile(file: string, edit: (text: string) => string
     return draft !== undefined && (await editInto({ draft, temporary, target, file }, edit));
   } catch (cause) {
     if (cause instanceof UnderstudyError) throw cause;
-    const why =
-      cause instanceof EditError ? cause.message : ((cause as NodeJS.ErrnoException).code ?? 'unknown error');
+    const why = cause instanceof EditError ? cause.message : codeOf(cause);
     throw new UnderstudyError('EditFailed', `${file} was not changed: ${why}.`, { cause });
   }
+}
+
+/** A field that already has the value in `spec`, if only by default, is left alone. */
+export function editedSpec(text: string, spec: SpecEdit, { primary, paused }: SpecEdit): string {
+  const moved = primary === undefined || primary === spec.primary ? text : setSpecPrimary(text, primary);
+  return paused === undefined || paused === spec.paused ? moved : setPaused(moved, paused);
 }
 
 interface Draft {
@@ -74,7 +81,7 @@ async function openDraft(temporary: string): Promise<FileHandle> {
     try {
       return await open(temporary, 'wx', 0o600);
     } catch (cause) {
-      if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
+      if (codeOf(cause) !== 'EEXIST') throw cause;
       const begun = await stat(temporary).catch(() => undefined);
       if (begun !== undefined && Date.now() - begun.mtimeMs > longestEditMs)
         await rm(temporary, { force: true });

@@ -6,11 +6,11 @@ import { promisify } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { readStatus } from '../../../crd/read-status.ts';
-import { setPaused, setSpecPrimary } from '../../../crd/yaml/edit.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import type {
   GroupAccess,
   GroupChoice,
+  ListedDocument,
   Listing,
   RecordedStatus,
   SpecEdit,
@@ -24,7 +24,7 @@ import { hashOf } from '../../stores/file/group-record.ts';
 import { changeRequest } from '../../stores/file/requests.ts';
 import { withFullDisk } from '../../stores/file/state-disk.ts';
 import { withFreezeCheck } from '../frozen-controller.ts';
-import { editGroupFile } from './edit-group-file.ts';
+import { editedSpec, editGroupFile } from './edit-group-file.ts';
 import { optionsHere, readDocuments, readGroup } from './group-document.ts';
 import { writableFile } from './writable-file.ts';
 
@@ -33,22 +33,18 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   const { path, file, folder, group } = await readGroup(choice);
   const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
   return {
+    ...(await stored(file, path, group.metadata.name)),
     group,
-    location: file,
-    commandOptions: await optionsHere(file, group.metadata.name),
-    controllerAdvice: fileAdvice(path),
     secrets,
     stateDir: () => findStateDir(file, choice.stateDir),
     read: async () => (await readGroup({ ...choice, file, group: group.metadata.name })).group,
     record: () => readRecordedStatus(file, choice.stateDir, group),
     watch: (onChange) => watchFolder(dirname(file), onChange),
-    editSpec: (edit) => editGroupFile(file, (text) => editedSpec(text, file, edit)),
+    editSpec: (edit) => editGroupFile(file, (text) => editedSpec(text, specIn(text, file), edit)),
     request: async (annotation, edit) => {
       await changeRequest(file, annotation, edit, choice.stateDir);
     },
     writableSecret: (source) => writableFile(source, folder),
-    isControllerRunning: () => isLookedAfter(file),
-    isUnresponsive: () => isUnresponsive(file),
     revertedBy: async (edit) => ((await isRevertedByGit(file, edit)) ? 'Git' : undefined),
     close: () => secrets.close(),
   };
@@ -56,35 +52,35 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
 
 export async function listFiles(choice: GroupChoice): Promise<Listing> {
   const path = resolve(choice.file);
-  const { documents } = await readDocuments(path);
-  const options = await Promise.all(
-    documents.map(({ file, parsed }) =>
-      optionsHere(file, parsed.ok ? parsed.group.metadata.name : undefined),
-    ),
+  const listed = (await readDocuments(path)).documents.map(async ({ file, parsed }) =>
+    withFreezeCheck({
+      ...(await stored(file, path, parsed.ok ? parsed.group.metadata.name : undefined)),
+      parsed,
+      record: () => readRecordedStatus(file, choice.stateDir),
+    }),
   );
+  const documents = await Promise.all(listed);
+  return { location: path, whenEmpty: `${path} has no YAML file with a group.`, documents };
+}
+
+/** The part of the interface that needs no valid spec. `path`: what --file names. */
+async function stored(
+  file: string,
+  path: string,
+  name: string | undefined,
+): Promise<Omit<ListedDocument, 'parsed' | 'record'>> {
   return {
-    location: path,
-    whenEmpty: `${path} has no YAML file with a group.`,
-    documents: documents.map(({ file, parsed }, at) =>
-      withFreezeCheck({
-        location: file,
-        parsed,
-        commandOptions: options[at],
-        controllerAdvice: fileAdvice(path),
-        record: () => readRecordedStatus(file, choice.stateDir),
-        isControllerRunning: () => isLookedAfter(file),
-        isUnresponsive: () => isUnresponsive(file),
-      }),
-    ),
+    location: file,
+    commandOptions: await optionsHere(file, name),
+    controllerAdvice: fileAdvice(path),
+    isControllerRunning: () => isLookedAfter(file),
+    isUnresponsive: () => onFileOrFolder(file, isControllerSilent),
   };
 }
 
-/** A field that already has the value, if only by default, is left alone. */
-function editedSpec(text: string, file: string, { primary, paused }: SpecEdit): string {
+function specIn(text: string, file: string): SpecEdit {
   const parsed = parseFailoverGroup(text, file);
-  const spec = parsed.ok ? parsed.group.spec : undefined;
-  const moved = primary === undefined || primary === spec?.primary ? text : setSpecPrimary(text, primary);
-  return paused === undefined || paused === spec?.paused ? moved : setPaused(moved, paused);
+  return parsed.ok ? parsed.group.spec : {};
 }
 
 /** Polling interval (ms), for changes that inotify misses. */
@@ -110,8 +106,6 @@ const onFileOrFolder = async (file: string, is: (path: string) => Promise<boolea
 
 /** Whether a controller on this machine works on the file, or on the folder that it is in. */
 export const isLookedAfter = (file: string): Promise<boolean> => onFileOrFolder(file, isControllerRunning);
-
-const isUnresponsive = (file: string): Promise<boolean> => onFileOrFolder(file, isControllerSilent);
 
 /** The record of a group's file; an empty one when no controller has written any. Never rejects. */
 export async function readRecordedStatus(

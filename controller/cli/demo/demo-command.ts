@@ -38,19 +38,18 @@ function interruption(): AbortSignal {
   return controller.signal;
 }
 
-function narratorFor(flags: DemoFlags): { narrator: Narrator; pictured: boolean } {
+function narratorFor({ stage }: Session, flags: DemoFlags): { narrator: Narrator; pictured: boolean } {
   const live = flags.json !== true && Screen.fits(process.stderr);
   const recorder =
     flags.record === undefined ? undefined : new CastRecorder(flags.record, castColumns, castLines);
   const pictured = live || recorder !== undefined;
   const screen = pictured ? new Screen(live ? process.stderr : undefined, recorder) : undefined;
   const print = (line: string) => void process.stderr.write(`${line}\n`);
-  return { narrator: new Narrator({ steps: stepNames, screen, print }), pictured };
+  return { narrator: new Narrator({ stage, steps: stepNames, screen, print }), pictured };
 }
 
 async function play(session: Session, flags: DemoFlags, interrupted: AbortSignal): Promise<StepResult[]> {
-  const { narrator, pictured } = narratorFor(flags);
-  narrator.stageIs(session.stage);
+  const { narrator, pictured } = narratorFor(session, flags);
   session.status.onChange((status) => narrator.statusIs(status));
   const cut = new Promise<never>((_, reject) => {
     interrupted.addEventListener('abort', () => reject(interrupted.reason));
@@ -115,10 +114,10 @@ export async function demoCommand(terminal: Terminal, flags: DemoFlags): Promise
   checkRequirements(flags);
   const interrupted = interruption();
   const session = await Session.open(flags.keep === true);
-  const results: StepResult[] = [];
+  let results: StepResult[] = [];
   let failure: unknown;
   try {
-    results.push(...(await play(session, flags, interrupted)));
+    results = await play(session, flags, interrupted);
   } catch (error) {
     failure = error;
     process.stderr.write(`${interrupted.aborted ? 'interrupted' : failureText(error, session)}\n`);

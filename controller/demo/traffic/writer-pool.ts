@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type AckedKeys, keyOf, toRanges } from './acked-keys.ts';
 import { EndpointClient } from './endpoint-client.ts';
-import { type Gap, longestGap, type Window } from './gap.ts';
+import { longestGap, type Window } from './gap.ts';
 import { monotonicMs } from './monotonic.ts';
-import type { OnUnknown, TrafficReport, TrafficSettings } from './traffic-protocol.ts';
+import type { TrafficReport, TrafficSettings } from './traffic-protocol.ts';
 
 /** The concurrent writers of one process. */
 export class WriterPool {
@@ -42,7 +42,9 @@ export class WriterPool {
       ackedWrites: times.filter((time) => time >= window.from && time <= window.to).length,
       unknownWrites: this.#writers.reduce((sum, writer) => sum + writer.unknownWrites, 0),
       gap: longestGap(times, window),
-      slowestWriterGapMs: Math.max(...this.#writers.map((writer) => writer.gap(window).gapMs)),
+      slowestWriterGapMs: Math.max(
+        ...this.#writers.map((writer) => longestGap(writer.ackTimes, window).gapMs),
+      ),
       errors,
       acked: this.#writers.map((writer) => writer.acked(window)),
     };
@@ -86,8 +88,7 @@ export class WriterPool {
 class Writer {
   readonly #writer: number;
   readonly #client: EndpointClient;
-  readonly #onUnknown: OnUnknown;
-  readonly #restMs: number;
+  readonly #settings: TrafficSettings;
   readonly #log = new AckLog();
   readonly errors = new Map<string, number>();
   unknownWrites = 0;
@@ -95,8 +96,7 @@ class Writer {
   constructor(writer: number, settings: TrafficSettings) {
     this.#writer = writer;
     this.#client = new EndpointClient(settings.client);
-    this.#onUnknown = settings.onUnknown;
-    this.#restMs = settings.restMs;
+    this.#settings = settings;
   }
 
   /** Monotonic times of the acknowledgements, ascending. */
@@ -114,12 +114,12 @@ class Writer {
         this.#log.add(seq, monotonicMs());
         seq += 1;
         onAck();
-        if (this.#restMs > 0) await delay(this.#restMs);
+        if (this.#settings.restMs > 0) await delay(this.#settings.restMs);
       } else {
         this.errors.set(outcome.error, (this.errors.get(outcome.error) ?? 0) + 1);
         if (outcome.kind === 'unknown') {
           this.unknownWrites += 1;
-          if (this.#onUnknown === 'skip') seq += 1;
+          if (this.#settings.onUnknown === 'skip') seq += 1;
         }
       }
     }
@@ -130,10 +130,6 @@ class Writer {
   acked(window: Window): AckedKeys {
     const inside = this.#log.seqsBetween(window.from, window.to);
     return { writer: this.#writer, ranges: toRanges(inside) };
-  }
-
-  gap(window: Window): Gap {
-    return longestGap(this.#log.times, window);
   }
 }
 

@@ -1,6 +1,7 @@
 import type { Status } from '../../../crd/status.ts';
+import { wrap } from '../../render/wrap.ts';
 import type { StepResult } from '../step-result.ts';
-import { fit, formatMs, paint, wrap } from './styled.ts';
+import { fit, formatMs, paint } from './styled.ts';
 
 export type StepState = 'todo' | 'now' | 'done' | 'failed';
 

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Status } from '../../../crd/status.ts';
+import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { freshRepairs } from '../../../reconcilers/facts/repairs.ts';
 import { botNames, nodeNames, type Stage } from '../stage.ts';
 import type { StepResult } from '../step-result.ts';
@@ -13,6 +14,7 @@ const redrawMs = 100;
 const workingMs = 150;
 
 interface NarratorOptions {
+  readonly stage: Stage;
   readonly steps: readonly string[];
   /** Draws pictures; absent: plain lines, one an event. */
   readonly screen: Screen | undefined;
@@ -28,7 +30,6 @@ export class Narrator {
   readonly #results: StepResult[] = [];
   readonly #records = new Map<string, { size: number; grewAt: number }>();
   readonly #timer: NodeJS.Timeout | undefined;
-  #stage: Stage | undefined;
   #meter: WriteMeter | undefined;
   #says = 'Starting …';
   #status: Status = {};
@@ -37,10 +38,6 @@ export class Narrator {
     this.#options = options;
     this.#states = options.steps.map(() => 'todo');
     if (options.screen !== undefined) this.#timer = setInterval(() => this.#draw(), redrawMs);
-  }
-
-  stageIs(stage: Stage): void {
-    this.#stage = stage;
   }
 
   meterIs(meter: WriteMeter): void {
@@ -102,10 +99,10 @@ export class Narrator {
   }
 
   #scene(): Scene {
-    const { steps } = this.#options;
+    const { stage, steps } = this.#options;
     return {
       elapsedMs: this.#elapsed(),
-      page: this.#stage?.page.url ?? '',
+      page: stage.page.url,
       steps: steps.map((name, index) => ({ name, state: this.#states[index] ?? 'todo' })),
       says: this.#says,
       status: this.#status,
@@ -119,8 +116,7 @@ export class Narrator {
   }
 
   #nodes(): NodeScene[] {
-    const stage = this.#stage;
-    if (stage === undefined) return nodeNames.map((name) => ({ name, port: 0, working: [] }));
+    const { stage } = this.#options;
     const grown = this.#grownRecords(stage.records);
     return nodeNames.map((name) => ({
       name,
@@ -179,7 +175,7 @@ function roleStory(before: Status, after: Status): string[] {
 
 /** Only the sum of all conditions: their parts are told above. */
 function conditionStory(before: Status, after: Status): string[] {
-  const ready = (status: Status) => status.conditions?.find(({ type }) => type === 'Ready')?.status;
+  const ready = (status: Status) => conditionOf(status, 'Ready')?.status;
   if (ready(after) === undefined || ready(after) === ready(before)) return [];
   return [ready(after) === 'True' ? 'the group is ready' : 'the group is not ready'];
 }

@@ -1,6 +1,7 @@
 import Table from 'cli-table3';
+import { wrap } from '../../render/wrap.ts';
 import { faultsOf, type StepResult } from '../step-result.ts';
-import { formatMs, paint, wrap } from './styled.ts';
+import { formatMs, paint } from './styled.ts';
 
 const textColumns = 78;
 const head = [

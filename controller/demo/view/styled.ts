@@ -10,19 +10,6 @@ export function fit(text: string, width: number): string {
   return `${characters.slice(0, width - 1).join('')}…`;
 }
 
-/** Breaks at spaces into lines of at most so many columns. */
-export function wrap(text: string, width: number): string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  return [...lines, line];
-}
-
 /** Milliseconds for people: `0 ms`, `7.4 ms`, `143 ms`, `2.31 s`. */
 export function formatMs(milliseconds: number): string {
   if (milliseconds === 0) return '0 ms';

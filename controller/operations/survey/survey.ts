@@ -85,13 +85,15 @@ export async function settingsAt(
   index: number,
   names: readonly string[],
 ): Promise<Readonly<Record<string, string>>> {
-  const call = {
-    verb: 'redis',
-    words: [portWord(terms), newSalt(), ...names],
-    input: `${terms.password ?? ''}\n`,
-  };
+  const call = redisCall(terms, newSalt(), names);
   return (await ask(terms, terms.places[index] ?? '', await surveyScript(), call)).named('config');
 }
+
+const redisCall = (terms: SurveyTerms, salt: string, settings: readonly string[] = []): Call => ({
+  verb: 'redis',
+  words: [portWord(terms), salt, ...settings],
+  input: `${terms.password ?? ''}\n`,
+});
 
 const newSalt = (): string => randomBytes(16).toString('hex');
 
@@ -99,14 +101,10 @@ const newSalt = (): string => randomBytes(16).toString('hex');
 export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[]> {
   const [surveyor, node] = await Promise.all([surveyScript(), NodeScript.read()]);
   // The answers can be compared, and tell no password.
-  const words = [portWord(terms), newSalt()];
+  const call = redisCall(terms, newSalt());
   const first = await Promise.all(
     terms.places.map(async (place) => {
-      const told = await ask(terms, place, surveyor, {
-        verb: 'redis',
-        words,
-        input: `${terms.password ?? ''}\n`,
-      });
+      const told = await ask(terms, place, surveyor, call);
       return { place, host: await withSshAddress(hostOf(place, told), place) };
     }),
   );
