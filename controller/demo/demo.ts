@@ -2,8 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../crd/status.ts';
 import { startUnit } from '../hosts/local/unit-control.ts';
 import { closeAdmin, connectAdmin } from './admin-connection.ts';
-import { readBotRuns } from './bot-record.ts';
-import { overlapMs, ownStartMs, unitsGap } from './bot-runs.ts';
+import { overlapMs, ownStartMs, readBotRuns, unitsGap } from './bot-record.ts';
 import { countKept, lostKeys } from './missing-keys.ts';
 import {
   isReady,

@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
-import { readBotRuns } from './bot-record.ts';
-import { allWorkOn } from './bot-runs.ts';
+import { allWorkOn, readBotRuns } from './bot-record.ts';
 import { botNames, type NodeName, type Stage } from './stage.ts';
 import type { StatusProbe, StatusWatch } from './status-watch.ts';
 import type { ToldTimes } from './step-result.ts';

@@ -4,7 +4,6 @@ import type { Redis } from 'ioredis';
 import type { Status } from '../../crd/status.ts';
 import { closeAdmin, connectAdmin } from './admin-connection.ts';
 import { readBotRuns } from './bot-record.ts';
-import { understudy } from './controller-process.ts';
 import {
   isReady,
   type Play,
@@ -14,6 +13,7 @@ import {
   untilStandbyReady,
   untilStatus,
 } from './play.ts';
+import { understudy } from './session.ts';
 import { botNames, type NodeName, type Stage } from './stage.ts';
 import { monotonicMs } from './traffic/monotonic.ts';
 

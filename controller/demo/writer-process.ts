@@ -1,4 +1,4 @@
-import type { TrafficReply, TrafficRequest } from './traffic/traffic-protocol.ts';
+import type { TrafficReply, TrafficRequest } from './traffic/traffic.ts';
 import { WriterPool } from './traffic/writer-pool.ts';
 
 /** The process that writes and does nothing else, so that what is measured does not disturb the measuring. */

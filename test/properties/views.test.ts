@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { rehearsalOutcome } from '../../controller/cli/rehearse/rehearse-command.ts';
-import { lookReport } from '../../controller/cli/status/status-report.ts';
+import { lookReport } from '../../controller/cli/status/status-command.ts';
 import { Observer } from '../../controller/loop/observe.ts';
 import { recalled } from '../../controller/operations/look.ts';
 import { accountOf } from '../../controller/render/conditions.ts';

@@ -19,7 +19,7 @@ import {
   thisMachine,
 } from './changes.ts';
 import { machinesOf } from './database/machines.ts';
-import { forgetDatabaseHere, moveOut } from './database/move-out.ts';
+import { forgetDatabaseHere, moveOut } from './database/move-group.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes, installedParts, type NodeState, restartDropIn, runInstaller } from './node-changes.ts';
 import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';

@@ -7,7 +7,7 @@ import { terminalOutput } from '../../ports/terminal-text.ts';
 import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
-import { lookReport, recordReport } from './status-report.ts';
+import { lookReport, recordReport } from './status-command.ts';
 
 const everyMs = 1_000;
 // ECMA-48 and xterm: alternate screen, no cursor, no wrapping; home, clear to the end of the line, clear below.

@@ -3,7 +3,7 @@ import { type AckedKeys, keyOf, toRanges } from './acked-keys.ts';
 import { EndpointClient } from './endpoint-client.ts';
 import { longestGap, type Window } from './gap.ts';
 import { monotonicMs } from './monotonic.ts';
-import type { TrafficReport, TrafficSettings } from './traffic-protocol.ts';
+import type { TrafficReport, TrafficSettings } from './traffic.ts';
 
 /** The concurrent writers of one process. */
 export class WriterPool {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { withGroup } from '../../../controller/access/open-group.ts';
-import { recordReport } from '../../../controller/cli/status/status-report.ts';
+import { recordReport } from '../../../controller/cli/status/status-command.ts';
 import { checkMove } from '../../../controller/cli/switchover/move-primary.ts';
 import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
 import { Looker, reliableLook } from '../../../controller/operations/look.ts';

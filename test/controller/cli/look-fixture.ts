@@ -1,4 +1,4 @@
-import { lookReport } from '../../../controller/cli/status/status-report.ts';
+import { lookReport } from '../../../controller/cli/status/status-command.ts';
 import { recalled } from '../../../controller/operations/look.ts';
 import { fileAdvice } from '../../../controller/render/controller-advice.ts';
 import type { Look } from '../../../controller/render/look.ts';

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type BotRun, parseBotRun } from '../../../controller/demo/bot-record.ts';
-import { allWorkOn, overlapMs, ownStartMs, unitsGap } from '../../../controller/demo/bot-runs.ts';
+import {
+  allWorkOn,
+  type BotRun,
+  overlapMs,
+  ownStartMs,
+  parseBotRun,
+  unitsGap,
+} from '../../../controller/demo/bot-record.ts';
 
 const always = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE_INFINITY };
 

@@ -8,8 +8,7 @@ import type { DraftedGroup } from '../new-group.ts';
 import { serviceChanges } from '../service.ts';
 import { choiceOf, databaseOf, type ServiceGroup, serviceGroups } from '../service-group.ts';
 import { type Machines, machinesOf } from './machines.ts';
-import { checkMoveIn, moveIn, retireService, storeDraft } from './move-in.ts';
-import { forgetDatabaseHere, moveOut } from './move-out.ts';
+import { checkMoveIn, forgetDatabaseHere, moveIn, moveOut, retireService, storeDraft } from './move-group.ts';
 import { awaitControllers, nodeServiceChanges } from './node-services.ts';
 import { fetchChanges, filesToFetch, shareChanges } from './secret-copies.ts';
 
