@@ -45,17 +45,17 @@ export const editsSpec = (command: Command, timeout: number): Command =>
 
 export const shouldWait = ({ wait, namespace }: WaitFlags): boolean => wait ?? namespace === undefined;
 
-export function milliseconds(text: string): number {
-  return numberWithin(text, 10, 60_000);
-}
+const numberWithin =
+  (least: number, most: number) =>
+  (text: string): number => {
+    const value = Number(text);
+    if (text.trim() !== '' && value >= least && value <= most) return value;
+    throw new InvalidArgumentError(`must be a number from ${least} to ${most}.`);
+  };
 
-export function seconds(text: string): number {
-  return numberWithin(text, 0, 86_400);
-}
-
-export function portNumber(text: string): number {
-  return numberWithin(text, 1, 65_535);
-}
+export const milliseconds = numberWithin(10, 60_000);
+export const seconds = numberWithin(0, 86_400);
+export const portNumber = numberWithin(1, 65_535);
 
 const unitMs: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -65,10 +65,4 @@ export function timeSpan(text: string): number {
   const each = unitMs[unit];
   if (each !== undefined) return Number(count) * each;
   throw new InvalidArgumentError('must be a whole number with m, h or d, such as 30m, 2h or 3d.');
-}
-
-function numberWithin(text: string, least: number, most: number): number {
-  const value = Number(text);
-  if (text.trim() !== '' && value >= least && value <= most) return value;
-  throw new InvalidArgumentError(`must be a number from ${least} to ${most}.`);
 }

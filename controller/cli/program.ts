@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import type { GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { defaultFile } from '../stores/file/options-for-file.ts';
 import { describeFault } from '../telemetry/event-log.ts';
@@ -28,13 +29,6 @@ import { addStatusCommands } from './status/status-flags.ts';
 import { addMoveCommands } from './switchover/switchover-flags.ts';
 import type { Terminal } from './terminal.ts';
 import { addValidateCommand } from './validate/validate-flags.ts';
-
-interface CommonOptions {
-  readonly file?: string;
-  readonly group?: string;
-  readonly stateDir?: string;
-  readonly databaseFrom?: string;
-}
 
 /** In the order of --help. Each declares its flags, and loads its implementation only when it runs. */
 const commands: readonly ((program: Command, frame: Frame) => void)[] = [
@@ -89,8 +83,7 @@ export async function runProgram(words: readonly string[], terminal: Terminal): 
     if (!(error instanceof CommanderError)) return printFailure(terminal, words.includes('--json'), error);
     if (error.exitCode === 0) return ExitCode.done;
     // Commander has already printed the message for a person.
-    if (words.includes('--json'))
-      terminal.out(`${JSON.stringify(failureDocument(ExitCode.badInput, 'BadUsage', error.message))}\n`);
+    if (words.includes('--json')) terminal.out(failureJson(ExitCode.badInput, 'BadUsage', error.message));
     return ExitCode.badInput;
   }
 }
@@ -99,15 +92,13 @@ function printFailure(terminal: Terminal, json: boolean, error: unknown): ExitCo
   const known = error instanceof UnderstudyError;
   const code = known ? exitCodeOf(error.code) : ExitCode.failed;
   const message = describeFault(error);
-  if (json)
-    terminal.out(`${JSON.stringify(failureDocument(code, known ? error.code : 'Unexpected', message))}\n`);
+  if (json) terminal.out(failureJson(code, known ? error.code : 'Unexpected', message));
   else terminal.err(`${message}\n`);
   return code;
 }
 
-function failureDocument(exitCode: ExitCode, reason: string, message: string): object {
-  return { ok: false, exitCode, outcome: 'error', reason, message };
-}
+const failureJson = (exitCode: ExitCode, reason: string, message: string): string =>
+  `${JSON.stringify({ ok: false, exitCode, outcome: 'error', reason, message })}\n`;
 
 /** All commands with their options. */
 export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => void): Command {
@@ -137,7 +128,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
     .showHelpAfterError('(for help, run: understudy --help)')
     .exitOverride();
   const choice = () => {
-    const { file, group, stateDir, databaseFrom } = program.opts<CommonOptions>();
+    const { file, group, stateDir, databaseFrom } = program.opts<Partial<GroupChoice>>();
     return {
       file: file ?? defaultFile(process.env),
       databaseFrom:

@@ -1,6 +1,6 @@
 import { openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Endpoint } from './traffic/endpoint-client.ts';
+import type { Endpoint } from '../ports/redis-node.ts';
 import { type Gap, longestGap, type Window } from './traffic/gap.ts';
 import { monotonicMs } from './traffic/monotonic.ts';
 

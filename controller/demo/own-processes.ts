@@ -1,14 +1,12 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { allPids } from '../hosts/local/process-stat.ts';
 
 /** The processes that have a path inside the folder among their arguments, this one excepted. Reads /proc. */
 export function processesOf(folder: string): number[] {
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number)
-    .filter(
-      (pid) => pid !== process.pid && argumentsOf(pid).some((argument) => argument.includes(`${folder}/`)),
-    );
+  return allPids().filter(
+    (pid) => pid !== process.pid && argumentsOf(pid).some((argument) => argument.includes(`${folder}/`)),
+  );
 }
 
 function argumentsOf(pid: number): string[] {

@@ -20,24 +20,17 @@ import { monotonicMs } from './traffic/monotonic.ts';
 export const switchover: Step = {
   name: 'switchover',
   says: 'A planned move. The demo changes spec.primary in group.yaml from ct100 to ct101 while four clients keep writing. No confirmed write may be lost, and no bot may run twice.',
-  act: async (play) => {
-    await untilStandbyReady(play, 'ct101');
-    const before = play.status.latest.epoch ?? 0;
-    play.narrator.tell('group.yaml: primary: ct101');
-    await editPrimary(play.stage, 'ct100', 'ct101');
-    await untilMoved(play, { to: 'ct101', kind: 'Switchover', before });
-  },
+  act: (play) =>
+    move(play, 'Switchover', 'ct101', () => {
+      play.narrator.tell('group.yaml: primary: ct101');
+      return editPrimary(play.stage, 'ct100', 'ct101');
+    }),
 };
 
 export const failover: Step = {
   name: 'failover',
   says: 'A crash at the worst moment. The demo cuts replication, so the latest writes exist only on the primary, and then kills the primary. Understudy promotes the standby and moves the bots.',
-  act: async (play) => {
-    await untilStandbyReady(play, 'ct100');
-    const before = play.status.latest.epoch ?? 0;
-    await crash(play, 'ct101', 'ct100');
-    await untilMoved(play, { to: 'ct100', kind: 'Failover', before });
-  },
+  act: (play) => move(play, 'Failover', 'ct100', () => crash(play, 'ct101', 'ct100')),
 };
 
 export const rejoin: Step = {
@@ -62,13 +55,11 @@ export const rejoin: Step = {
 export const failback: Step = {
   name: 'failback',
   says: '`understudy failback` moves the primary back to the node in spec.primary. With failback.policy: Manual, that happens only on request.',
-  act: async (play) => {
-    await untilStandbyReady(play, 'ct101');
-    const before = play.status.latest.epoch ?? 0;
-    play.narrator.tell('understudy failback --file group.yaml');
-    await understudy('failback', '--file', play.stage.groupFile);
-    await untilMoved(play, { to: 'ct101', kind: 'Failback', before });
-  },
+  act: (play) =>
+    move(play, 'Failback', 'ct101', () => {
+      play.narrator.tell('understudy failback --file group.yaml');
+      return understudy('failback', '--file', play.stage.groupFile);
+    }),
 };
 
 export const hang: Step = {
@@ -102,20 +93,17 @@ async function editPrimary({ groupFile }: Stage, from: NodeName, to: NodeName): 
   await rename(`${groupFile}.edited`, groupFile);
 }
 
-async function untilMoved(play: Play, move: { to: NodeName; kind: string; before: number }): Promise<void> {
-  await untilStatus(
-    play,
-    `the ${move.kind} to ${move.to} is complete`,
-    ({ currentPrimary, transition, lastTransition }) =>
-      [
-        currentPrimary === move.to,
-        transition === undefined,
-        lastTransition?.kind === move.kind && lastTransition.epoch > move.before,
-      ].every(Boolean),
-  );
-  await untilBotsWorkOn(play, move.to);
+/** Causes a change of primary once the standby is ready, and waits until the group has dealt with it. */
+async function move(play: Play, kind: string, to: NodeName, cause: () => Promise<void>): Promise<void> {
+  await untilStandbyReady(play, to);
+  const before = play.status.latest.epoch ?? 0;
+  await cause();
+  const isComplete = ({ currentPrimary, transition, lastTransition: last }: Status) =>
+    currentPrimary === to && transition === undefined && last?.kind === kind && last.epoch > before;
+  await untilStatus(play, `the ${kind} to ${to} is complete`, isComplete);
+  await untilBotsWorkOn(play, to);
   // After a failover the other node is down: only a planned move ends with everything as it should be.
-  if (move.kind !== 'Failover') await untilStatus(play, 'the group is Ready', isReady);
+  if (kind !== 'Failover') await untilStatus(play, 'the group is Ready', isReady);
 }
 
 /** The primary acknowledges at least this many writes without its replica before it is killed. */

@@ -13,11 +13,11 @@ function serve(): void {
     }
     if (pool === undefined) throw new Error(`${request.kind} before start`);
     const { id } = request;
-    if (request.kind === 'whenAcked') pool.whenAcked(request.total, () => reply({ kind: 'acked', id }));
-    if (request.kind === 'report') reply({ kind: 'report', id, report: pool.report(request.window) });
+    if (request.kind === 'whenAcked') pool.whenAcked(request.total, () => reply({ id }));
+    if (request.kind === 'report') reply({ id, report: pool.report(request.window) });
     if (request.kind === 'stop') {
       await pool.stop();
-      reply({ kind: 'stopped', id });
+      reply({ id });
     }
   };
 

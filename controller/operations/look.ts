@@ -207,19 +207,14 @@ function sinceDown({ currentPrimary, conditions }: Status): Memory {
 }
 
 /** One look with connections of its own. */
-export async function lookOnce(access: GroupAccess): Promise<Look> {
-  return withLooker(access, (looker) => looker.lookBeforeChange(contradictsController));
-}
+export const lookOnce = (access: GroupAccess): Promise<Look> =>
+  lookBeforeChange(access, contradictsController);
 
 /** The same for a command that changes something if all is well. */
-export async function lookBeforeChange(access: GroupAccess): Promise<Look> {
-  return withLooker(access, (looker) => looker.lookBeforeChange());
-}
-
-async function withLooker(access: GroupAccess, look: (looker: Looker) => Promise<Look>): Promise<Look> {
+export async function lookBeforeChange(access: GroupAccess, isSlow = isProbablySlow): Promise<Look> {
   const looker = await Looker.connect(access);
   try {
-    return await look(looker);
+    return await looker.lookBeforeChange(isSlow);
   } finally {
     looker.close();
   }

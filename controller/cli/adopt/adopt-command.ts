@@ -57,8 +57,11 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
     return printOutcome(terminal, options, refused(lines.join('\n'), { obstacles: blocking }));
   }
   const name = groupName(options.name, hosts);
-  await checkFree(dirname(file(name)), hosts);
-  const written = await write(file(name), groupDraft(name, hosts, namespace));
+  const written = file(name);
+  await checkFree(dirname(written), hosts);
+  const draft = groupDraft(name, hosts, namespace);
+  checkNew(written);
+  await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
   const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;
   const obstacles = obstaclesOf(hosts, again);
   const text = [
@@ -172,15 +175,5 @@ export async function checkFree(folder: string, hosts: readonly SurveyedHost[]):
         'EditFailed',
         `${file} has a group with ${taken.name} already. Nothing was written.`,
       );
-  }
-}
-
-async function write(file: string, text: string): Promise<string> {
-  checkNew(file);
-  try {
-    await writeDurably(file, text);
-    return file;
-  } catch (cause) {
-    throw writeFailure(file, cause);
   }
 }

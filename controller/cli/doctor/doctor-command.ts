@@ -3,14 +3,13 @@ import { withGroup } from '../../access/open-group.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
 import { storeFindings } from '../../render/conditions.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { OutputOptions } from '../outcome.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Prints what is wrong with a group and how to fix it. Changes nothing. */
-export function doctorCommand(terminal: Terminal, options: GroupChoice & OutputOptions): Promise<Code> {
+export function doctorCommand(terminal: Terminal, options: GroupChoice & OutputOptions): Promise<ExitCode> {
   return withGroup(options, async (access) => {
     const { result: found, runBy } = await runTask(terminal, access, { kind: 'doctor' });
     const { problem, leaderProblem } = await access.record();

@@ -191,10 +191,5 @@ async function begin(file: string): Promise<string> {
   return title;
 }
 
-async function append(file: string, text: string): Promise<void> {
-  try {
-    await appendFile(file, text);
-  } catch (cause) {
-    throw writeFailure(file, cause);
-  }
-}
+const append = (file: string, text: string): Promise<void> =>
+  appendFile(file, text).catch((cause) => Promise.reject(writeFailure(file, cause)));

@@ -43,7 +43,7 @@ export async function rotatePasswordCommand(
   const problem = await whyNotNow(target);
   if (problem !== undefined) throw new UnderstudyError('AlreadyRunning', problem);
   const { passwordRotation: open } = (await target.record()).status;
-  if (options.finish === true && open !== undefined) return finish(terminal, options, { target, open });
+  if (options.finish === true && open !== undefined) return finish(terminal, options, target, open);
   if (open === undefined && options.finish !== true && options.show !== true)
     await begin(terminal, options, target);
   return tell(target);
@@ -134,7 +134,8 @@ async function whereItIs(target: GroupAccess): Promise<string> {
 async function finish(
   terminal: Terminal,
   options: RotateOptions,
-  { target, open }: { readonly target: GroupAccess; readonly open: Rotation },
+  target: GroupAccess,
+  open: Rotation,
 ): Promise<CommandOutcome> {
   const former = await stillFormer(target, open);
   if (former.length > 0 && options.yes !== true) {

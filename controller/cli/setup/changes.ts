@@ -1,3 +1,4 @@
+import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { describeFault } from '../../telemetry/event-log.ts';
 import { confirmed } from '../confirmed.ts';
@@ -5,11 +6,8 @@ import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, failed } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
-export interface ChangeFlags {
+export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'databaseFrom'> {
   readonly file?: string | undefined;
-  readonly group?: string | undefined;
-  readonly stateDir?: string | undefined;
-  readonly databaseFrom?: string | undefined;
   readonly as?: string;
   readonly identity?: string;
   readonly yes?: boolean;

@@ -4,7 +4,6 @@ import { openGroup } from '../../access/open-group.ts';
 import { Looker, reliableLook } from '../../operations/look.ts';
 import type { GroupAccess, GroupChoice } from '../../ports/group-access.ts';
 import { terminalOutput } from '../../ports/terminal-text.ts';
-import type { ExitCode as Code } from '../exit-code.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
 import { lookReport, recordReport } from './status-command.ts';
@@ -20,11 +19,11 @@ const screen = {
 };
 
 /** Shows the status again every second until q or Ctrl-C. The code is that of the last look. */
-export async function watchStatus(terminal: Terminal, choice: GroupChoice): Promise<Code> {
+export async function watchStatus(terminal: Terminal, choice: GroupChoice): Promise<ExitCode> {
   const ended = new AbortController();
   const release = terminal.isInteractive ? listenForEnd(ended) : () => undefined;
   if (terminal.isInteractive) terminal.raw('stdout', screen.open);
-  let last: { text: string; code: Code } = { text: '', code: ExitCode.failed };
+  let last: { text: string; code: ExitCode } = { text: '', code: ExitCode.failed };
   const source = new LookSource(choice);
   try {
     while (!ended.signal.aborted && !terminal.isClosed) {
@@ -58,7 +57,7 @@ class LookSource {
     this.#choice = choice;
   }
 
-  async page(terminal: Terminal): Promise<{ text: string; code: Code }> {
+  async page(terminal: Terminal): Promise<{ text: string; code: ExitCode }> {
     try {
       const current = await this.#access?.read().catch(() => undefined);
       if (!isDeepStrictEqual(current, this.#access?.group)) this.close();

@@ -1,10 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis, type RedisOptions } from 'ioredis';
-
-export interface Endpoint {
-  host: string;
-  port: number;
-}
+import type { Endpoint } from '../../ports/redis-node.ts';
 
 /** Where Sentinel-aware clients ask for the primary of the group `name`. */
 export interface SentinelDiscovery {

@@ -1,13 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import type { Endpoint } from '../../ports/redis-node.ts';
 import { entryPoint } from '../../ports/shipped-files.ts';
 import { reapOnExit } from '../reap-on-exit.ts';
 import type { AckedKeys } from './acked-keys.ts';
-import {
-  type ClientSettings,
-  DEFAULT_BACKOFF_MS,
-  type Endpoint,
-  type SentinelDiscovery,
-} from './endpoint-client.ts';
+import { type ClientSettings, DEFAULT_BACKOFF_MS, type SentinelDiscovery } from './endpoint-client.ts';
 import type { Gap, Window } from './gap.ts';
 
 /** After a write of unknown fate: write the same key again, or leave it and go on with the next number. */
@@ -23,17 +19,13 @@ export interface TrafficSettings {
 }
 
 /** From the parent to the writer process. The password travels here, never on a command line. */
-export type TrafficRequest =
-  | { kind: 'start'; settings: TrafficSettings }
-  | { kind: 'whenAcked'; id: number; total: number }
-  | { kind: 'report'; id: number; window: Partial<Window> }
-  | { kind: 'stop'; id: number };
+export type TrafficRequest = { kind: 'start'; settings: TrafficSettings } | (Question & { id: number });
 
 /** From the writer process to its parent. `id` is that of the request. */
-export type TrafficReply =
-  | { kind: 'acked'; id: number }
-  | { kind: 'report'; id: number; report: TrafficReport }
-  | { kind: 'stopped'; id: number };
+export interface TrafficReply {
+  id: number;
+  report?: TrafficReport;
+}
 
 /** What the writers saw within a window of monotonic time. */
 export interface TrafficReport {
@@ -81,10 +73,7 @@ const YOUNG_GENERATION = '--max-semi-space-size=64';
  */
 export class Traffic {
   readonly #child: ChildProcess;
-  readonly #waiting = new Map<
-    number,
-    { resolve: (reply: TrafficReply) => void; reject: (error: Error) => void }
-  >();
+  readonly #waiting = new Map<number, PromiseWithResolvers<TrafficReply>>();
   #lastId = 0;
   #stopped = false;
 
@@ -135,9 +124,9 @@ export class Traffic {
 
   /** What the writers saw from `from` (absent: the first acknowledgement) to `to` (absent: now). */
   async report(window: Partial<Window> = {}): Promise<TrafficReport> {
-    const reply = await this.#ask({ kind: 'report', window });
-    if (reply.kind !== 'report') throw new Error(`asked for a report, got ${reply.kind}`);
-    return reply.report;
+    const { report } = await this.#ask({ kind: 'report', window });
+    if (report === undefined) throw new Error('asked for a report, got none');
+    return report;
   }
 
   /** Ends the writing; report() still answers until close(). */
@@ -158,11 +147,11 @@ export class Traffic {
   #ask(question: Question): Promise<TrafficReply> {
     this.#lastId += 1;
     const id = this.#lastId;
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-      this.#child.send({ ...question, id } satisfies TrafficRequest, (error) => {
-        if (error !== null) reject(error);
-      });
+    const reply = Promise.withResolvers<TrafficReply>();
+    this.#waiting.set(id, reply);
+    this.#child.send({ ...question, id } satisfies TrafficRequest, (error) => {
+      if (error !== null) reply.reject(error);
     });
+    return reply.promise;
   }
 }

@@ -3,7 +3,7 @@ import { wrap } from '../../render/wrap.ts';
 import type { StepResult } from '../step-result.ts';
 import { fit, formatMs, paint } from './styled.ts';
 
-export type StepState = 'todo' | 'now' | 'done' | 'failed';
+export type StepState = 'todo' | 'now' | 'done';
 
 /** Everything that a picture of the demo shows at one moment; the view is a pure function of it. */
 export interface Scene {
@@ -44,7 +44,7 @@ export const sparkColumns = 60;
 const saysLines = 3;
 const indent = ' ';
 
-const marks: Readonly<Record<StepState, string>> = { todo: '○', now: '●', done: '✓', failed: '✗' };
+const marks: Readonly<Record<StepState, string>> = { todo: '○', now: '●', done: '✓' };
 
 /** Exactly frameLines lines, none wider than frameColumns. */
 export function frame(scene: Scene): string[] {
@@ -71,8 +71,7 @@ function headline({ elapsedMs, page }: Scene): string {
 function stepMark({ name, state }: Scene['steps'][number]): string {
   const text = `${marks[state]} ${name}`;
   if (state === 'now') return paint.bold(paint.cyan(text));
-  if (state === 'done') return paint.green(text);
-  return state === 'failed' ? paint.red(text) : paint.dim(text);
+  return state === 'done' ? paint.green(text) : paint.dim(text);
 }
 
 function says(scene: Scene): string[] {

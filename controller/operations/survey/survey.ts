@@ -103,60 +103,48 @@ export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[
   // The answers can be compared, and tell no password.
   const call = redisCall(terms, newSalt());
   const first = await Promise.all(
-    terms.places.map(async (place) => {
-      const told = await ask(terms, place, surveyor, call);
-      return { place, host: await withSshAddress(hostOf(place, told), place) };
-    }),
+    terms.places.map(async (place) =>
+      withSshAddress(hostOf(place, await ask(terms, place, surveyor, call)), place),
+    ),
   );
-  const names = first.map(({ host }) => host.name);
+  const names = first.map(({ name }) => name);
   const twice = names.find((name, index) => names.indexOf(name) !== index);
   if (twice !== undefined)
     throw new UnderstudyError('BadUsage', `${twice} is named twice: each node needs a name of its own.`);
-  const ports = [...new Set(first.flatMap(({ host }) => host.redis?.port ?? []))].map(String);
-  const second = await Promise.all(
-    first.map(async ({ place, host }) => {
-      const peers = new Map(
-        first.flatMap(({ host: other }) =>
-          other === host || other.redis === undefined
-            ? []
-            : [[`${other.address}:${other.redis.port}`, other.name]],
-        ),
-      );
-      const unit = host.redis?.unit || 'redis-server.service';
-      const [programs, exam] = await Promise.all([
-        ask(terms, place, node, { verb: 'clients', words: ['adopt', ...ports] }),
-        ask(terms, place, node, { verb: 'examine', words: ['adopt', unit, ...peers.keys()] }),
-      ]);
-      return {
-        place,
-        host: {
-          ...host,
-          cutOffFrom: cutOffFrom(exam.lines, peers),
-          programs: connectedPrograms(programs.lines),
-        },
-      };
-    }),
-  );
+  const ports = [...new Set(first.flatMap(({ redis }) => redis?.port ?? []))].map(String);
+  const extended = (
+    hosts: readonly SurveyedHost[],
+    more: (place: string, host: SurveyedHost) => Promise<Partial<SurveyedHost>>,
+  ) =>
+    Promise.all(hosts.map(async (host, at) => ({ ...host, ...(await more(terms.places[at] ?? '', host)) })));
+  const second = await extended(first, async (place, host) => {
+    const peers = new Map(
+      first.flatMap((other) =>
+        other === host || other.redis === undefined
+          ? []
+          : [[`${other.address}:${other.redis.port}`, other.name]],
+      ),
+    );
+    const unit = host.redis?.unit || 'redis-server.service';
+    const [programs, exam] = await Promise.all([
+      ask(terms, place, node, { verb: 'clients', words: ['adopt', ...ports] }),
+      ask(terms, place, node, { verb: 'examine', words: ['adopt', unit, ...peers.keys()] }),
+    ]);
+    return { cutOffFrom: cutOffFrom(exam.lines, peers), programs: connectedPrograms(programs.lines) };
+  });
   const services = programsOf(second);
-  const third = await Promise.all(
-    second.map(async ({ place, host }) => {
-      if (services.length === 0) return { place, host };
-      const told = await ask(terms, place, surveyor, { verb: 'timers', words: services });
-      return { place, host: { ...host, timers: told.named('timer') } };
-    }),
-  );
+  if (services.length === 0) return second;
+  const third = await extended(second, async (place) => ({
+    timers: (await ask(terms, place, surveyor, { verb: 'timers', words: services })).named('timer'),
+  }));
   const units = programsOf(third);
-  return Promise.all(
-    third.map(async ({ place, host }) => ({
-      ...host,
-      units:
-        units.length === 0 ? {} : unitsOf(await ask(terms, place, surveyor, { verb: 'units', words: units })),
-    })),
-  );
+  if (units.length === 0) return third;
+  return extended(third, async (place) => ({
+    units: unitsOf(await ask(terms, place, surveyor, { verb: 'units', words: units })),
+  }));
 }
 
-const programsOf = (surveyed: readonly { readonly host: SurveyedHost }[]): string[] =>
-  foundPrograms(surveyed.map(({ host }) => host)).map(({ unit }) => unit);
+const programsOf = (hosts: readonly SurveyedHost[]): string[] => foundPrograms(hosts).map(({ unit }) => unit);
 
 /** The controller does not read ssh_config. It gets the host's own address, unless the connection is forwarded to that. */
 async function withSshAddress(host: SurveyedHost, place: string): Promise<SurveyedHost> {
