@@ -9,7 +9,6 @@ export class LiveProgress {
   readonly #begun = performance.now();
   readonly #timer: NodeJS.Timeout | undefined;
   #last = '';
-  #waitingFor = '';
   #bar = '…';
 
   constructor(terminal: Terminal) {
@@ -27,7 +26,6 @@ export class LiveProgress {
     this.#last = text;
     this.#clear();
     this.#terminal.err(`${this.#stamp()}  ${text}\n`);
-    this.#waitingFor = text;
     this.#bar = '…';
   }
 
@@ -47,7 +45,7 @@ export class LiveProgress {
   }
 
   #draw(): void {
-    if (this.#waitingFor !== '') this.#terminal.raw('stderr', `\r${this.#stamp()}  ${this.#bar}\u001b[K`);
+    if (this.#last !== '') this.#terminal.raw('stderr', `\r${this.#stamp()}  ${this.#bar}\u001b[K`);
   }
 
   #clear(): void {

@@ -1,7 +1,6 @@
 import { Masker } from '../ports/secret.ts';
 import { terminalOutput } from '../ports/terminal-text.ts';
-import type { Paint } from '../render/paint.ts';
-import { paintFor } from '../render/paint.ts';
+import { type Paint, paintFor } from '../render/paint.ts';
 
 /** Where a command writes to. Writing never fails: a reader that is gone is told by `isClosed`. */
 export interface Terminal {

@@ -1,9 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
+import type { Endpoint } from '../ports/redis-node.ts';
 
-export interface RedisAddress {
-  host: string;
-  port: number;
+export interface RedisAddress extends Endpoint {
   /** Absent: the server asks for none. */
   password?: string;
 }

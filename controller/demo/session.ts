@@ -13,7 +13,6 @@ export class Session {
   readonly stage: Stage;
   readonly status: StatusWatch;
   readonly #keep: boolean;
-  readonly #atExit: () => void;
   #controller: ControllerProcess | undefined;
   #traffic: Traffic | undefined;
 
@@ -21,8 +20,7 @@ export class Session {
     this.stage = stage;
     this.status = new StatusWatch(stage.statusFile);
     this.#keep = keep;
-    this.#atExit = () => this.#leaveNothing();
-    if (!keep) process.once('exit', this.#atExit);
+    if (!keep) process.once('exit', this.#leaveNothing);
   }
 
   static async open(keep: boolean): Promise<Session> {
@@ -52,13 +50,13 @@ export class Session {
     await this.#controller?.stop();
     await endProcessesOf(this.stage.folder, graceMs);
     this.#leaveNothing();
-    process.off('exit', this.#atExit);
+    process.off('exit', this.#leaveNothing);
   }
 
-  #leaveNothing(): void {
+  readonly #leaveNothing = (): void => {
     killProcessesOf(this.stage.folder);
     rmSync(this.stage.folder, { recursive: true, force: true, maxRetries: 3 });
-  }
+  };
 }
 
 /** Node's arguments that start this same command again, from a checkout or from the bundle. */

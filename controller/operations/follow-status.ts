@@ -5,6 +5,9 @@ import { UnderstudyError } from '../ports/understudy-error.ts';
 /** Why a wait ended without a result: it timed out, or the operator pressed Ctrl-C. */
 export type Unfinished = 'timeout' | 'interrupted';
 
+/** States of a unit whose program does not run. */
+export const endedStates: readonly (string | undefined)[] = ['stopped', 'failed', 'unknownUnit'];
+
 type Followed = Pick<
   GroupAccess,
   'record' | 'watch' | 'isControllerRunning' | 'controllerAdvice' | 'isUnresponsive'

@@ -52,7 +52,15 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
       await patch(api, path, { spec: edit });
       return true;
     },
-    request: (annotation, edit) => changeAnnotation(api, path, annotation, edit),
+    request: (annotation, edit) =>
+      retryOnConflict(Number.POSITIVE_INFINITY, async () => {
+        const { annotations, resourceVersion } = (await get()).metadata;
+        const before = (annotations as Readonly<Record<string, string>> | undefined)?.[annotation] ?? '';
+        const after = edit(before);
+        if (after === before) return;
+        const changed = { [annotation]: after === '' ? null : after };
+        await patch(api, path, { metadata: { resourceVersion, annotations: changed } });
+      }),
     writableSecret: async (source) => writableKey(api, namespace, source),
     revertedBy: async (edit) => revertingTool(await get(), edit),
     close: () => undefined,
@@ -137,22 +145,6 @@ function inForce(object: KubeObject): Pick<GroupAccess, 'group' | 'specProblem'>
 
 async function patch(api: KubeAccess, path: string, body: object): Promise<void> {
   await called(api, { method: 'PATCH', path, body, patch: PatchType.Merge });
-}
-
-async function changeAnnotation(
-  api: KubeAccess,
-  path: string,
-  name: string,
-  edit: (value: string) => string,
-): Promise<void> {
-  await retryOnConflict(Number.POSITIVE_INFINITY, async () => {
-    const { annotations, resourceVersion } = (await called(api, { method: 'GET', path })).metadata;
-    const before = (annotations as Readonly<Record<string, string>> | undefined)?.[name] ?? '';
-    const after = edit(before);
-    if (after === before) return;
-    const changed = { [name]: after === '' ? null : after };
-    await patch(api, path, { metadata: { resourceVersion, annotations: changed } });
-  });
 }
 
 /** Delay (ms) before a watch is reopened. For a user who may not watch, this is the polling interval. */

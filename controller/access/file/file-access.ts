@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { type FSWatcher, watch } from 'node:fs';
-import { readFile, realpath } from 'node:fs/promises';
-import { basename, dirname, resolve } from 'node:path';
+import { readFile, realpath, rm } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
@@ -22,7 +22,9 @@ import { isControllerRunning, isControllerSilent } from '../../stores/file/annou
 import { findStateDir, recordFileOf } from '../../stores/file/find-state.ts';
 import { hashOf } from '../../stores/file/group-record.ts';
 import { changeRequest } from '../../stores/file/requests.ts';
+import { knownStateDirs } from '../../stores/file/state-dir.ts';
 import { withFullDisk } from '../../stores/file/state-disk.ts';
+import { statusFileOf } from '../../stores/file/status-file.ts';
 import { withFreezeCheck } from '../frozen-controller.ts';
 import { editedSpec, editGroupFile } from './edit-group-file.ts';
 import { optionsHere, readDocuments, readGroup } from './group-document.ts';
@@ -152,5 +154,19 @@ async function isRevertedByGit(file: string, edit: SpecEdit): Promise<boolean> {
   } catch (cause) {
     // Git refuses to read another user's checkout, but the refusal shows that there is one.
     return String((cause as { stderr?: unknown }).stderr).includes('safe.directory');
+  }
+}
+
+/** Deletes status and requests, which a later group on the same servers would inherit. No controller may be running. */
+export async function forgetState(file: string, group: string, stateDir: string | undefined): Promise<void> {
+  const folder = dirname(file);
+  for (const dir of [
+    (await findStateDir(file, stateDir)) ?? folder,
+    folder,
+    ...(await knownStateDirs(folder)),
+  ]) {
+    const status = statusFileOf(file, dir);
+    for (const path of [status, `${status}.spec`, join(dir, `.${group}.requests.json`)])
+      await rm(path, { force: true });
   }
 }

@@ -45,10 +45,6 @@ function listed(what: string, names: KeyNames): string[] {
   ];
 }
 
-function* pagesOf(lists: readonly KeyNames[]): Generator<readonly string[]> {
-  for (const list of lists) yield* list.pages();
-}
-
 /** Prints the same JSON as printOutcome, page by page: the lists may be too long to hold in memory. */
 async function printJson(terminal: Terminal, id: string, comparison: Comparison): Promise<ExitCode> {
   const { compared, expired, missing, otherValue, otherExpiry } = comparison;
@@ -68,10 +64,11 @@ const json = (value: unknown): string => terminalText(JSON.stringify(value));
 async function printList(terminal: Terminal, lists: readonly KeyNames[]): Promise<void> {
   let separator = '';
   terminal.out('[');
-  for (const page of pagesOf(lists)) {
-    terminal.out(separator + json(page).slice(1, -1), true);
-    separator = ',';
-    await terminal.drain();
-  }
+  for (const list of lists)
+    for (const page of list.pages()) {
+      terminal.out(separator + json(page).slice(1, -1), true);
+      separator = ',';
+      await terminal.drain();
+    }
   terminal.out(']');
 }

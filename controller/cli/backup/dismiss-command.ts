@@ -28,7 +28,9 @@ export async function dismissCommand(
   const snapshots = await selected(access, options);
   if (snapshots.length === 0)
     return done('There is no preserved snapshot.', { runBy: 'command', dismissed: [], failed: [] });
-  if (options.yes !== true) await confirm(terminal, snapshots);
+  const plan = `This deletes ${terminalText(snapshots.join(', '))}. Writes that exist nowhere else are then lost for good.`;
+  if (options.yes !== true && !(await agreed(terminal, plan)))
+    throw new UnderstudyError('BadUsage', 'Nothing was deleted.');
   const { result, runBy } = await runTask(terminal, access, { kind: 'dismiss', snapshots });
   const { dismissed, failed: kept } = result;
   if (runBy === 'controller')
@@ -56,9 +58,4 @@ async function selected(access: GroupAccess, { ids, all = false }: DismissOption
       `There is no preserved snapshot ${unknown}.${didYouMean(unknown, known)} Nothing was deleted. ${list}`,
     );
   return all ? known : [...new Set(ids)];
-}
-
-async function confirm(terminal: Terminal, ids: readonly string[]): Promise<void> {
-  const plan = `This deletes ${terminalText(ids.join(', '))}. Writes that exist nowhere else are then lost for good.`;
-  if (!(await agreed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was deleted.');
 }

@@ -4,8 +4,7 @@ import { formatHolds, type Hold, parseHolds } from '../../../crd/requests/holds.
 import type { Status } from '../../../crd/status.ts';
 import { wholeSecond } from '../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
-import { untilTrue } from '../../operations/follow-status.ts';
-import { endedStates } from '../../operations/unit-states.ts';
+import { endedStates, untilTrue } from '../../operations/follow-status.ts';
 import { nobodyActs } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';

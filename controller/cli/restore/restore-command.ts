@@ -75,13 +75,9 @@ function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<Exit
   return withGroup(options, async (access) => {
     const request = await agreedRequest(terminal, options, access);
     const progress = new LiveProgress(terminal);
-    let outcome: CommandOutcome;
-    try {
-      const result = await carryOut(access, request, (step) => progress.step(step));
-      outcome = result === undefined ? unattended(access) : await outcomeOf(access, result, progress);
-    } finally {
-      progress.end();
-    }
+    const outcome = await carryOut(access, request, (step) => progress.step(step))
+      .then((result) => (result === undefined ? unattended(access) : outcomeOf(access, result, progress)))
+      .finally(() => progress.end());
     return printOutcome(terminal, options, outcome);
   });
 }
@@ -92,9 +88,8 @@ async function carryOut(
   request: RestoreRequest,
   say: (step: string) => void,
 ): Promise<RestoreResult | undefined> {
-  if (request.supplier !== undefined) return followRestore(access, request, say);
   const result = await followRestore(access, request, say);
-  if (result?.failure?.inStore !== true) return result;
+  if (request.supplier !== undefined || result?.failure?.inStore !== true) return result;
   const { group, secrets } = access;
   const { preserved, restores } = (await access.record()).status;
   const copy = await findCopy({ group, secrets, nodes: [] }, { restores }, request.backup).catch(

@@ -150,15 +150,12 @@ export async function secretFile(source: SecretSource | undefined): Promise<stri
 }
 
 /** The primary, or the work that the controller is in the middle of. */
-const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
+export const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
   withGroup(choice, async (access) => {
     const { status } = await access.record();
     const running = blocker({ commandOptions: access.commandOptions, status, now: Date.now() }, 'setup');
     return running ?? status.currentPrimary ?? access.group.spec.primary;
   });
-
-export const isStillPrimary = async (choice: GroupChoice, node: string | undefined): Promise<boolean> =>
-  (await primaryOrWork(choice)) === node;
 
 /** The primary. Throws UnderstudyError unless the group is at rest. */
 export async function checkSettled(choice: GroupChoice): Promise<string> {

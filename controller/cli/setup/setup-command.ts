@@ -91,7 +91,12 @@ async function setUp(
     ...(await unlessFetched(spec.ssh?.knownHostsFrom, () => hostKeyChanges(spec, logins))),
     ...(await unlessFetched(spec.redis.auth?.passwordFrom, () => passwordChanges(spec, terms))),
   ];
-  const recording = await recordChanges(metadata.name, record);
+  const save: Change = {
+    on: thisMachine,
+    summary: `Record what teardown restores in ${recordFile(metadata.name)}`,
+    apply: () => writeRecord(metadata.name, record),
+  };
+  const recording = isDeepStrictEqual(record, await readRecord(metadata.name)) ? [] : [save];
   // The service comes last: logins that fail before its user exists could get this machine banned.
   const changes = [
     ...store.fetch,
@@ -152,17 +157,6 @@ async function nextRecord(
     settings: { ...found, ...settings },
     enabled: [...new Set([...enabled, ...nodes.flatMap(({ enabledUnits }) => enabledUnits)])],
   };
-}
-
-async function recordChanges(group: string, record: SetupRecord): Promise<Change[]> {
-  if (isDeepStrictEqual(record, await readRecord(group))) return [];
-  return [
-    {
-      on: thisMachine,
-      summary: `Record what teardown restores in ${recordFile(group)}`,
-      apply: () => writeRecord(group, record),
-    },
-  ];
 }
 
 function activate(

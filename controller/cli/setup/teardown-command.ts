@@ -3,7 +3,7 @@ import { rename, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { usesDatabase } from '../../access/database/choose-database.ts';
-import { forgetState } from '../../access/file/forget-state.ts';
+import { forgetState } from '../../access/file/file-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { done, printOutcome } from '../outcome.ts';
@@ -27,8 +27,8 @@ import {
   checkSettled,
   choiceOf,
   chosenGroup,
-  isStillPrimary,
   logInToNodes,
+  primaryOrWork,
   removingSuffix,
   type ServiceGroup,
   secretFile,
@@ -110,7 +110,7 @@ function release({ file, group, stateDir, record, primary, others }: Removal): C
     await stopService();
     try {
       if (existsSync(file)) {
-        if (!(await isStillPrimary({ file, stateDir }, primary)))
+        if ((await primaryOrWork({ file, stateDir })) !== primary)
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
         await writeRecord(group.metadata.name, { ...record, lastPrimary: primary });
         await rename(file, file + removingSuffix);

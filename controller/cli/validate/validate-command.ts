@@ -2,8 +2,7 @@ import { formatProblem } from '../../../crd/parse.ts';
 import { listDocuments } from '../../access/open-group.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
+import { type OutputOptions, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Reports every problem of a file, folder or namespace. Connects to no node. */
@@ -14,11 +13,9 @@ export async function validateCommand(
   const { location, documents, whenEmpty } = await listDocuments(options);
   const groups = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
   const problems = documents.flatMap(({ parsed }) => (parsed.ok ? [] : parsed.problems));
-  const lines = problems.map(formatProblem);
-  if (lines.length > 0 || groups.length === 0) {
-    const text = lines.length > 0 ? lines.join('\n') : whenEmpty;
-    return printOutcome(terminal, options, { code: ExitCode.badInput, text, document: { groups, problems } });
-  }
-  const text = `${location}: valid (${groups.join(', ')}).`;
-  return printOutcome(terminal, options, { code: ExitCode.done, text, document: { groups, problems } });
+  const end = (code: ExitCode, text: string) =>
+    printOutcome(terminal, options, { code, text, document: { groups, problems } });
+  if (problems.length > 0) return end(ExitCode.badInput, problems.map(formatProblem).join('\n'));
+  if (groups.length === 0) return end(ExitCode.badInput, whenEmpty);
+  return end(ExitCode.done, `${location}: valid (${groups.join(', ')}).`);
 }

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis, type RedisOptions } from 'ioredis';
 import type { Endpoint } from '../../ports/redis-node.ts';
+import { closeAdmin } from '../admin-connection.ts';
 
 /** Where Sentinel-aware clients ask for the primary of the group `name`. */
 export interface SentinelDiscovery {
@@ -76,10 +77,8 @@ export class EndpointClient {
   }
 
   close(): void {
-    const connection = this.#connection;
+    if (this.#connection !== undefined) closeAdmin(this.#connection);
     this.#connection = undefined;
-    // On a connection that has ended, ioredis's disconnect() would leave a timer of 2 s.
-    if (connection !== undefined && connection.status !== 'end') connection.disconnect();
   }
 
   async #attempt(key: string, value: string): Promise<WriteOutcome> {

@@ -1,9 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import type { Endpoint } from '../../ports/redis-node.ts';
 import { entryPoint } from '../../ports/shipped-files.ts';
 import { reapOnExit } from '../reap-on-exit.ts';
 import type { AckedKeys } from './acked-keys.ts';
-import { type ClientSettings, DEFAULT_BACKOFF_MS, type SentinelDiscovery } from './endpoint-client.ts';
+import { type ClientSettings, DEFAULT_BACKOFF_MS } from './endpoint-client.ts';
 import type { Gap, Window } from './gap.ts';
 
 /** After a write of unknown fate: write the same key again, or leave it and go on with the next number. */
@@ -42,17 +41,10 @@ export interface TrafficReport {
   acked: AckedKeys[];
 }
 
-export interface TrafficOptions {
-  endpoints: readonly Endpoint[];
-  /** Present: the clients find the primary through these, as ClientSettings says. */
-  sentinels?: SentinelDiscovery;
-  password?: string;
-  /** Absent: 4. */
-  writers?: number;
-  /** Absent: skip. */
-  onUnknown?: OnUnknown;
-  /** How long a writer rests after each acknowledgement, in ms; absent: not at all. */
-  restMs?: number;
+/** By default, 4 writers that never rest and skip a write of unknown fate. */
+export interface TrafficOptions
+  extends Pick<ClientSettings, 'endpoints' | 'sentinels' | 'password'>,
+    Partial<Omit<TrafficSettings, 'client'>> {
   /** The argv that the writer process is started behind: `nsenter --net=…` puts it somewhere else in the network. */
   behind?: readonly string[];
   /** Overrides of how the clients reconnect; give every contender the same. */

@@ -43,7 +43,7 @@ export class WriterPool {
       unknownWrites: this.#writers.reduce((sum, writer) => sum + writer.unknownWrites, 0),
       gap: longestGap(times, window),
       slowestWriterGapMs: Math.max(
-        ...this.#writers.map((writer) => longestGap(writer.ackTimes, window).gapMs),
+        ...this.#writers.map((writer) => longestGap(writer.log.times, window).gapMs),
       ),
       errors,
       acked: this.#writers.map((writer) => writer.acked(window)),
@@ -59,7 +59,7 @@ export class WriterPool {
 
   /** Of all writers together, ascending. */
   #ackTimes(): Float64Array {
-    const each = this.#writers.map((writer) => writer.ackTimes);
+    const each = this.#writers.map((writer) => writer.log.times);
     const all = new Float64Array(each.reduce((sum, times) => sum + times.length, 0));
     let at = 0;
     for (const times of each) {
@@ -89,7 +89,7 @@ class Writer {
   readonly #writer: number;
   readonly #client: EndpointClient;
   readonly #settings: TrafficSettings;
-  readonly #log = new AckLog();
+  readonly log = new AckLog();
   readonly errors = new Map<string, number>();
   unknownWrites = 0;
 
@@ -99,11 +99,6 @@ class Writer {
     this.#settings = settings;
   }
 
-  /** Monotonic times of the acknowledgements, ascending. */
-  get ackTimes(): Float64Array {
-    return this.#log.times;
-  }
-
   /** Writes until the signal is aborted; `onAck` is called after each acknowledgement. */
   async run(signal: AbortSignal, onAck: () => void): Promise<void> {
     let seq = 0;
@@ -111,7 +106,7 @@ class Writer {
     while (!signal.aborted) {
       const outcome = await this.#client.set(keyOf(this.#writer, seq), String(seq));
       if (outcome.kind === 'acked') {
-        this.#log.add(seq, monotonicMs());
+        this.log.add(seq, monotonicMs());
         seq += 1;
         onAck();
         if (this.#settings.restMs > 0) await delay(this.#settings.restMs);
@@ -128,8 +123,7 @@ class Writer {
 
   /** The keys acknowledged inside the window. */
   acked(window: Window): AckedKeys {
-    const inside = this.#log.seqsBetween(window.from, window.to);
-    return { writer: this.#writer, ranges: toRanges(inside) };
+    return { writer: this.#writer, ranges: toRanges(this.log.seqsBetween(window.from, window.to)) };
   }
 }
 

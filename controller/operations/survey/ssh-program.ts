@@ -10,11 +10,6 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 /** An unreachable machine fails after 10 s, and one that is lost later after 30 s. */
 const batchOptions = ['-T', '-oBatchMode=yes', '-oConnectTimeout=10', '-oServerAliveInterval=10'];
 
-interface RemoteProgram {
-  readonly command: string;
-  readonly stdin?: string;
-}
-
 interface SshResult {
   readonly code: number;
   readonly stdout: string;
@@ -51,7 +46,7 @@ export function identityOptions(identity: string | undefined): string[] {
 export async function runOverSsh(
   place: string,
   options: readonly string[],
-  { command, stdin }: RemoteProgram,
+  { command, stdin }: { readonly command: string; readonly stdin?: string },
 ): Promise<string> {
   const { code, stdout, stderr } = await ssh([...options, '--', place, command], stdin);
   if (code === 0) return stdout;

@@ -3,7 +3,7 @@ import { operatorCommand } from '../../../../reconcilers/facts/operator-command.
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { DatabaseView, withTable } from '../../../access/database/database-view.ts';
 import { checkPortable, checkServersFree } from '../../../access/database/document-checks.ts';
-import { forgetState } from '../../../access/file/forget-state.ts';
+import { forgetState } from '../../../access/file/file-access.ts';
 import { withGroup } from '../../../access/open-group.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { readGroupText } from '../../../stores/file/group-text.ts';
@@ -138,14 +138,14 @@ export async function moveOut(leaving: Leaving, { own, nodes }: Machines): Promi
   const restart = (node: Machine): Change => ({
     on: node.name,
     summary: `Start ${service}`,
-    apply: () => node.run(`systemctl start ${service}`),
+    apply: () => node.run(`systemctl start ${shellWord(service)}`),
   });
   const retire = (node: Machine): Change => ({
     on: node.name,
     summary: `Disable ${service}, and delete its credentials`,
     details: [serviceDatabaseFile, ...credentials],
     apply: () =>
-      node.run(`[ "$(systemctl show -P UnitFileState ${service})" != enabled ] || systemctl disable ${service}
+      node.run(`[ "$(systemctl show -P UnitFileState ${shellWord(service)})" != enabled ] || systemctl disable ${shellWord(service)}
         ${forgetDatabase} ${credentials.map(shellWord).join(' ')} /run/understudy-secrets /run/private/understudy-controller`),
   });
   const after = hasOthers
