@@ -3,7 +3,7 @@ import { drillAnnotation } from '../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
 import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../crd/status.ts';
-import { drillNames } from '../../../reconcilers/drill/drill-names.ts';
+import { drillNames } from '../../../reconcilers/drill/drill.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
 import { formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/demo/bot-record.ts';
-import { lanFailover } from '../../../reconcilers/adopt/lan-settings.ts';
+import { lanFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { LabPaths } from '../../e2e/lab/lab-paths.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
