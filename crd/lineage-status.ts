@@ -1,15 +1,52 @@
 import { z } from 'zod';
-import { lastSeenSchema } from './last-seen-status.ts';
+import { utcTime as time } from './field-formats.ts';
 
-const offset = z.int().min(0);
+const seconds = z.number().min(0);
+const bytes = z.int().min(0);
+
+export const lastSeenSchema = z
+  .strictObject({
+    replicationId: z.string().describe('Its replication ID'),
+    offset: bytes.describe('Its replication offset'),
+    aofBytes: bytes.optional().describe('Size of its AOF, if it has one'),
+    replicaFiles: z
+      .array(
+        z
+          .strictObject({
+            node: z.string().optional().describe('Name of the replica'),
+            runId: z.string().describe('run_id of the replica'),
+            offset: bytes.describe('Its replication offset'),
+            aofBytes: bytes.describe('Size of its AOF, if it has one'),
+            aofBaseBytes: bytes.describe('Size of that file after its last rewrite'),
+          })
+          .describe('The append-only file of a replica'),
+      )
+      .optional()
+      .describe(
+        "The replicas' append-only files then. Their growth shows whether the primary's lost its tail",
+      ),
+    previousReplicationId: z.string().optional().describe('Its previous replication ID'),
+    previousEndOffset: bytes
+      .optional()
+      .describe('First offset that does not belong to the previous replication ID'),
+    keys: z.int().min(0).optional().describe('How many keys it held'),
+    syncedOffset: bytes.optional().describe('Its replication offset when a replica was last in sync'),
+    idleFrom: bytes.optional().describe('If it was idle: the offset at which its writes had ended'),
+    bytesPerSecond: seconds
+      .optional()
+      .describe('Peak growth of its replication stream in the preceding minute'),
+    refusesAlone: z.boolean().optional().describe('It refuses writes without a replica that acknowledges'),
+    time,
+  })
+  .describe('Last observation of the old primary; lost bytes are counted from it');
 
 const restartSchema = z
   .strictObject({
     replicationId: z.string().describe('The replication ID that the node had before'),
-    offset: offset.describe('Its offset at the last probe'),
-    lostBytes: offset.describe('An estimate of how much of that data it lacked when it was back'),
-    aofBytes: offset.optional().describe('Size of its AOF when it was back'),
-    keys: offset.optional().describe('Number of its keys when it was back'),
+    offset: bytes.describe('Its offset at the last probe'),
+    lostBytes: bytes.describe('An estimate of how much of that data it lacked when it was back'),
+    aofBytes: bytes.optional().describe('Size of its AOF when it was back'),
+    keys: z.int().min(0).optional().describe('Number of its keys when it was back'),
   })
   .describe('The restart that began this ID, if Redis does not name the previous one. It proves nothing');
 
@@ -20,7 +57,7 @@ const entrySchema = z
     parent: z
       .strictObject({
         replicationId: z.string().describe('The previous replication ID'),
-        offset: offset.describe('The last offset that both share'),
+        offset: bytes.describe('The last offset that both share'),
       })
       .optional()
       .describe('Where it branched off by a promotion or a restart. Its offsets continue from there'),
@@ -29,8 +66,8 @@ const entrySchema = z
         z
           .strictObject({
             replicationId: z.string().describe('The other replication ID'),
-            offset: offset.describe('Up to which offset its data is included'),
-            since: offset.describe('From which offset of this ID on'),
+            offset: bytes.describe('Up to which offset its data is included'),
+            since: bytes.describe('From which offset of this ID on'),
           })
           .describe('Data of another replication ID'),
       )

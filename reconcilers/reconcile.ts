@@ -13,7 +13,7 @@ import { afterDeliveries, withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
-import { withNewPassword } from './plan/settings/new-password.ts';
+import { withNewPassword } from './plan/settings/password-rotation.ts';
 import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
 import { withOutage } from './report/downtime/outage.ts';
@@ -26,9 +26,9 @@ import { restorePlan, restoreVerdict } from './restore/restore-plan.ts';
 import { withRestore } from './restore/restore-progress.ts';
 import { withRollout } from './rollout/rollout.ts';
 import { closeTransition, isFinished } from './transition/close-transition.ts';
+import { takenOver } from './transition/open-transition.ts';
 import { takeUp } from './transition/progress.ts';
 import { withoutFailedChange } from './transition/roll-back.ts';
-import { takenOver } from './transition/take-over.ts';
 
 /** The result of one pass. */
 export interface Decision {

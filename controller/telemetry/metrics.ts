@@ -2,7 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
-import { freshChanges } from '../../reconcilers/transition/fresh-changes.ts';
+import { freshChanges } from '../../reconcilers/transition/history.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { addFindingFigures, addGroupFigures, type Known, LagClock } from './group-figures.ts';

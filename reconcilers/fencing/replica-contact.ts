@@ -1,5 +1,7 @@
 import type { NodeFacts } from '../facts/group-facts.ts';
-import type { ReplicaContact } from '../facts/memory.ts';
+import type { Reception, ReplicaContact } from '../facts/memory.ts';
+import { endedUnit } from '../facts/process-evidence.ts';
+import type { History } from '../lineage/history.ts';
 
 /** A replica that heard its primary less than this long ago (ms) may still acknowledge writes. */
 const recentMs = 2_000;
@@ -33,12 +35,11 @@ function contactWith(
  * min-replicas-to-write), and its watch allows them. A node that does not answer may be such a replica: the same network
  * failure may have cut off both.
  */
-export function lastReplicaContact({ memory }: NodeFacts, now: number): number {
-  const { replicaContact } = memory;
-  return replicaContact === undefined
-    ? now
-    : Math.max(...Object.values(replicaContact).map(({ until }) => until));
-}
+export const lastReplicaContact = ({ memory }: NodeFacts, now: number): number =>
+  latestOf(memory.replicaContact, now);
+
+const latestOf = (byNode: ReplicaContact | Reception | undefined, now: number): number =>
+  byNode === undefined ? now : Math.max(...Object.values(byNode).map(({ until }) => until));
 
 /** The last time (ms) that `other` may have heard the node; undefined when it is certainly not its replica now. */
 function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): number | undefined {
@@ -50,14 +51,49 @@ function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): numbe
 }
 
 /** Whether the node is silent and its Redis may still be running. */
-export function isMissing({ data, redis, host, off }: NodeFacts): boolean {
-  if (data !== undefined) return false;
-  const unit = host.state === 'answers' ? host.redisUnit?.state : undefined;
-  if (redis.state === 'refused' && (unit === 'stopped' || unit === 'failed')) return false;
-  return off === undefined;
+function isMissing(node: NodeFacts): boolean {
+  return node.data === undefined && endedUnit(node) === undefined && node.off === undefined;
 }
 
 /** A silent node that may be a replica of another one, and keep that accepting writes; undefined when there is none. */
 export function missingNode(others: readonly NodeFacts[]): string | undefined {
   return others.find(isMissing)?.name;
 }
+
+type Known = Reception[string];
+
+/**
+ * Until when each other node may have received the replication stream of `node`. Offsets prove it, where a replica's own
+ * count of idle seconds depends on its wall clock, and ends with its link.
+ */
+export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now: number): Reception {
+  const reception: Record<string, Known> = {};
+  for (const other of others)
+    reception[other.name] = receptionBy(other, node.name, node.memory.reception?.[other.name], now);
+  return reception;
+}
+
+/** A node that is not a replica of `source` has no position. */
+function receptionBy(other: NodeFacts, source: string, known: Known | undefined, now: number): Known {
+  if (isMissing(other)) return { until: now, position: 'unknown' };
+  const { data, redisAt = now } = other;
+  const position =
+    data !== undefined && other.follows === source
+      ? { replicationId: data.replicationId, offset: data.offset }
+      : undefined;
+  const until = known !== undefined && hasStood(known.position, data, position) ? known.until : redisAt;
+  return position === undefined ? { until } : { until, position };
+}
+
+function hasStood(before: Known['position'], data: History | undefined, now: History | undefined): boolean {
+  if (before === undefined) return now === undefined;
+  if (before === 'unknown' || data === undefined) return false;
+  if (data.replicationId === before.replicationId) return data.offset === before.offset;
+  // It was promoted or repointed: its new history begins where the old one stood.
+  const branchedThere =
+    data.previousReplicationId === before.replicationId && data.previousEndOffset === before.offset + 1;
+  return now === undefined && branchedThere;
+}
+
+/** The last time (ms) that any other node may have received something from the node. */
+export const lastReception = ({ memory }: NodeFacts, now: number): number => latestOf(memory.reception, now);

@@ -5,7 +5,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { unitLog } from '../facts/programs/unit-log.ts';
+import { unitLog } from '../facts/programs/unit-failures.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
 import {
   comparedSnapshots,

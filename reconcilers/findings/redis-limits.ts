@@ -3,8 +3,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
-import { lastingBlock } from '../primary/writes/blocked-writes.ts';
-import { stuckAfterSeconds, whyPauseStays } from '../primary/writes/paused-writes.ts';
+import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/blocked-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { certificateFinding } from './certificate.ts';
 import { keysCollapsed } from './key-collapse.ts';

@@ -1,5 +1,4 @@
-import type { History } from './history.ts';
-import { entryOf, type Ledger } from './ledger.ts';
+import { entryOf, type History, type Ledger } from './history.ts';
 
 /** How the data of a node relates to that of a reference. `extraBytes`: what only the node has. */
 export type Relation =
@@ -23,7 +22,7 @@ export function compare(ledger: Ledger, node: History, reference: History): Rela
   return { kind: bytesBeyond(ledger, reference, node) === 0 ? 'contains' : 'diverged', extraBytes };
 }
 
-type Position = { readonly replicationId?: string | undefined; readonly offset: number };
+export type Position = { readonly replicationId?: string | undefined; readonly offset: number };
 
 /** Whether `holder` is at the position, or later in the same history. */
 export const hasReached = (holder: Position, position: Position): boolean =>

@@ -2,10 +2,11 @@ import type { Effect } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { isClosedToWrites } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { unitsOn } from '../facts/observation.ts';
+import { resumedWrites } from '../primary/blocked-writes.ts';
 import { hungPrograms } from '../primary/hung-programs.ts';
-import { resumedWrites } from '../primary/writes/paused-writes.ts';
 import { Reason } from '../reasons.ts';
-import { unfinishedSteps } from '../transition/unfinished-steps.ts';
+import { unfinishedSteps } from '../transition/close-transition.ts';
 import { guardActions } from './admission.ts';
 import { fencesAgain } from './fence-old-primary.ts';
 import { makeReplicas } from './followers.ts';
@@ -16,11 +17,9 @@ import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
 import { redisStarts } from './redis-starts.ts';
-import { backupRetries } from './retries/failed-backups.ts';
-import { saveRetries } from './retries/failed-saves.ts';
+import { backupRetries, saveRetries } from './retries.ts';
 import { unsavedWrites } from './settings/config-files.ts';
-import { newPasswordActions } from './settings/new-password.ts';
-import { rotationActions } from './settings/password-rotation.ts';
+import { newPasswordActions, rotationActions } from './settings/password-rotation.ts';
 import { configActions, refusedSetting } from './settings/redis-config.ts';
 import { reconnectStalled } from './stalled-links.ts';
 import { askWhetherOff, switchOn } from './switched-off.ts';
@@ -101,7 +100,7 @@ function toEnd(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;
   // One that we have asked to end, and that does not.
-  const ending = (host.state === 'answers' ? host.units : []).filter(
+  const ending = unitsOn(host).filter(
     ({ name, state }) => state === 'stopping' && memory.unitRuns?.[name]?.isAsked === true,
   );
   return [...group.held, ...hung, ...ending].map(({ name }) => name);

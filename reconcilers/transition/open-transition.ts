@@ -1,22 +1,19 @@
-import type { LastSeen, Transition, TransitionStep } from '../../crd/status.ts';
+import type { LastSeen, Status, Transition, TransitionStep } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { highestEpoch, ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, highestEpoch, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
+import { endedHistories, fastestPace, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { fastestPace } from '../facts/pace.ts';
-import { epochOf, isCurrentOverride } from '../facts/situation.ts';
+import { epochOf, isDataAccepted } from '../facts/situation.ts';
 import { compare } from '../lineage/compare.ts';
 import { missingBytes } from '../lineage/estimate.ts';
-import { isMovedByPings, isOnlyProtocol } from '../lineage/history.ts';
-import { noLedger } from '../lineage/ledger.ts';
+import { isMovedByPings, isOnlyProtocol, noLedger } from '../lineage/history.ts';
 import type { Change } from './change.ts';
-import { latestSight } from './handed-over.ts';
 import { ownBytes, returnedOf } from './loss-estimate.ts';
 import { unreplicatedSeconds } from './lost-writes.ts';
+import { latestSight } from './progress.ts';
 
 /** Whether this very change is on record, begun by this process: then it is not recorded again. */
 export function isUnderWay(group: GroupFacts, change: Change): boolean {
@@ -101,8 +98,7 @@ function knownLoss(
   const missing = recorded === undefined ? 0 : (missingBytes(ledgerOf(group), recorded, data) ?? 0);
   if (missing > 0 && lastSeen?.replicationId !== recorded?.replicationId)
     return { lostBytes: missing, lostBytesExact: false };
-  const answer = group.overrides.acceptDataOf;
-  const isGivenUp = answer?.node === to && isCurrentOverride(group.status, answer.epoch);
+  const isGivenUp = isDataAccepted(group, to);
   const isUnrelated = compare(noLedger, seen, data).kind === 'unknown';
   return isGivenUp && isUnrelated ? { lostBytes: seen.offset, lostBytesExact: false } : {};
 }
@@ -143,4 +139,18 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
     if (step !== undefined) return step;
   }
   return 'StartUnits';
+}
+
+/**
+ * If another process began the open change: its record under a new epoch of this process. Otherwise undefined. Orders of the
+ * other process may still arrive at the nodes, until those know the newer epoch. So the epoch is announced first, and only
+ * the next look counts.
+ */
+export function takenOver(group: GroupFacts): Status | undefined {
+  const { status, spec } = group;
+  const { transition } = status;
+  if (transition === undefined || spec.paused || group.progress !== undefined) return undefined;
+  // safeguard: takeover-epoch
+  const epoch = highestEpoch(group) + 1;
+  return { ...status, epoch, transition: { ...transition, epoch } };
 }

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../../crd/status.ts';
 import type { CheckView } from '../../../reconcilers/facts/observation.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
-import { unitLog } from '../../../reconcilers/facts/programs/unit-log.ts';
+import { unitLog } from '../../../reconcilers/facts/programs/unit-failures.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
 import { questionOf } from '../../loop/watches/rehearsal-watch.ts';
 import { withNodes } from '../../operations/connect-nodes.ts';

@@ -1,10 +1,11 @@
+import type { Advice } from '../../reasons.ts';
+import { runOn, say } from '../advice.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import type { UnitView } from '../observation.ts';
-import { isCrashLooping } from './crash-loop.ts';
-import { isBehindGate } from './gate.ts';
+import { isBehindGate, isUnitDown, type UnitView } from '../observation.ts';
 import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
+import { logFile } from './unit-folders.ts';
 import { isLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
 
 type Failures = Readonly<Record<string, UnitFailure>>;
@@ -18,7 +19,7 @@ const failedStarts = 3;
 /** More on a standby, where the controller also stops waiting programs itself. */
 const failedWarmUps = 5;
 /** Starts are retried sooner than this (ms), so an older one has lasted. */
-const retriedWithinMs = 120_000;
+export const retriedWithinMs = 120_000;
 
 /** The failures on a node after this probe. `runs` already includes it. */
 export function failuresAfter(
@@ -48,7 +49,7 @@ function fails(
 ): boolean {
   if (unit.notSetUp === true || unit.runsOnce === true) return false;
   if (unit.state === 'unknownUnit') return true;
-  const isDown = unit.state === 'stopped' || unit.state === 'failed';
+  const isDown = isUnitDown(unit);
   if (isLoop(run) && (run?.lastedMs ?? 0) < calmMs && (isDown || run?.exitedWith !== undefined)) return true;
   if (isDown && recentCount(warmUps, now) >= (unit.state === 'failed' ? failedStarts : failedWarmUps))
     return true;
@@ -82,4 +83,16 @@ export function failingPrograms(node: NodeFacts, now: number): ({ readonly name:
     .filter(([name, { at }]) => now - at < patienceMs || isCrashLooping(node, name))
     .filter(([, { since, at }]) => at - since >= patienceMs)
     .map(([name, failure]) => ({ name, ...failure }));
+}
+
+/** Whether a unit keeps crashing. A single look cannot tell: it may find the unit starting, running or failed. */
+export function isCrashLooping({ memory }: Pick<NodeFacts, 'memory'>, unit: string): boolean {
+  return isLoop(memory.unitRuns?.[unit]);
+}
+
+/** Where to read why a unit ended. It ends with a command, so it ends the message, too. */
+export function unitLog({ spec }: Pick<NodeFacts, 'spec'>, unit: string): Advice {
+  if (spec?.local === undefined)
+    return say`Look at its log there: ${runOn(spec?.name ?? 'that node', 'journalctl', '-u', unit)}`;
+  return say`Look at its log: ${runOn(spec.name, 'tail', logFile(spec.local.directory, unit))}`;
 }
