@@ -2,7 +2,6 @@ import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { type Comparison, compareKeys, type KeyNames } from '../../backup/keys/compare-keys.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { ExitCode } from '../exit-code.ts';
-import { type PagedList, printPaged } from '../paged-outcome.ts';
 import type { Terminal } from '../terminal.ts';
 import { besideCopy, type CopyOptions } from './beside-copy.ts';
 
@@ -45,24 +44,30 @@ function listed(what: string, names: KeyNames): string[] {
   ];
 }
 
-function* pagesOf(lists: readonly KeyNames[]): Generator<readonly string[]> {
-  for (const list of lists) yield* list.pages();
+/** Prints the same JSON as printOutcome, page by page: the lists may be too long to hold in memory. */
+async function printJson(terminal: Terminal, id: string, comparison: Comparison): Promise<ExitCode> {
+  const { compared, expired, missing, otherValue, otherExpiry } = comparison;
+  const lists = { missing: [missing], other: [otherValue, otherExpiry], otherExpiry: [otherExpiry] };
+  terminal.out(`{"ok":true,"exitCode":${ExitCode.done}`);
+  for (const [field, value] of Object.entries({ outcome: 'done', id, compared, expired, ...lists })) {
+    terminal.out(`,"${field}":`);
+    if (typeof value === 'object') await printList(terminal, value);
+    else terminal.out(json(value));
+  }
+  terminal.out('}\n');
+  return ExitCode.done;
 }
 
-const paged = (...lists: readonly KeyNames[]): PagedList => ({ pagedItems: pagesOf(lists) });
+const json = (value: unknown): string => terminalText(JSON.stringify(value));
 
-function printJson(terminal: Terminal, id: string, comparison: Comparison): Promise<ExitCode> {
-  const { compared, expired, missing, otherValue, otherExpiry } = comparison;
-  return printPaged(terminal, {
-    code: ExitCode.done,
-    document: {
-      outcome: 'done',
-      id,
-      compared,
-      expired,
-      missing: paged(missing),
-      other: paged(otherValue, otherExpiry),
-      otherExpiry: paged(otherExpiry),
-    },
-  });
+async function printList(terminal: Terminal, lists: readonly KeyNames[]): Promise<void> {
+  let separator = '';
+  terminal.out('[');
+  for (const list of lists)
+    for (const page of list.pages()) {
+      terminal.out(separator + json(page).slice(1, -1), true);
+      separator = ',';
+      await terminal.drain();
+    }
+  terminal.out(']');
 }

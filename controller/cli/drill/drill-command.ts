@@ -1,19 +1,19 @@
+import { writeFile } from 'node:fs/promises';
 import { drillAnnotation } from '../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
-import type { Drill, DrillKind, DrillStep } from '../../../crd/spec/drill-spec.ts';
+import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../crd/status.ts';
+import { drillNames } from '../../../reconcilers/drill/drill.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
+import { formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
-import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { confirmed } from '../confirmed.ts';
+import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { OutputOptions } from '../outcome.ts';
-import { printOutcome } from '../outcome.ts';
-import { recordedAfterBackup, refused, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
+import type { CommandOutcome } from '../outcome.ts';
+import { recordedAfterBackup, refusedRequest, submitAndFollow, whyNobodyActs } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
-import { reportOf, reportText, writeReport } from './drill-report.ts';
 
-interface DrillOptions extends OutputOptions {
+export interface DrillOptions {
   readonly kind: DrillKind;
   /** Do not ask before it begins. */
   readonly yes?: boolean | undefined;
@@ -33,23 +33,19 @@ export async function drillCommand(
   terminal: Terminal,
   access: GroupAccess,
   options: DrillOptions,
-): Promise<ExitCode> {
+): Promise<CommandOutcome> {
   const { kind } = options;
   const { group, commandOptions } = access;
   const obstacle = (status: Status) =>
     whyNoDrill({ spec: group.spec, commandOptions, status, now: Date.now() }, kind);
   const why = (await whyNobodyActs(access)) ?? obstacle((await recordedAfterBackup(terminal, access)).status);
-  if (why !== undefined) return printOutcome(terminal, options, refused('drill', why));
+  if (why !== undefined) return refusedRequest('drill', why);
   const plan = planText(kind, (await access.record()).status);
-  if (options.yes !== true) {
-    if (!terminal.isInteractive)
-      throw new UnderstudyError('BadUsage', `${plan}\nTo hold it without a question, add --yes.`);
-    if (!(await confirmed(terminal, plan)))
-      return printOutcome(terminal, options, refused('drill', notConfirmed));
-  }
+  if (options.yes !== true && !(await agreed(terminal, plan, 'hold it without a question')))
+    return refusedRequest('drill', notConfirmed);
   const request = formatDrillRequest({ kind, at: Date.now() });
   let endedAt: number | undefined;
-  let report: ReturnType<typeof reportOf> | undefined;
+  let report: DrillReport | undefined;
   const outcome = await submitAndFollow(terminal, access, {
     kind: 'drill',
     annotation: drillAnnotation,
@@ -68,7 +64,7 @@ export async function drillCommand(
     },
   });
   if (report !== undefined && options.output !== undefined) await writeReport(options.output, report);
-  return printOutcome(terminal, options, outcome);
+  return outcome;
 }
 
 function planText(kind: DrillKind, { currentPrimary: from = 'the primary', nodes = [] }: Status): string {
@@ -94,3 +90,72 @@ const words: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
   Restore: ({ from }) => `waiting until all is whole again on ${from}`,
   Return: ({ from }) => `moving the primary back to ${from}`,
 };
+
+interface DrillReport {
+  /** It passed, and clients stood still no longer than they may. */
+  readonly ok: boolean;
+  readonly outcome: string;
+  readonly drill: DrillRecord;
+  readonly targetSeconds: number;
+}
+
+function reportOf(drill: DrillRecord, targetSeconds: number): DrillReport {
+  const isInTime = (drill.clientGapSeconds ?? 0) <= targetSeconds;
+  const outcome = drill.outcome === 'Passed' && !isInTime ? 'TooSlow' : drill.outcome;
+  return { ok: outcome === 'Passed', outcome, drill, targetSeconds };
+}
+
+const stepNames: Readonly<Record<DrillStep, (drill: DrillRecord) => string>> = {
+  Watch: () => 'a client wrote while all was well',
+  Strike: ({ from }) => `ended without warning on ${from}`,
+  TakeOver: () => 'another node was primary, with the programs',
+  Restore: ({ kind, from }) =>
+    kind === 'kill-programs' ? 'the programs ran again' : `${from} was a standby again`,
+  Return: ({ from }) => `${from} was primary again`,
+};
+
+function clientLines({ drill, targetSeconds }: DrillReport): string[] {
+  const { writes, lostWrites, clientGapSeconds, clientProblem } = drill;
+  if (clientProblem !== undefined) return [`What clients saw was not measured. ${clientProblem}`];
+  if (writes === undefined) return ['What clients saw is not known: the controller was replaced meanwhile.'];
+  const lost =
+    lostWrites === undefined
+      ? 'which of them were lost is not known'
+      : lostWrites === 0
+        ? 'none lost'
+        : `${lostWrites} lost`;
+  return [
+    `A client wrote ${writes} times: ${lost}.`,
+    `It stood still for ${formatSeconds(clientGapSeconds ?? 0)}; the target is ${formatSeconds(targetSeconds)}.`,
+  ];
+}
+
+const verdicts: Readonly<Record<string, string>> = {
+  Passed: 'has passed',
+  TooSlow: 'went well, but clients stood still for too long',
+  Failed: 'has failed',
+  Stopped: 'was stopped',
+};
+
+const headOf = ({ drill, outcome }: DrillReport): string =>
+  `${drillNames[drill.kind]} ${verdicts[outcome] ?? outcome}. ${drill.message}`;
+
+const stepLines = ({ drill }: DrillReport): string[] =>
+  drill.steps.map(({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](drill)}`);
+
+const reportText = (report: DrillReport): string =>
+  [headOf(report), ...[...stepLines(report), ...clientLines(report)].map((line) => `  ${line}`)].join('\n');
+
+/** The same for the file of an audit. */
+async function writeReport(path: string, report: DrillReport): Promise<void> {
+  const { drill } = report;
+  const lines = [
+    `# Drill of ${formatTime(drill.startTime)}: ${drill.kind}`,
+    '',
+    headOf(report),
+    '',
+    ...[...stepLines(report), ...clientLines(report)].map((line) => `- ${line}`),
+    '',
+  ];
+  await writeFile(path, lines.join('\n'));
+}

@@ -6,16 +6,16 @@ import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { findCopy } from '../../backup/find-copy.ts';
+import { restoreKeys } from '../../backup/keys/restore-keys.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { whyNotNow } from '../../operations/who-acts.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { CopyOptions } from '../backup/beside-copy.ts';
-import { restoreKeysCommand } from '../backup/restore-keys-command.ts';
-import { confirmed } from '../confirmed.ts';
+import { besideCopy, type CopyOptions } from '../backup/beside-copy.ts';
+import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';
-import { type CommandOutcome, printOutcome } from '../outcome.ts';
+import { type CommandOutcome, done, printOutcome, timedOut } from '../outcome.ts';
 import { recordedAfterBackup } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 import { followRestore } from './follow-restore.ts';
@@ -48,6 +48,25 @@ interface RestoreOptions extends Omit<CopyOptions, 'id'> {
   readonly yes?: boolean | undefined;
 }
 
+/** `understudy restore --keys`. */
+async function restoreKeysCommand(
+  terminal: Terminal,
+  options: CopyOptions & { readonly replace?: boolean | undefined },
+): Promise<ExitCode> {
+  const { id, name, result } = await besideCopy(terminal, options, (selection, primary) =>
+    restoreKeys(selection, primary, options.replace === true),
+  );
+  const { restored, kept, expired } = result;
+  const text = [
+    `${restored} keys were copied to ${name}.`,
+    ...(expired === 0 ? [] : [`${expired} have expired.`]),
+    ...(kept === 0
+      ? []
+      : [`${kept} were left alone, since ${name} has them. To overwrite them, add --replace.`]),
+  ].join(' ');
+  return printOutcome(terminal, options, done(text, { id, ...result }));
+}
+
 /** How long the command waits for the programs after the restore. */
 const settleSeconds = 120;
 
@@ -56,13 +75,9 @@ function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<Exit
   return withGroup(options, async (access) => {
     const request = await agreedRequest(terminal, options, access);
     const progress = new LiveProgress(terminal);
-    let outcome: CommandOutcome;
-    try {
-      const result = await carryOut(access, request, (step) => progress.step(step));
-      outcome = result === undefined ? unattended(access) : await outcomeOf(access, result, progress);
-    } finally {
-      progress.end();
-    }
+    const outcome = await carryOut(access, request, (step) => progress.step(step))
+      .then((result) => (result === undefined ? unattended(access) : outcomeOf(access, result, progress)))
+      .finally(() => progress.end());
     return printOutcome(terminal, options, outcome);
   });
 }
@@ -73,9 +88,8 @@ async function carryOut(
   request: RestoreRequest,
   say: (step: string) => void,
 ): Promise<RestoreResult | undefined> {
-  if (request.supplier !== undefined) return followRestore(access, request, say);
   const result = await followRestore(access, request, say);
-  if (result?.failure?.inStore !== true) return result;
+  if (request.supplier !== undefined || result?.failure?.inStore !== true) return result;
   const { group, secrets } = access;
   const { preserved, restores } = (await access.record()).status;
   const copy = await findCopy({ group, secrets, nodes: [] }, { restores }, request.backup).catch(
@@ -127,15 +141,13 @@ async function confirmedBackup(
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
   const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
-  if (!terminal.isInteractive)
-    throw new UnderstudyError('BadUsage', `${plan}\nTo do it without a question, add --yes.`);
-  if (!(await confirmed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
+  if (!(await agreed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
   return copy?.id ?? id;
 }
 
 function unattended({ controllerAdvice: { absent, start } }: GroupAccess): CommandOutcome {
   const message = `${absent}. The next one finishes the restore or rolls it back; until then the programs may stay stopped. ${start}`;
-  return { code: ExitCode.timeout, text: message, document: { outcome: 'timeout', message } };
+  return timedOut(message, { message });
 }
 
 /** A node that is down keeps the group from becoming Ready. */
@@ -169,11 +181,9 @@ async function outcomeOf(
     const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}\nToday's data is in ${before}.`;
     return { code: ExitCode.failed, text: message, document: { outcome: 'notSettled', id, before, message } };
   }
-  return {
-    code: ExitCode.done,
-    text: `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo')}`,
-    document: { outcome: 'done', id, primary, before },
-  };
+  const undo = storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo');
+  const text = `${primary} is primary with the data of ${id}. Today's data is in ${before}. To bring it back, run: ${undo}`;
+  return done(text, { id, primary, before });
 }
 
 /** The result is recorded just before the primary is opened. A config file that cannot be written stays listed. */

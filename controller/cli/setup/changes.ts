@@ -1,10 +1,27 @@
+import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { describeFault } from '../../telemetry/event-log.ts';
 import { confirmed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
-import type { CommandOutcome } from '../outcome.ts';
+import { type CommandOutcome, failed } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
-import type { ChangeFlags } from './setup-options.ts';
+
+export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'databaseFrom'> {
+  readonly file?: string | undefined;
+  readonly as?: string;
+  readonly identity?: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+  readonly json?: boolean;
+}
+
+export interface SetupFlags extends ChangeFlags {
+  readonly paused?: boolean;
+  readonly fileMode?: boolean;
+  readonly name?: string;
+  readonly port?: number;
+  readonly passwordFrom?: string;
+}
 
 /** One step of setup or teardown. It is listed before anything is changed, and is safe to repeat. */
 export interface Change {
@@ -65,11 +82,7 @@ export async function applyChanges(
       await apply((line) => terminal.err(`      ${line}\n`));
     } catch (error) {
       const message = `Step ${index + 1} failed on ${on}: ${describeFault(error)}\nFix that and run the same command again. It continues from here.`;
-      return {
-        code: ExitCode.failed,
-        text: message,
-        document: { outcome: 'failed', message, changes: changeDocuments(changes.slice(0, index)) },
-      };
+      return failed(message, { message, changes: changeDocuments(changes.slice(0, index)) });
     }
   }
   return undefined;

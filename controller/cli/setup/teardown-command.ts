@@ -3,30 +3,38 @@ import { rename, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { usesDatabase } from '../../access/database/choose-database.ts';
-import { forgetState } from '../../access/file/forget-state.ts';
+import { forgetState } from '../../access/file/file-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { ExitCode } from '../exit-code.ts';
-import { printOutcome } from '../outcome.ts';
+import type { ExitCode } from '../exit-code.ts';
+import { done, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 import { type AdminLogin, asRoot, withSession } from './admin-logins.ts';
-import { applyChanges, type Change, changeDocuments, review, textTerminal, thisMachine } from './changes.ts';
+import {
+  applyChanges,
+  type Change,
+  type ChangeFlags,
+  changeDocuments,
+  review,
+  textTerminal,
+  thisMachine,
+} from './changes.ts';
 import { machinesOf } from './database/machines.ts';
-import { forgetDatabaseHere, moveOut } from './database/move-out.ts';
+import { forgetDatabaseHere, moveOut } from './database/move-group.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes, installedParts, type NodeState, restartDropIn, runInstaller } from './node-changes.ts';
 import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
 import {
+  checkSettled,
   choiceOf,
   chosenGroup,
   logInToNodes,
+  primaryOrWork,
   removingSuffix,
   type ServiceGroup,
   secretFile,
   serviceGroups,
   unfinishedTeardown,
 } from './service-group.ts';
-import { checkSettled, isStillPrimary } from './settled.ts';
-import type { ChangeFlags } from './setup-options.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
 interface Removal extends ServiceGroup {
@@ -42,11 +50,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
   checkMachine();
   const removal = await findRemoval(flags);
   if (removal === undefined)
-    return printOutcome(terminal, flags, {
-      code: ExitCode.done,
-      text: 'The service has no group: nothing to undo.',
-      document: { outcome: 'done', changes: [] },
-    });
+    return printOutcome(terminal, flags, done('The service has no group: nothing to undo.', { changes: [] }));
   const { group, primary, others } = removal;
   const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
     const logins = await logInToNodes(session, removal, []);
@@ -60,13 +64,11 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ...(others.length === 0 ? [serviceRemoval()] : []),
       await fileRemoval(removal),
     ];
-    const done = {
-      code: ExitCode.done,
-      text: `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`,
-      document: { outcome: 'done', group: group.metadata.name, primary, changes: changeDocuments(changes) },
-    };
+    const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
     return (
-      (await review(session.terminal, changes, flags)) ?? (await applyChanges(terminal, changes)) ?? done
+      (await review(session.terminal, changes, flags)) ??
+      (await applyChanges(terminal, changes)) ??
+      done(text, { group: group.metadata.name, primary, changes: changeDocuments(changes) })
     );
   });
   return printOutcome(terminal, flags, outcome);
@@ -99,15 +101,7 @@ async function findRemoval(given: ChangeFlags): Promise<Removal | undefined> {
     begun === undefined
       ? await checkSettled({ ...choiceOf(found), stateDir })
       : (record.lastPrimary ?? found.group.spec.primary);
-  return {
-    file,
-    group: found.group,
-    database: found.database,
-    stateDir,
-    record,
-    primary,
-    others: all.filter((one) => one.file !== file),
-  };
+  return { ...found, file, stateDir, record, primary, others: all.filter((one) => one.file !== file) };
 }
 
 /** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */
@@ -116,7 +110,7 @@ function release({ file, group, stateDir, record, primary, others }: Removal): C
     await stopService();
     try {
       if (existsSync(file)) {
-        if (!(await isStillPrimary({ file, stateDir }, primary)))
+        if ((await primaryOrWork({ file, stateDir })) !== primary)
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
         await writeRecord(group.metadata.name, { ...record, lastPrimary: primary });
         await rename(file, file + removingSuffix);

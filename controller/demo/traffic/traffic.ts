@@ -1,26 +1,50 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { writerProgram } from '../child-programs.ts';
+import { entryPoint } from '../../ports/shipped-files.ts';
 import { reapOnExit } from '../reap-on-exit.ts';
-import {
-  type ClientSettings,
-  DEFAULT_BACKOFF_MS,
-  type Endpoint,
-  type SentinelDiscovery,
-} from './endpoint-client.ts';
-import type { Window } from './gap.ts';
-import type { OnUnknown, TrafficReply, TrafficReport, TrafficRequest } from './traffic-protocol.ts';
+import type { AckedKeys } from './acked-keys.ts';
+import { type ClientSettings, DEFAULT_BACKOFF_MS } from './endpoint-client.ts';
+import type { Gap, Window } from './gap.ts';
 
-export interface TrafficOptions {
-  endpoints: readonly Endpoint[];
-  /** Present: the clients find the primary through these, as ClientSettings says. */
-  sentinels?: SentinelDiscovery;
-  password?: string;
-  /** Absent: 4. */
-  writers?: number;
-  /** Absent: skip. */
-  onUnknown?: OnUnknown;
-  /** How long a writer rests after each acknowledgement, in ms; absent: not at all. */
-  restMs?: number;
+/** After a write of unknown fate: write the same key again, or leave it and go on with the next number. */
+type OnUnknown = 'retry' | 'skip';
+
+export interface TrafficSettings {
+  /** Concurrent writers, each with a connection of its own. */
+  writers: number;
+  client: ClientSettings;
+  onUnknown: OnUnknown;
+  /** How long a writer rests after each acknowledgement, in ms; 0: not at all. */
+  restMs: number;
+}
+
+/** From the parent to the writer process. The password travels here, never on a command line. */
+export type TrafficRequest = { kind: 'start'; settings: TrafficSettings } | (Question & { id: number });
+
+/** From the writer process to its parent. `id` is that of the request. */
+export interface TrafficReply {
+  id: number;
+  report?: TrafficReport;
+}
+
+/** What the writers saw within a window of monotonic time. */
+export interface TrafficReport {
+  window: Window;
+  ackedWrites: number;
+  /** Sent and never answered, over the whole run; in no one's count of acknowledged or lost writes. */
+  unknownWrites: number;
+  /** The longest time in which no writer at all got an acknowledgement. */
+  gap: Gap;
+  /** The longest time in which one writer got none, at worst. */
+  slowestWriterGapMs: number;
+  /** Errors by kind, over the whole run. */
+  errors: Record<string, number>;
+  acked: AckedKeys[];
+}
+
+/** By default, 4 writers that never rest and skip a write of unknown fate. */
+export interface TrafficOptions
+  extends Pick<ClientSettings, 'endpoints' | 'sentinels' | 'password'>,
+    Partial<Omit<TrafficSettings, 'client'>> {
   /** The argv that the writer process is started behind: `nsenter --net=…` puts it somewhere else in the network. */
   behind?: readonly string[];
   /** Overrides of how the clients reconnect; give every contender the same. */
@@ -41,10 +65,7 @@ const YOUNG_GENERATION = '--max-semi-space-size=64';
  */
 export class Traffic {
   readonly #child: ChildProcess;
-  readonly #waiting = new Map<
-    number,
-    { resolve: (reply: TrafficReply) => void; reject: (error: Error) => void }
-  >();
+  readonly #waiting = new Map<number, PromiseWithResolvers<TrafficReply>>();
   #lastId = 0;
   #stopped = false;
 
@@ -65,7 +86,7 @@ export class Traffic {
   static async start(options: TrafficOptions): Promise<Traffic> {
     const node = [process.execPath, ...process.execArgv, YOUNG_GENERATION];
     const [execPath = process.execPath, ...execArgv] = [...(options.behind ?? []), ...node];
-    const child = fork(writerProgram, { execPath, execArgv });
+    const child = fork(entryPoint('writer-process'), { execPath, execArgv });
     reapOnExit(child);
     const traffic = new Traffic(child);
     const client: ClientSettings = {
@@ -95,9 +116,9 @@ export class Traffic {
 
   /** What the writers saw from `from` (absent: the first acknowledgement) to `to` (absent: now). */
   async report(window: Partial<Window> = {}): Promise<TrafficReport> {
-    const reply = await this.#ask({ kind: 'report', window });
-    if (reply.kind !== 'report') throw new Error(`asked for a report, got ${reply.kind}`);
-    return reply.report;
+    const { report } = await this.#ask({ kind: 'report', window });
+    if (report === undefined) throw new Error('asked for a report, got none');
+    return report;
   }
 
   /** Ends the writing; report() still answers until close(). */
@@ -118,11 +139,11 @@ export class Traffic {
   #ask(question: Question): Promise<TrafficReply> {
     this.#lastId += 1;
     const id = this.#lastId;
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-      this.#child.send({ ...question, id } satisfies TrafficRequest, (error) => {
-        if (error !== null) reject(error);
-      });
+    const reply = Promise.withResolvers<TrafficReply>();
+    this.#waiting.set(id, reply);
+    this.#child.send({ ...question, id } satisfies TrafficRequest, (error) => {
+      if (error !== null) reply.reject(error);
     });
+    return reply.promise;
   }
 }

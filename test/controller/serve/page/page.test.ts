@@ -151,7 +151,8 @@ test('after a failover: how it went, and how to move back', async (t) => {
   const steps = await page.locator('.steps li > span:first-child').allTextContents();
   assert.deepEqual([steps[0], ...steps.slice(-2)], ['detected', 'promoted', 'programs started']);
   assert.equal(
-    (await page.locator('main > section').allTextContents()).join().match(/understudy failback/g)?.length,
+    (await page.locator('main > section:not(#events)').allTextContents()).join().match(/understudy failback/g)
+      ?.length,
     1,
   );
   await page.context().close();
