@@ -27,7 +27,7 @@ test('events follows a crash, and shows it later without a controller, nodes or 
   await stage.b.kill();
   assert.match(
     controller.log,
-    /^\S+Z warn {2}stage: FailoverStarted: Failover from a to b .*\n(.*\n)*\S+Z info {2}stage: Done: Promote b\.$/m,
+    /^\S+Z warn {2}stage: FailoverStarted: Failover a → b, .*\n(.*\n)*\S+Z info {2}stage: Done: Promote b\.$/m,
   );
 
   const record = await readFile(join(stage.folder, 'group.status.json'), 'utf8');
