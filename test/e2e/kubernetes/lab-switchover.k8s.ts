@@ -133,8 +133,8 @@ test('kubectl patch moves primary and bots, loses nothing, and describe tells th
   await isReady();
   await botsOnlyOn('ct101');
   const told = await cluster.kubectl(['describe', 'fg', groupName]);
-  assert.match(told, /SwitchoverStarted .* Switchover from ct100 to ct101 starts in epoch 2 \(Requested\)/);
-  assert.match(told, /SwitchoverCompleted .* Switchover from ct100 to ct101 is done .* 0 bytes lost/);
+  assert.match(told, /SwitchoverStarted .* Switchover ct100 → ct101, as requested\. It starts in epoch 2/);
+  assert.match(told, /SwitchoverCompleted .* Switchover ct100 → ct101, as requested\. .* Nothing lost/);
   assert.match(told, /Current Primary: +ct101/);
 });
 
