@@ -83,7 +83,7 @@ export async function runProgram(words: readonly string[], terminal: Terminal): 
     if (!(error instanceof CommanderError)) return printFailure(terminal, words.includes('--json'), error);
     if (error.exitCode === 0) return ExitCode.done;
     // Commander has already printed the message for a person.
-    if (words.includes('--json')) terminal.out(failureJson(ExitCode.badInput, 'BadUsage', error.message));
+    if (words.includes('--json')) printFailureJson(terminal, ExitCode.badInput, 'BadUsage', error.message);
     return ExitCode.badInput;
   }
 }
@@ -92,13 +92,14 @@ function printFailure(terminal: Terminal, json: boolean, error: unknown): ExitCo
   const known = error instanceof UnderstudyError;
   const code = known ? exitCodeOf(error.code) : ExitCode.failed;
   const message = describeFault(error);
-  if (json) terminal.out(failureJson(code, known ? error.code : 'Unexpected', message));
+  if (json) printFailureJson(terminal, code, known ? error.code : 'Unexpected', message);
   else terminal.err(`${message}\n`);
   return code;
 }
 
-const failureJson = (exitCode: ExitCode, reason: string, message: string): string =>
-  `${JSON.stringify({ ok: false, exitCode, outcome: 'error', reason, message })}\n`;
+function printFailureJson(terminal: Terminal, exitCode: ExitCode, reason: string, message: string): void {
+  terminal.out(`${JSON.stringify({ ok: false, exitCode, outcome: 'error', reason, message })}\n`);
+}
 
 /** All commands with their options. */
 export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => void): Command {

@@ -6,6 +6,13 @@ const discriminators: readonly string[] = ['kind', 'outcome'];
 /** Only the union of all reasons is larger, and reasons are listed once, by themselves. */
 const maxListedValues = 100;
 
+const outcomes: ReadonlyMap<string, string> = new Map([
+  ['done', 'done'],
+  ['failed', 'failed'],
+  ['refused', 'refused'],
+  ['timedOut', 'timeout'],
+]);
+
 export function descendants(node: ast.Node, skip: (node: ast.Node) => boolean = () => false): ast.Node[] {
   const found: ast.Node[] = [];
   node.forEachChild((child) => {
@@ -81,6 +88,17 @@ export class JsonShape {
     if (item !== undefined) return [': list', ...this.of(item).map((entry) => `[]${entry}`)];
     const sources = this.#isOpaque(type) ? this.#sourcesOf(node, declaration) : [];
     return sources.length > 0 ? sources.flatMap((source) => this.of(source)) : this.#ofType(type);
+  }
+
+  /** The document of a call such as `done(text, fields)`, from controller/cli/outcome.ts. */
+  ofOutcome(node: ast.Node): readonly string[] {
+    if (!ast.isCallExpression(node)) return [];
+    const names = [node.expression, ...descendants(node.expression)].filter(ast.isIdentifier);
+    const variants = names.flatMap(({ text }) => outcomes.get(text) ?? []);
+    if (variants.length === 0 || !this.#calleeOf(node)?.getSourceFile().fileName.endsWith('/cli/outcome.ts'))
+      return [];
+    const fields = node.arguments[1] === undefined ? [] : this.of(node.arguments[1]);
+    return byVariant(['.outcome: string', ...variants.map((one) => `.outcome = ${one}`), ...fields]);
   }
 
   #ofLiteral(literal: ast.ObjectLiteralExpression): string[] {

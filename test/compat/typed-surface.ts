@@ -3,14 +3,19 @@ import * as ast from 'typescript/unstable/ast';
 import { API, type Checker } from 'typescript/unstable/sync';
 import { callsMethod, descendants, JsonShape, propertyOf, stringValues } from './json-shape.ts';
 
-/** A document is listed under the name of its file, without `-command`. These files print for another name. */
+/** A document is listed under the name of its file, without `-command`. These files, or FILE#FUNCTION, print for another name. */
 const printsFor: Readonly<Record<string, string | readonly string[]>> = {
   program: 'any',
-  outcome: 'any',
+  outcome: [],
+  'outcome#printOutcome': 'any',
   'move-primary': 'switchover',
   'whole-restore': 'restore',
   'submit-request': ['drill', 'rollout'],
   'restore-keys': 'restore',
+  'apply#exportCommand': 'export',
+  'setup#resumeAfterPlan': 'activation',
+  'setup#awaitProtection': 'activation',
+  'switchover#failbackCommand': 'failback',
   'spec-edit': 'cluster-request',
 };
 
@@ -43,11 +48,14 @@ export function typedSurface(root: string): string[] {
 
 function documentEntries(file: ast.SourceFile, shape: JsonShape): string[] {
   const name = basename(file.fileName).replace(/(-command)?\.ts$/, '');
-  return descendants(file)
-    .flatMap(printedBy)
-    .flatMap((document) => shape.of(document))
-    .filter((entry) => !entry.includes('.conditions[].type = ')) // Conditions are listed once, by themselves.
-    .flatMap((entry) => [printsFor[name] ?? name].flat().map((command) => `json ${command} ${entry}`));
+  return [...file.statements].flatMap((statement) => {
+    const owner = ast.isFunctionDeclaration(statement) ? `${name}#${statement.name?.text}` : name;
+    const commands = [printsFor[owner] ?? printsFor[name] ?? name].flat();
+    return descendants(statement)
+      .flatMap((node) => [...printedBy(node).flatMap((one) => shape.of(one)), ...shape.ofOutcome(node)])
+      .filter((entry) => !entry.includes('.conditions[].type = ')) // Conditions are listed once, by themselves.
+      .flatMap((entry) => commands.map((command) => `json ${command} ${entry}`));
+  });
 }
 
 /** The document of a CommandOutcome, or what `terminal.out` gets from JSON.stringify. */

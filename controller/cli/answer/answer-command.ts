@@ -52,15 +52,13 @@ export async function answerCommand(
     );
   await access.request(annotation, () => value);
   const nobody = await nobodyActs(access);
-  const end = (as: typeof done, state: string) => as(`${effect(node)} ${state}`, { node, epoch });
-  if (options.wait !== true) return end(done, nobody ?? 'The controller acts on it now.');
-  if (nobody !== undefined) return end(timedOut, nobody);
+  const end = (isDone: boolean, state: string) =>
+    (isDone ? done : timedOut)(`${effect(node)} ${state}`, { node, epoch });
+  if (options.wait !== true) return end(true, nobody ?? 'The controller acts on it now.');
+  if (nobody !== undefined) return end(false, nobody);
   if (await untilTrue(access, options.timeout, isServing))
-    return end(done, 'The primary is available, and its programs run.');
-  return end(
-    timedOut,
-    `The group has not recovered yet. To see why, run: ${operatorCommand(access, 'status')}`,
-  );
+    return end(true, 'The primary is available, and its programs run.');
+  return end(false, `The group has not recovered yet. To see why, run: ${operatorCommand(access, 'status')}`);
 }
 
 const isServing = (status: Status): boolean =>

@@ -1,5 +1,5 @@
 import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
-import { type Comparison, compareKeys, type KeyNames } from '../../backup/keys/compare-keys.ts';
+import { compareKeys, type KeyNames } from '../../backup/keys/compare-keys.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
@@ -14,8 +14,18 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
   const { id, name, result, ...target } = await besideCopy(terminal, options, (selection, primary) =>
     compareKeys(selection, primary, json ? Number.POSITIVE_INFINITY : shown),
   );
-  if (json) return printJson(terminal, id, result);
   const { compared, expired, missing, otherValue, otherExpiry } = result;
+  if (json) {
+    const lists = {
+      missing: paged(missing),
+      other: paged(otherValue, otherExpiry),
+      otherExpiry: paged(otherExpiry),
+    };
+    return printPaged(terminal, {
+      code: ExitCode.done,
+      document: { outcome: 'done', id, compared, expired, ...lists },
+    });
+  }
   const differences = [
     ...listed(`${name} lacks`, missing),
     ...listed(`${name} has another value of`, otherValue),
@@ -44,26 +54,34 @@ function listed(what: string, names: KeyNames): string[] {
   ];
 }
 
-/** Prints the same JSON as printOutcome, page by page: the lists may be too long to hold in memory. */
-async function printJson(terminal: Terminal, id: string, comparison: Comparison): Promise<ExitCode> {
-  const { compared, expired, missing, otherValue, otherExpiry } = comparison;
-  const lists = { missing: [missing], other: [otherValue, otherExpiry], otherExpiry: [otherExpiry] };
-  terminal.out(`{"ok":true,"exitCode":${ExitCode.done}`);
-  for (const [field, value] of Object.entries({ outcome: 'done', id, compared, expired, ...lists })) {
+/** A JSON list that is too long to hold in memory. */
+interface PagedList {
+  readonly parts: readonly KeyNames[];
+}
+
+const paged = (...parts: readonly KeyNames[]): PagedList => ({ parts });
+
+/** Prints the same JSON as printOutcome, page by page. */
+async function printPaged(
+  terminal: Terminal,
+  { code, document }: { code: ExitCode; document: Record<string, string | number | PagedList> },
+): Promise<ExitCode> {
+  terminal.out(`{"ok":${code === ExitCode.done},"exitCode":${code}`);
+  for (const [field, value] of Object.entries(document)) {
     terminal.out(`,"${field}":`);
     if (typeof value === 'object') await printList(terminal, value);
     else terminal.out(json(value));
   }
   terminal.out('}\n');
-  return ExitCode.done;
+  return code;
 }
 
 const json = (value: unknown): string => terminalText(JSON.stringify(value));
 
-async function printList(terminal: Terminal, lists: readonly KeyNames[]): Promise<void> {
+async function printList(terminal: Terminal, { parts }: PagedList): Promise<void> {
   let separator = '';
   terminal.out('[');
-  for (const list of lists)
+  for (const list of parts)
     for (const page of list.pages()) {
       terminal.out(separator + json(page).slice(1, -1), true);
       separator = ',';

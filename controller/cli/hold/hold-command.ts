@@ -54,7 +54,7 @@ export async function releaseCommand(access: GroupAccess, options: HoldOptions):
     const document = { unit, held: true, outcome: 'refused', reason: 'HeldBySpec', message };
     return { code: ExitCode.refused, text: `Refused: ${message}`, document };
   }
-  const end = (code: ExitCode, outcome: string, text: string) => ({
+  const end = (code: ExitCode, outcome: 'done' | 'requested' | 'timeout', text: string) => ({
     code,
     text,
     document: { unit, held: false, outcome },

@@ -20,12 +20,15 @@ export async function notifyTestCommand(
       ? `${name}: works (${delivery.detail})`
       : `${name}: failed: ${delivery.problem}${said}`;
   });
-  const sinks = tried.map(({ name, delivery, warning }) => ({
-    name,
-    warning,
-    ...delivery,
-    kind: undefined,
-    ok: delivery.kind === 'delivered',
-  }));
-  return (sinks.every(({ ok }) => ok) ? done : failed)(lines.map(terminalText).join('\n'), { runBy, sinks });
+  const isDone = tried.every(({ delivery }) => delivery.kind === 'delivered');
+  return (isDone ? done : failed)(lines.map(terminalText).join('\n'), {
+    runBy,
+    sinks: tried.map(({ name, delivery, warning }) => ({
+      name,
+      warning,
+      ...delivery,
+      kind: undefined,
+      ok: delivery.kind === 'delivered',
+    })),
+  });
 }
