@@ -4,6 +4,7 @@ import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
+import { isUnitDown } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
@@ -24,19 +25,38 @@ export const pausedFinding = (group: GroupFacts): Finding => ({
 
 const endOf = ({ until }: InForce): string => (until === undefined ? '' : ` until ${wholeSecond(until)}`);
 
+const because = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '' : `, because ${whyIdle}`);
+
+/** What the hosts report about a held unit. One that is unreachable may still run it. */
+function heldState(group: GroupFacts, unit: string): string {
+  const running = group.nodes.filter(
+    ({ host }) =>
+      host.state === 'answers' &&
+      host.units.some((one) => one.name === unit && one.state !== 'unknownUnit' && !isUnitDown(one)),
+  );
+  if (running.length > 0)
+    return `, but still runs on ${running.map(({ name }) => name).join(', ')}${because(group)}`;
+  return group.nodes.every(({ host }) => host.state === 'answers') ? ' and runs nowhere' : '';
+}
+
+const drainedState = (group: GroupFacts, node: string): string =>
+  node === group.status.currentPrimary
+    ? `but is still the primary${because(group)}`
+    : 'so it does not take over';
+
 /** Holds and drains, which are easily forgotten. */
 export const operatorRequests = (group: GroupFacts): Finding[] => [
   ...group.held.map((hold) => {
     const release = hold.bySpec
       ? 'remove "hold: true" from it in spec.units.'
       : say`run: ${understudy(group, 'release', hold.name)}`;
-    const advice = say`${hold.name} is held${endOf(hold)} and runs nowhere. To let it run again, ${release}`;
+    const advice = say`${hold.name} is held${endOf(hold)}${heldState(group, hold.name)}. To let it run again, ${release}`;
     return { reason: Reason.UnitHeld, subject: hold.name, ...advice };
   }),
   ...group.drained.map((drain) => ({
     reason: Reason.NodeDrained,
     subject: drain.name,
-    ...say`${drain.name} is drained${endOf(drain)}, so it does not take over. ${howToUndrain(group, drain.name)}`,
+    ...say`${drain.name} is drained${endOf(drain)}, ${drainedState(group, drain.name)}. ${howToUndrain(group, drain.name)}`,
   })),
 ];
 

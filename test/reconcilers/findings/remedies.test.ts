@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { errnoOfErrorReply } from '../../../controller/redis/transport/classify-fault.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { operatorRequests } from '../../../reconcilers/findings/group-state.ts';
 import { whyNotWritten } from '../../../reconcilers/plan/settings/config-files.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
@@ -65,4 +66,19 @@ test('a Redis that a person stopped on a local host is explained, and one that t
   const host = { state: 'answers', bootId: 'boot', epoch: 3, units: [] } as const;
   assert.match(aboutStandby({ ...ended, host }, { spec }), /Start it yourself/);
   assert.doesNotMatch(aboutStandby(stopped(unit), { spec }), /cleanly| rm /);
+});
+
+test('a hold and a drain claim only what was observed', () => {
+  const said = (ct100: NodeTerms): string[] =>
+    operatorRequests({
+      ...groupOf({ nodes: { ct100 } }),
+      held: [{ name: 'bot-a.service', bySpec: true }],
+      drained: [{ name: 'ct100', bySpec: true }],
+      whyIdle: 'the group is paused',
+    }).map(({ message }) => message);
+  const [hold = '', drain = ''] = said({ host: machine('running') });
+  assert.match(hold, /is held, but still runs on ct100, because the group is paused\./);
+  assert.match(drain, /is drained, but is still the primary, because the group is paused\./);
+  assert.match(said({ host: machine('stopped') })[0] ?? '', /is held and runs nowhere\./);
+  assert.match(said({ host: { state: 'silent' } })[0] ?? '', /is held\. /);
 });
