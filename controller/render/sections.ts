@@ -3,7 +3,7 @@ import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { PreservedSnapshot, Status, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
-import { understudy } from '../../reconcilers/facts/operator-command.ts';
+import { operatorCommand, understudy } from '../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { comparisonText, isPending } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
@@ -144,11 +144,14 @@ function outageLines(recorded: Status, now: number): string[] {
 }
 
 /** A failed backup has a finding. */
-function backupLines({ backups }: Status, now: number): string[] {
+function backupLines({ backups }: Status, situation: Pick<Situation, 'now' | 'commandOptions'>): string[] {
   const { last, lastGoodTime: time } = backups ?? {};
   if (time === undefined) return [];
   const size = last?.time === time && last.bytes !== undefined ? `, ${formatBytes(last.bytes)}` : '';
-  return [`${formatAge(time, now)} ago (${formatTime(time)})${size}`];
+  return [
+    `${formatAge(time, situation.now)} ago (${formatTime(time)})${size}`,
+    `Backups made by a restore or without the controller are not counted. To list all, run: ${operatorCommand(situation, 'backups')}`,
+  ];
 }
 
 /** The change of primary in progress, the last ones, and the copies that they left. */
@@ -181,7 +184,7 @@ export function changeSections(
       history.filter(isWatchStop).slice(0, shownHistory).map(watchStopText),
     ),
     titled('Recent repairs', repairLines(recorded, now)),
-    titled('Last good backup', backupLines(recorded, now)),
+    titled('Last good backup on record', backupLines(recorded, situation)),
     titled('Preserved snapshots', snapshotLines(recorded, situation)),
   ].flat();
 }

@@ -117,7 +117,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
         ? yes(Reason.NoBackupYet, 'The schedule is in force, and no backup was due yet.')
         : yes(
             Reason.BackupMade,
-            `The last good backup was made on ${formatTime(status.backups.lastGoodTime)}.`,
+            `The last good backup on record was made on ${formatTime(status.backups.lastGoodTime)}.`,
           ),
   },
   NotificationsDelivered: {

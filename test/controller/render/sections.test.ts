@@ -90,7 +90,8 @@ test('the web UI has the newest event first, the last backup, and the steps of a
     view.events.map(({ words }) => words[0]?.text),
     ['Event 2.', 'Event 1.'],
   );
-  assert.ok(view.sections.some(({ title }) => title === 'Last good backup'));
+  const backup = view.sections.find(({ title }) => title === 'Last good backup on record');
+  assert.match(JSON.stringify(backup), /are not counted.*understudy backups/);
   assert.deepEqual(
     view.change?.steps.map(({ name, share }) => `${name} ${share.toFixed(2)}`),
     ['promoted 0.11', 'programs started 0.20', 'first heartbeat 1.00'],
