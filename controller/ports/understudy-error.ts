@@ -10,7 +10,7 @@ export type UnderstudyErrorCode =
   | 'SecretUnavailable'
   /** The spec asks for something that this version does not support. */
   | 'NotSupported'
-  /** Another controller works on the same file or folder. */
+  /** Another controller works on the same file or folder, or a request cannot start now. */
   | 'AlreadyRunning'
   /** A group's file could not be changed. */
   | 'EditFailed'

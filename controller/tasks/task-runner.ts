@@ -8,6 +8,7 @@ import {
   taskRequestsIn,
 } from '../../crd/requests/task-request.ts';
 import { isoTime } from '../../reconcilers/facts/iso-time.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
 import { blocker, type Recorded } from '../../reconcilers/requests/exclusions.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
@@ -27,7 +28,9 @@ export const timeLimitMs = ({ kind }: Task): number => (kind === 'backup' ? back
 /** Backups that have to wait take turns in the controller's backup watch. */
 export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
   const running = blocker(group, kind, 'refused');
-  return running && new UnderstudyError(kind === 'backup' ? 'BackupFailed' : 'TaskFailed', running.message);
+  // 0.2.0 refused this one with exit code 1.
+  const isReleased = kind === 'backup' && running?.reason === Reason.RestoreInProgress;
+  return running && new UnderstudyError(isReleased ? 'BackupFailed' : 'AlreadyRunning', running.message);
 }
 
 interface RunnerOptions {

@@ -22,8 +22,8 @@ reasons:
     repaired: { ground: command }
   AlreadyRunning:
     literal: true
-    meaning: Another controller manages the same file or directory.
-    remedy: Use that controller, or stop it first.
+    meaning: Another controller manages the same file or directory. Also a command that was refused because other work is running, or because the controller cannot act.
+    remedy: Use that controller, or stop it first. After a refusal, follow the message.
     repaired: { ground: command }
   EditFailed:
     literal: true

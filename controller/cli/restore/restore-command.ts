@@ -3,6 +3,7 @@ import type { RestoreRequest, RestoreResult } from '../../../crd/requests/restor
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { storeCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { findCopy } from '../../backup/find-copy.ts';
@@ -101,6 +102,12 @@ async function carryOut(
   return followRestore(access, { ...request, time, supplier: { time } }, say);
 }
 
+const newObstacles: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordChangeInProgress];
+
+/** The refusals that 0.2.0 had keep their exit code 2. New ones exit with 3, as those of other commands do. */
+const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
+  new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
+
 async function agreedRequest(
   terminal: Terminal,
   options: RestoreOptions,
@@ -112,9 +119,10 @@ async function agreedRequest(
   // A rollback that has lost its supplier may need the backup of today's data.
   if (open?.supplied === true && open.failure !== undefined && open.directory === (to && resolve(to)))
     return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
-  const obstacle =
-    (await whyNotNow(access)) ?? blocker(await recordedAfterBackup(terminal, access), 'restore')?.message;
-  if (obstacle !== undefined) throw new UnderstudyError('BadUsage', `No data was restored. ${obstacle}`);
+  const idle = await whyNotNow(access);
+  if (idle !== undefined) throw refusal(idle, access.controllerAdvice.isStuck === true);
+  const running = blocker(await recordedAfterBackup(terminal, access), 'restore');
+  if (running !== undefined) throw refusal(running.message, newObstacles.includes(running.reason));
   if (undo !== true && !id)
     throw new UnderstudyError(
       'BadUsage',

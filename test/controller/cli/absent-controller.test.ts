@@ -94,6 +94,7 @@ test('no command trusts a stopped controller or waits for it, even while no Redi
     'undrain b',
     'switchover b',
     'rotate-password',
+    'restore latest --yes',
   ];
   const ended = Promise.all(lines.map((line) => stage.command(...line.split(' '))));
   await withGroup({ file: stage.file }, async (access) => {
@@ -109,7 +110,7 @@ test('no command trusts a stopped controller or waits for it, even while no Redi
     assert.match(out + err, /The controller is stuck.*systemctl restart understudy/s, lines[at]);
   assert.deepEqual(
     (await ended).map(({ code }) => code),
-    [1, 0, 3, 3, 0, 0, 3, 3],
+    [1, 0, 3, 3, 0, 0, 3, 3, 3],
   );
 
   await t.test('nor one that holds a lease, whose only sign is its idle connections', async () => {

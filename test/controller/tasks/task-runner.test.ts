@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { exitCodeOf } from '../../../controller/cli/exit-code.ts';
 import { askController } from '../../../controller/operations/tasks/ask-controller.ts';
 import type { GroupAccess } from '../../../controller/ports/group-access.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import { replyKeys, unseal } from '../../../controller/tasks/sealed-reply.ts';
-import { TaskRunner } from '../../../controller/tasks/task-runner.ts';
+import { refusalOf, TaskRunner } from '../../../controller/tasks/task-runner.ts';
 import { taskAnnotationPrefix, taskRequestMs } from '../../../crd/requests/task-request.ts';
 import type { Status } from '../../../crd/status.ts';
 
@@ -143,4 +144,15 @@ test('a command withdraws a request that the controller ignores, along with aban
   );
   assert.match(JSON.stringify(answer), /notTaken.*earlier release/);
   assert.deepEqual(Object.values(stage.annotations), ['', '']);
+});
+
+test('a refused task exits with 3, except a backup during a restore, which 0.2.0 refused with 1', () => {
+  const exitCode = (kind: 'backup' | 'dismiss', work: string): number | undefined => {
+    const refusal = refusalOf({ kind }, { status: { [work]: { open: {} } }, now: 0 });
+    return refusal && exitCodeOf(refusal.code);
+  };
+  assert.deepEqual(
+    [exitCode('backup', 'drills'), exitCode('dismiss', 'restores'), exitCode('backup', 'restores')],
+    [3, 3, 1],
+  );
 });
