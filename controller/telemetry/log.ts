@@ -62,7 +62,9 @@ function textLog(least: LogLevel, stderr: LineSink): Log {
   const say = (level: Level, group: string | undefined, sentence: string): void => {
     if (!keeps(level)) return;
     const prefix = isJournal ? `<${priorities[level]}>` : `${new Date().toISOString()} ${level.padEnd(5)} `;
-    stderr.write(`${prefix}${terminalText(group === undefined ? sentence : `${group}: ${sentence}`)}\n`);
+    // Masked first, since a secret may span lines. A line may end with a command, so the next becomes a shell comment.
+    const text = stderr.masker.mask(group === undefined ? sentence : `${group}: ${sentence}`);
+    stderr.write(`${prefix}${terminalText(text.replaceAll('\n', ' # '))}\n`);
   };
   const write: Log['write'] = (level, message, { group, action, node, reason, detail } = {}) => {
     const facts = [action, node, reason].filter((fact) => fact !== undefined).join(', ');

@@ -100,6 +100,6 @@ function eventLine(event: RecordedEvent, paint: Paint): string {
   const colour = { critical: paint.red, warning: paint.yellow, info: paint.dim }[severity];
   // Before the message, which may end with a command.
   const repeats = count === undefined ? '' : `(${count} times since ${firstTime}) `;
-  const text = terminalText(`${repeats}${eventText(event)}`);
+  const text = `${repeats}${eventText(event)}`.split('\n').map(terminalText).join('\n    ');
   return `${paint.dim(terminalText(time))}  ${kind.padEnd(8)}  ${colour(severity.padEnd(8))}  ${text}`;
 }

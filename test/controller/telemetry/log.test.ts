@@ -53,8 +53,8 @@ log.write('debug', 'decided');
 log.write('warn', 'blocked', { group: 'g', reason: 'Paused', detail: 'one\\n<0>two' });`;
     return spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' }).stderr;
   };
-  assert.equal(lineWith("dev + ':' + ino"), '<4>g: Blocked (Paused): one\\n<0>two\n');
-  assert.match(lineWith("'1:1'"), /^\d{4}-\S+Z warn {2}g: Blocked \(Paused\): one\\n<0>two\n$/);
+  assert.equal(lineWith("dev + ':' + ino"), '<4>g: Blocked (Paused): one # <0>two\n');
+  assert.match(lineWith("'1:1'"), /^\d{4}-\S+Z warn {2}g: Blocked \(Paused\): one # <0>two\n$/);
 });
 
 test('a line loses the secrets that the log was told of, and those that their form gives away', () => {

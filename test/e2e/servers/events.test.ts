@@ -42,7 +42,7 @@ test('events follows a crash, and shows it later without a controller, nodes or 
   ]);
   assert.match(
     text.out,
-    /observed +critical +Primary\w+ \(a\).*decided +warning +FailoverStarted.*done +info +Promote b\.\\x1b\[2J\\n\n.*FailoverCompleted/s,
+    /observed +critical +Primary\w+ \(a\).*decided +warning +FailoverStarted.*done +info +Promote b\.\\x1b\[2J\n {4}\n.*FailoverCompleted/s,
   );
   assert.deepEqual(JSON.parse(future.out), { ok: true, exitCode: 0, events: [] });
   assert.deepEqual([text.code, wrong.code], [0, 2]);
