@@ -3,6 +3,7 @@ import { runOn, say } from '../facts/advice.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { endedUnit } from '../facts/process-evidence.ts';
+import { unitLog } from '../facts/programs/unit-failures.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
 import type { Advice } from '../reasons.ts';
@@ -61,10 +62,9 @@ export const isRestarted = (group: GroupFacts, node: NodeFacts): boolean =>
 /** The next step for a standby whose Redis has ended, by the controller or by a person. */
 export function standbyWayBack(group: GroupFacts, node: NodeFacts): Advice | undefined {
   if (group.whyIdle !== undefined || !isRestarted(group, node)) return leftStopped(group, node);
-  const { name, spec } = node;
-  if (failedRepairs(group, { kind: 'crashedRedis', node: name }) < 2 || spec?.local !== undefined)
+  if (failedRepairs(group, { kind: 'crashedRedis', node: node.name }) < 2)
     return say`It has crashed, and the controller starts it again.`;
-  return say`It does not stay up, and the controller keeps starting it. For the cause, run there: ${runOn(name, 'journalctl', '-u', group.spec.redis.unit)}`;
+  return say`It does not stay up, and the controller keeps starting it. ${unitLog(node, group.spec.redis.unit)}`;
 }
 
 /** A standby's Redis that has ended, and that the controller does not start as a repair. */

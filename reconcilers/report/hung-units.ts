@@ -156,7 +156,9 @@ function secondCopies(
     // The last word from before a change of primary is no second copy.
     const startedAt = node.unitRuns?.[name]?.upSince ?? now;
     if (elsewhere.at < startedAt + staleMs || now - elsewhere.at > 2 * staleMs) return [];
-    const advice = say`A second copy of ${name} runs on ${elsewhere.node}: its heartbeat comes from there, though ${primary} is the primary. Stop it there. To find it, run on ${elsewhere.node}: ${runOn(elsewhere.node, 'systemctl', 'status', name)}`;
+    const isLocal = spec.nodes.some((one) => one.name === elsewhere.node && one.local !== undefined);
+    const find = say` To find it, run on ${elsewhere.node}: ${runOn(elsewhere.node, 'systemctl', 'status', name)}`;
+    const advice = say`A second copy of ${name} runs on ${elsewhere.node}: its heartbeat comes from there, though ${primary} is the primary. Stop it there.${isLocal ? '' : find}`;
     return { reason: Reason.RunsElsewhere, subject: name, ...advice };
   });
 }

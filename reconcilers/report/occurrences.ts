@@ -2,7 +2,9 @@ import type { Notice } from '../../crd/notice-status.ts';
 import type { RepairRecord } from '../../crd/spec/repair-spec.ts';
 import type { PreservedSnapshot, Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
 import { drillNames, isOfDrill } from '../drill/drill.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
+import { unitLog } from '../facts/programs/unit-failures.ts';
 import { freshRepairs } from '../facts/repairs.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
 import {
@@ -12,7 +14,6 @@ import {
   settledSnapshots,
   withoutPendingSnapshot,
 } from '../facts/replication/snapshot-comparisons.ts';
-import { shellWord } from '../facts/shell-word.ts';
 import type { Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
@@ -246,8 +247,14 @@ const pruned = ({ node, message }: { readonly node: string; readonly message: st
   },
 });
 
+const logOf = ({ spec }: Target, node: string | undefined, unit: string): string =>
+  unitLog({ spec: spec.nodes.find(({ name }) => name === node) }, unit).message;
+
 /** A program that hung and works again after a restart: it may hang again, and stood still until now. */
-function restarted({ hungUnits: known = [] }: Status, { hungUnits = [] }: Status): readonly News[] {
+function restarted(
+  { hungUnits: known = [] }: Status,
+  { hungUnits = [], currentPrimary }: Status,
+): readonly News[] {
   return hungUnits.flatMap(({ name, node, since, restarts }): News[] => {
     if (restarts <= (known.find((one) => one.name === name)?.restarts ?? 0)) return [];
     const place = node === undefined ? '' : ` on ${node}`;
@@ -257,7 +264,8 @@ function restarted({ hungUnits: known = [] }: Status, { hungUnits = [] }: Status
         subject: `hung-${name}`,
         severity: 'warning',
         title: `${name} hung${place} and is restarted`,
-        text: `It gave no sign of life since ${formatTime(since)}. Its log there says why: journalctl -u ${shellWord(name)}`,
+        text: `It gave no sign of life since ${formatTime(since)}.`,
+        advice: (target) => logOf(target, node ?? currentPrimary, name),
       },
     ];
   });
@@ -274,7 +282,8 @@ function exited({ unitExits: known = [] }: Status, { unitExits = [] }: Status): 
         result === 'watchdog'
           ? `${name} hung on ${node}, and systemd's watchdog killed it`
           : `${name} exited unexpectedly on ${node}`,
-      text: `It does no work until it has restarted and loaded. For the cause, run on ${node}: journalctl -u ${shellWord(name)}`,
+      text: 'It does no work until it has restarted and loaded.',
+      advice: (target) => logOf(target, node, name),
     }));
 }
 
@@ -288,15 +297,18 @@ function repair(record: RepairRecord): Occurrence {
 
 function rollback(before: Status, { failedAttempt: attempt }: Status): Occurrence[] {
   if (attempt === undefined || attempt.time === before.failedAttempt?.time) return [];
-  const { to, message } = attempt;
+  const { to, back, message, retryTime } = attempt;
   const waits = waitsForPerson(attempt);
   const title = `The switchover to ${to} was rolled back`;
-  const next = `The controller ${waits ? 'does not try' : 'tries'} again by itself.`;
+  const retry = waits
+    ? 'does not try again by itself'
+    : `tries again at ${wholeSecond(Date.parse(retryTime))}`;
+  const next = `${back === undefined ? '' : `${back} becomes primary again. `}The controller ${retry}.`;
   // The attempt's own message may end with a command.
   const event = decided('warning', Reason.ChangeRolledBack, `${title}. ${next} The reason: ${message}`);
   // The rollout fails, and its notification gives the cause.
   if (before.rollouts?.open !== undefined) return [{ event }];
-  const news = { subject: `attempt-${to}`, severity: 'warning', title, text: `${message} ${next}` } as const;
+  const news = { subject: `attempt-${to}`, severity: 'warning', title, text: `${message}\n${next}` } as const;
   if (!waits) return [{ event, notice: { ...news, kind: 'PrimaryChanged' } }];
   const advice = (target: Target) => `Fix the cause, then run: ${operatorCommand(target, 'switchover', to)}`;
   return [{ event, notice: { ...news, kind: 'ActionNeeded', advice } }];

@@ -1,6 +1,7 @@
 import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
+import { understudy } from '../facts/operator-command.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 
@@ -23,8 +24,11 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
     }
     if (last?.state !== 'failed') continue;
     const log = last.log === undefined || last.log.trim() === '' ? '' : ` Its last words: ${last.log}`;
-    const again = runOn(node.name, 'systemctl', 'start', check ?? '');
-    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, run on ${node.name}: ${again}`;
+    const again =
+      node.spec?.local === undefined
+        ? say`run on ${node.name}: ${runOn(node.name, 'systemctl', 'start', check ?? '')}`
+        : say`run: ${understudy(group, 'rehearse')}`;
+    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, ${again}`;
     return { reason: Reason.CheckFailed, ...advice };
   }
   return undefined;

@@ -52,9 +52,13 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   const why = outdated.kept === undefined ? group.whyIdle : whyKept[outdated.kept];
   if (why === undefined)
     return { reason, message: `${fact} The controller restarts it once the files stop changing.` };
+  const stop =
+    node.spec?.local === undefined
+      ? say`run on ${node.name}: ${runOn(node.name, 'systemctl', 'stop', name)}`
+      : `send SIGTERM to the copy on ${node.name}.`;
   const restart = programsOf(group.spec).every(({ standby }) => standby === 'Warm')
     ? say`run: ${understudy(group, 'rollout')}`
-    : say`run on ${node.name}: ${runOn(node.name, 'systemctl', 'stop', name)}`;
+    : stop;
   return {
     reason,
     ...say`${fact} It is not restarted: ${why}. To load the files once they are right, ${restart}`,

@@ -25,7 +25,11 @@ export function stillStopping(node: NodeFacts, now: number): Finding | undefined
   const time = wholeSecond(Math.max(...killedAt));
   // A timer has no processes of its own.
   const services = stopping.map((unit) => unit.job?.name ?? unit.name);
-  const advice = say`${active.join(', ')} ${isOrAre(active)} still stopping on ${name}. systemd kills what still runs by ${time} at the latest (TimeoutStopSec). To do so now, run on ${name}: ${runOn(name, 'systemctl', 'kill', '-s', 'KILL', ...services)}`;
+  const kill =
+    node.spec?.local === undefined
+      ? say`systemd kills what still runs by ${time} at the latest (TimeoutStopSec). To do so now, run on ${name}: ${runOn(name, 'systemctl', 'kill', '-s', 'KILL', ...services)}`
+      : `What still runs is killed by ${time} at the latest (TimeoutStopSec).`;
+  const advice = say`${active.join(', ')} ${isOrAre(active)} still stopping on ${name}. ${kill}`;
   return { reason: Reason.UnitsStopping, ...advice, retryInMs: 1_000 };
 }
 

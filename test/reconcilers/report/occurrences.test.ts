@@ -4,6 +4,7 @@ import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { analysisTable } from '../../../reconcilers/primary/analysis.ts';
 import { ownCauses } from '../../../reconcilers/transition/change.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 import { groupOf } from '../group-of.ts';
 
 const target = { spec: groupOf().spec };
@@ -86,4 +87,15 @@ test('a restore is only a warning when it fails', () => {
   assert.deepEqual(severities(moved('Adoption', 'Restored')), ['info']);
   assert.deepEqual(severities(ended('Cancelled')), []);
   assert.deepEqual(severities(ended('Failed')), ['warning']);
+});
+
+test('a program that exits or hangs on a local host is pointed to its log file', () => {
+  const [program, time] = [{ name: 'bot.service', node: 'ct100' }, '2026-11-22T11:59:00Z'];
+  const after = {
+    hungUnits: [{ ...program, since: time, restarts: 1 }],
+    unitExits: [{ ...program, time, result: 'exit-code' }],
+  };
+  const texts = changeNotices({}, after, { spec: simSpec(['ct100', 'ct101']) }).map(({ text }) => text);
+  assert.equal(texts.length, 2);
+  for (const text of texts) assert.match(text, /tail \/ct100\/.understudy\/logs\/bot.service.log$/);
 });
