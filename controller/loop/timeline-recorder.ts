@@ -9,6 +9,7 @@ import {
   actionEvent,
   type EventContext,
   eventsOf,
+  interruptions,
   skipEvent,
   startEvent,
 } from '../../reconcilers/report/events.ts';
@@ -123,7 +124,7 @@ export class TimelineRecorder {
     this.#settle(situation.status);
     if (this.#last === undefined) {
       this.#start = { ...this.#start, at: now };
-      this.#add(this.#start, now);
+      for (const event of [this.#start, ...interruptions(situation.status)]) this.#add(event, now);
     }
     if (this.#last?.generation !== generation)
       this.#edit = { at: now, fields: changedFields(this.#last?.spec ?? spec, spec) };

@@ -46,32 +46,42 @@ export function withKeyCollapse(group: GroupFacts): Status {
   return keyCollapse === undefined ? others : { ...others, keyCollapse };
 }
 
-function isOver({ spec, status, nodes, now }: GroupFacts, collapse: KeyCollapse): boolean {
+function areKeysBack({ status, nodes }: GroupFacts, collapse: KeyCollapse): boolean {
+  const primary = nodes.find(({ name }) => name === status.currentPrimary)?.primary;
+  return primary !== undefined && hasRegained(collapse, primary);
+}
+
+function isOver(group: GroupFacts, collapse: KeyCollapse): boolean {
+  const { spec, status, now } = group;
   const at = Date.parse(collapse.time);
   const restore = status.restores?.last;
   const isRestored = restore !== undefined && !restore.failure && Date.parse(restore.completionTime) >= at;
   if (isRestored || now - at >= longestMs) return true;
   const delaySeconds = Math.max(0, ...(spec.notify ?? []).map(({ afterSeconds = 0 }) => afterSeconds));
-  const primary = nodes.find(({ name }) => name === status.currentPrimary)?.primary;
-  return (
-    now - at >= shortestMs + delaySeconds * 1000 && primary !== undefined && hasRegained(collapse, primary)
-  );
+  return now - at >= shortestMs + delaySeconds * 1000 && areKeysBack(group, collapse);
 }
 
 export function keysCollapsed(group: GroupFacts): Found | undefined {
   if (group.status.keyCollapse === undefined) return undefined;
   const { time, keys, backup } = group.status.keyCollapse;
+  const reason = Reason.KeysCollapsed;
+  const until = wholeSecond(Date.parse(time) + longestMs);
+  const fact = `By ${time} the primary had lost most of its ${keys} keys`;
+  // Still a warning, so that it is notified: clients may have written other keys.
+  if (areKeysBack(group, group.status.keyCollapse)) {
+    const message = `The keys are back, judging by their count. ${fact}, and it has at least 90% of that number again. This warning ends by itself.`;
+    return { reason, severity: 'warning', until, message };
+  }
   const restore = understudy(group, 'restore', backup ?? 'ID', '--keys', '*');
   const remedy =
     backup === undefined
       ? say`To look for a backup from before, run: ${understudy(group, 'backups')}\nTo copy its keys back, run: ${restore}`
       : say`To copy the missing keys back from ${backup}, the newest known copy from before, run: ${restore}`;
-  const reason = Reason.KeysCollapsed;
   return {
     reason,
     // Only a warning can be acknowledged, and for a cache it is no more than that.
     severity: isAcknowledged(group.spec, { reason }) ? 'warning' : 'critical',
-    until: wholeSecond(Date.parse(time) + longestMs),
-    ...say`By ${time} the primary had lost most of its ${keys} keys to FLUSHALL, FLUSHDB, mass deletion or eviction, and the replicas follow it. If that is normal here, add ${reason} to spec.acknowledge. ${remedy}`,
+    until,
+    ...say`${fact} to FLUSHALL, FLUSHDB, mass deletion or eviction, and the replicas follow it. If that is normal here, add ${reason} to spec.acknowledge. ${remedy}`,
   };
 }

@@ -112,7 +112,7 @@ export const catalogue = {
   PasswordWhitespace: {},
   CertificateExpiring: {"title":"A TLS certificate needs renewal"},
   NoPersistence: {"title":"Redis has no persistence"},
-  KeysCollapsed: {"title":"Most keys are gone"},
+  KeysCollapsed: {"title":"The primary lost most of its keys"},
   ReplicaNotInSpec: {"title":"Redis has an unknown replica"},
   ControllerDiskLow: {"title":"The controller's disk is nearly full"},
   ControllerDiskFull: {"title":"The controller's disk is full","severity":"critical"},

@@ -34,7 +34,7 @@ reasons:
       ground: choice
       detail: snapshots, an AOF, or neither
   KeysCollapsed:
-    title: Most keys are gone
+    title: The primary lost most of its keys
     meaning: The primary [lost more than half of its keys](../troubleshooting.md#most-keys-are-gone) without a restart, failover or restore. Clears after a full restore, when 90% of the count is back, or after 24 hours.
     remedy: Run `understudy restore ID --keys '*'` with a backup from before. For a cache, add the reason to `spec.acknowledge`.
     repaired:

@@ -4,6 +4,7 @@ import type { Action, Outcome } from '../action.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
 import { findingId, wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
+import { works } from '../requests/exclusions.ts';
 import { changeSummary } from './change-lines.ts';
 import { type Occurrence, occurrencesOf, requestEnded, route } from './occurrences.ts';
 import { inProgress } from './primary-as-requested.ts';
@@ -67,6 +68,14 @@ export const startEvent = (identity: string | undefined): GroupEvent =>
     Reason.ControllerStarted,
     `The controller ${identity === undefined ? 'has started' : `${identity} leads`}, and manages the group from now on.`,
   );
+
+/** The work that a new controller finds on record as running, and does not resume. */
+export const interruptions = (status: Status): GroupEvent[] =>
+  [works.backup, works.dismiss]
+    .filter(({ isRunning }) => isRunning(status))
+    .map(({ name }) =>
+      requestEnded('Failed', `${name} was interrupted: the controller stopped before it recorded a result.`),
+    );
 
 function edits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
   const [known, generation] = [before.observedGeneration, after.observedGeneration];
@@ -157,18 +166,27 @@ function newFindings(before: Status, after: Status, { firstSeen }: EventContext)
   });
 }
 
+const names = (findings: readonly ReportedFinding[]): string =>
+  [...new Set(findings.map(({ reason }) => reason))].join(', ');
+
+function stillOpen(findings: readonly ReportedFinding[]): string {
+  const faults = findings.filter(({ severity }) => severity !== 'info');
+  return faults.length === 0 ? '' : ` Still open: ${names(faults)}.`;
+}
+
+/** A past event merely expires. A collapse has an expiry too, but is a state that may end sooner. */
+const canEnd = ({ reason, until }: ReportedFinding): boolean =>
+  until === undefined || reason === Reason.KeysCollapsed;
+
 /** One event for each subject. It names the faults that remain, so that a replaced finding does not read as a recovery. */
 function endedFindings(before: Status, after: Status): GroupEvent[] {
   // Without a probe, nothing is known to have ended.
   if (!isFromPass(after)) return [];
   const current = findingsIn(after);
   const ids = new Set(current.map(findingId));
-  const ended = findingsIn(before).filter((old) => old.until === undefined && !ids.has(findingId(old)));
-  const names = (findings: readonly ReportedFinding[]): string =>
-    findings.map(({ reason }) => reason).join(', ');
+  const ended = findingsIn(before).filter((old) => canEnd(old) && !ids.has(findingId(old)));
   return [...Map.groupBy(ended, ({ subject }) => subject)].map(([subject, findings]) => {
-    const faults = current.filter((one) => one.subject === subject && one.severity !== 'info');
-    const rest = faults.length === 0 ? '' : ` Still open: ${names(faults)}.`;
+    const rest = stillOpen(current.filter((one) => one.subject === subject));
     return {
       ...observed('info', Reason.FindingEnded, `Ended: ${names(findings)}.${rest}`),
       ...about(subject),
@@ -199,11 +217,13 @@ function lapses(
 }
 
 /** Conditions that are met again. For a new group, only Ready is reported. */
-function recoveries({ conditions: known = [] }: Status, { conditions = [] }: Status): GroupEvent[] {
-  return conditions.filter(isWell).flatMap(({ type, reason, message }) => {
+function recoveries({ conditions: known = [] }: Status, after: Status): GroupEvent[] {
+  const rest = stillOpen(findingsIn(after));
+  return (after.conditions ?? []).filter(isWell).flatMap(({ type, reason, message }) => {
     const old = known.find((condition) => condition.type === type);
     const isNew = old === undefined ? type === 'Ready' : !isWell(old);
-    return isNew ? [observed('info', reason, message)] : [];
+    const text = type === 'Ready' && rest !== '' ? `The group is ready.${rest}` : message;
+    return isNew ? [observed('info', reason, text)] : [];
   });
 }
 

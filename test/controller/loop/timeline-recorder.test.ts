@@ -134,3 +134,17 @@ test('a failing action is reported when it begins, when it changes, and again af
     recorder.note({ kind: 'leftOut', actions: [action], after: action, outcome: stuck }, now);
   assert.deepEqual(lines, ['UnitsNotProvedStopped']);
 });
+
+test('a backup that the previous controller left unfinished is one event', async () => {
+  const { group } = await TimelineStage.settled();
+  await group.pass();
+  const decided = group.events.findLast((event) => event.kind === 'decided');
+  assert.ok(decided);
+  const manual = { tasks: [{ id: '1', kind: 'backup' as const }] };
+  for (const status of [manual, { backups: { open: { startTime: '2026-11-23T03:00:00Z' } } }]) {
+    const messages: string[] = [];
+    const recorder = new TimelineRecorder(undefined, ({ message }) => messages.push(message));
+    for (const now of [0, 1]) recorder.note({ ...decided, situation: { ...decided.situation, status } }, now);
+    assert.equal(messages.filter((text) => text.startsWith('A backup was interrupted')).length, 1);
+  }
+});

@@ -6,6 +6,7 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { RedisData } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { advancing, converged, onRedis } from '../rest/probes.ts';
 
 const healthy = await converged();
@@ -125,4 +126,15 @@ test('it is critical, unless a cache acknowledges it', () => {
   assert.equal(flushed().finding?.severity, 'critical');
   const group = flushed().with({ spec: { ...healthy.spec, acknowledge: [{ reason: 'KeysCollapsed' }] } });
   assert.equal(group.probe(0, 14).finding?.acknowledged, true);
+});
+
+test('keys that are back leave a warning without advice, and its end is an event', () => {
+  const group = flushed().probe(5_000, 9e5);
+  assert.partialDeepStrictEqual(group.finding, { severity: 'warning' });
+  assert.match(group.finding?.message ?? '', /^The keys are back/);
+  assert.equal(group.finding?.remedies, undefined);
+  assert.equal(group.probe(0, 41).finding?.severity, 'critical');
+  const before = group.situation.status;
+  const events = eventsOf(before, group.probe(5_000, 9e5, 130).situation.status);
+  assert.ok(events.some(({ message }) => message === 'Ended: KeysCollapsed.'));
 });

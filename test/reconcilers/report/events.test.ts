@@ -114,7 +114,7 @@ test('a change that is reverted says why, and that it waits for a person', async
   assert.equal(put.length, 1);
   assert.match(
     put[0] ?? '',
-    /^ChangeRolledBack The switchover to b was rolled back\. The controller does not try again by itself\. The reason: .*no such program\.$/,
+    /^ChangeRolledBack The switchover to b was rolled back\. a becomes primary again\. The controller does not try again by itself\. The reason: .*no such program\.$/,
   );
 });
 
@@ -233,4 +233,29 @@ test('the end of a restore is reported once, with its outcome', () => {
     { severity: 'info', message: 'Restore completed: b1 is loaded.' },
   ]);
   assert.deepEqual(eventsOf(failed, failed), []);
+});
+
+test('a rollback names the returning primary and the time of the retry', () => {
+  const [time, retryTime] = ['2026-11-23T03:00:00.000Z', '2026-11-23T03:00:05.000Z'];
+  const failedAttempt = { to: 'b', back: 'a', count: 1, reason: 'Any', message: 'No.', time, retryTime };
+  const [event] = eventsOf({}, { failedAttempt });
+  assert.match(event?.message ?? '', /a becomes primary again\. .* tries again at 2026-11-23T03:00:05Z\./);
+});
+
+test('a group that is ready beside a warning is not called healthy', () => {
+  const conditions = [condition('Ready', 'True', 'Converged', 'Healthy')];
+  const warning = { reason: 'SwitchoverFailed', severity: 'warning', subject: 'group', message: '' } as const;
+  assert.equal(eventsOf({}, { conditions }).at(-1)?.message, 'Healthy');
+  assert.equal(
+    eventsOf({}, { conditions, findings: [warning] }).at(-1)?.message,
+    'The group is ready. Still open: SwitchoverFailed.',
+  );
+});
+
+test('the end of a drill is one event, although its record is completed later', () => {
+  const { from, startTime, completionTime } = record;
+  const last = { kind: 'switchover', outcome: 'Passed', from, startTime, completionTime, steps: [] } as const;
+  const ended = (message: string): Status => ({ drills: { last: { ...last, steps: [], message } } });
+  assert.equal(eventsOf({}, ended('It took 17 s.')).length, 1);
+  assert.deepEqual(eventsOf(ended('It took 17 s.'), ended('It took 17 s. Nothing was lost.')), []);
 });
