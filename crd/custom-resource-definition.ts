@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { apiGroup, failoverGroupSchema, kind } from './failover-group.ts';
 import { formerNames } from './former-names.ts';
+import { isRecord } from './partial-check.ts';
 import { specSchema } from './spec.ts';
 import { statusSchema } from './status.ts';
 
@@ -17,10 +18,6 @@ const listKeys: Readonly<Record<string, string>> = {
 
 /** Enums that the CRD leaves open: a later controller may have new conditions, and the server must accept its status. */
 const openEnums: readonly string[] = ['status.conditions.type'];
-
-function isNode(value: unknown): value is Node {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function integerFormat(node: Node): Node {
   const { minimum, maximum } = node;
@@ -46,15 +43,15 @@ function structural(node: Node, path: readonly string[]): Node {
     if (word in kept) throw new Error(`${path.join('.')}: ${word} is not structural`);
   }
   const result = kept.type === 'integer' ? integerFormat(kept) : kept;
-  if (isNode(result.properties)) {
+  if (isRecord(result.properties)) {
     result.properties = Object.fromEntries(
       Object.entries(result.properties).flatMap(([name, child]) =>
         withFormerName(name, structural(child as Node, [...path, name])),
       ),
     );
   }
-  if (isNode(result.items)) result.items = structural(result.items, path);
-  if (isNode(additionalProperties) && Object.keys(additionalProperties).length > 0) {
+  if (isRecord(result.items)) result.items = structural(result.items, path);
+  if (isRecord(additionalProperties) && Object.keys(additionalProperties).length > 0) {
     result.additionalProperties = structural(additionalProperties, path);
   }
   // Only the controller writes status. Tracking an owner for each of its fields would cost the server a fifth of every write.
@@ -82,7 +79,7 @@ const wordOrder = ['description', 'type', 'format', 'default', 'enum', 'required
 
 function ordered(value: unknown, inProperties = false): unknown {
   if (Array.isArray(value)) return value.map((item) => ordered(item));
-  if (!isNode(value)) return value;
+  if (!isRecord(value)) return value;
   const rank = (word: string): number =>
     wordOrder.includes(word) ? wordOrder.indexOf(word) : wordOrder.length;
   const names = Object.keys(value);

@@ -44,3 +44,24 @@ export function listAt(value: unknown, ...path: readonly PropertyKey[]): readonl
   const found = valueAt(value, ...path);
   return Array.isArray(found) ? found : [];
 }
+
+export const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** A map must have exactly one of these fields. `listed` names them in the message. */
+export function exactlyOneFaults(
+  value: unknown,
+  fields: readonly string[],
+  listed = fields.join(', '),
+): Fault[] {
+  const given = fields.filter((field) => valueAt(value, field) !== undefined);
+  if (given.length === 1) return [];
+  const found = given.length === 0 ? 'none of them is given' : `${given.join(' and ')} are given`;
+  return [{ path: [], message: `must have exactly one of ${listed}, but ${found}` }];
+}
+
+/** The same check as a CEL rule for the API server. */
+export const exactlyOneRule = (fields: readonly string[], listed = fields.join(', ')) => ({
+  rule: `${fields.map((field) => `(has(self.${field}) ? 1 : 0)`).join(' + ')} == 1`,
+  message: `exactly one of ${listed} must be given`,
+});

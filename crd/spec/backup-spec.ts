@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { absolutePath, utcTime as time, wholeSeconds } from '../field-formats.ts';
-import { checkAcross, valueAt } from '../partial-check.ts';
+import { checkAcross, exactlyOneFaults, exactlyOneRule } from '../partial-check.ts';
 import { sshTarget } from './node-spec.ts';
 import { scheduleFields } from './schedule-spec.ts';
 import { secretSource } from './secret-source.ts';
 
 const places = ['directory', 'ssh', 's3'] as const;
+const listed = 'directory, ssh and s3';
 
 const target = checkAcross(
   z.strictObject({
@@ -42,21 +43,10 @@ const target = checkAcross(
       .optional()
       .describe('A bucket in any S3-compatible store.'),
   }),
-  (value) => {
-    if (typeof value !== 'object' || value === null) return [];
-    const given = places.filter((place) => valueAt(value, place) !== undefined);
-    if (given.length === 1) return [];
-    const found = given.length === 0 ? 'none of them is given' : `${given.join(' and ')} are given`;
-    return [{ path: [], message: `must have exactly one of directory, ssh and s3, but ${found}` }];
-  },
+  (value) => (typeof value === 'object' && value !== null ? exactlyOneFaults(value, places, listed) : []),
 ).meta({
   example: { directory: '/srv/backups' },
-  'x-kubernetes-validations': [
-    {
-      rule: '(has(self.directory) ? 1 : 0) + (has(self.ssh) ? 1 : 0) + (has(self.s3) ? 1 : 0) == 1',
-      message: 'exactly one of directory, ssh and s3 must be given',
-    },
-  ],
+  'x-kubernetes-validations': [exactlyOneRule(places, listed)],
 });
 
 export const backupSpec = z.strictObject({

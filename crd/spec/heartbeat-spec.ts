@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { plainPath, wholeSeconds } from '../field-formats.ts';
-import { checkAcross, valueAt } from '../partial-check.ts';
+import { checkAcross, exactlyOneFaults, exactlyOneRule, isRecord } from '../partial-check.ts';
 import { secretSource } from './secret-source.ts';
 
 const sources = ['postgres', 'redis', 'file', 'http'] as const;
@@ -67,19 +67,8 @@ const fields = z.strictObject({
 });
 
 /** How a program shows that it works, and does not only run. */
-export const heartbeatSpec = checkAcross(fields, (value) => {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return [];
-  const given = sources.filter((source) => valueAt(value, source) !== undefined);
-  if (given.length === 1) return [];
-  const found = given.length === 0 ? 'none of them is given' : `${given.join(' and ')} are given`;
-  return [{ path: [], message: `must have exactly one of ${sources.join(', ')}, but ${found}` }];
-}).meta({
-  'x-kubernetes-validations': [
-    {
-      rule: `${sources.map((source) => `(has(self.${source}) ? 1 : 0)`).join(' + ')} == 1`,
-      message: `exactly one of ${sources.join(', ')} must be given`,
-    },
-  ],
-});
+export const heartbeatSpec = checkAcross(fields, (value) =>
+  isRecord(value) ? exactlyOneFaults(value, sources) : [],
+).meta({ 'x-kubernetes-validations': [exactlyOneRule(sources)] });
 
 export type HeartbeatSpec = z.infer<typeof heartbeatSpec>;

@@ -1,6 +1,13 @@
 import { z } from 'zod';
 import { dnsLabel, wholeSeconds } from '../field-formats.ts';
-import { checkAcross, type Fault, valueAt } from '../partial-check.ts';
+import {
+  checkAcross,
+  exactlyOneFaults,
+  exactlyOneRule,
+  type Fault,
+  isRecord,
+  valueAt,
+} from '../partial-check.ts';
 import { secretSource } from './secret-source.ts';
 
 /** What a message is about. */
@@ -195,13 +202,9 @@ const fields = z.strictObject({
 });
 
 function faults(value: unknown): readonly Fault[] {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return [];
-  const given = sinkKinds.filter((kind) => valueAt(value, kind) !== undefined);
-  const [kind] = given;
-  if (kind === undefined || given.length > 1) {
-    const found = given.length === 0 ? 'none of them is given' : `${given.join(' and ')} are given`;
-    return [{ path: [], message: `must have exactly one of ${sinkKinds.join(', ')}, but ${found}` }];
-  }
+  if (!isRecord(value)) return [];
+  const [kind, second] = sinkKinds.filter((one) => valueAt(value, one) !== undefined);
+  if (kind === undefined || second !== undefined) return exactlyOneFaults(value, sinkKinds);
   const chosen = (['on', 'afterSeconds'] as const).filter((field) => valueAt(value, field) !== undefined);
   return wordless.includes(kind)
     ? chosen.map((field) => ({
@@ -211,13 +214,9 @@ function faults(value: unknown): readonly Fault[] {
     : [];
 }
 
-const count = sinkKinds.map((kind) => `(has(self.${kind}) ? 1 : 0)`).join(' + ');
-
 /** Where one part of the news about a group goes. */
 export const sinkSpec = checkAcross(fields, faults).meta({
-  'x-kubernetes-validations': [
-    { rule: `${count} == 1`, message: `exactly one of ${sinkKinds.join(', ')} must be given` },
-  ],
+  'x-kubernetes-validations': [exactlyOneRule(sinkKinds)],
 });
 
 export type SinkSpec = z.infer<typeof sinkSpec>;

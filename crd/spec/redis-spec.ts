@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { plainLine, plainLineOrInteger, unitName } from '../field-formats.ts';
-import { checkAcross, type Fault } from '../partial-check.ts';
+import { checkAcross, type Fault, isRecord } from '../partial-check.ts';
 import { secretSource } from './secret-source.ts';
 
 const role = 'the controller moves the primary with it';
@@ -45,7 +45,7 @@ const settingValue = z
   .meta(plainLineOrInteger);
 
 function settingFaults(config: unknown): readonly Fault[] {
-  if (typeof config !== 'object' || config === null || Array.isArray(config)) return [];
+  if (!isRecord(config)) return [];
   const names = Object.keys(config);
   if (names.length > maxSettings)
     return [{ path: [], message: `must have at most ${maxSettings} settings, but has ${names.length}` }];

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { absolutePath, dnsSubdomain } from '../field-formats.ts';
-import { checkAcross, valueAt } from '../partial-check.ts';
+import { checkAcross, exactlyOneFaults, exactlyOneRule, isRecord } from '../partial-check.ts';
 
 const kinds = ['secret', 'file', 'env'] as const;
+const listed = 'secret, file and env';
 
 const fields = z.strictObject({
   secret: z
@@ -31,20 +32,11 @@ const fields = z.strictObject({
 });
 
 /** Where a secret comes from. The value itself never stands in the resource. */
-export const secretSource = checkAcross(fields, (value) => {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return [];
-  const given = kinds.filter((kind) => valueAt(value, kind) !== undefined);
-  if (given.length === 1) return [];
-  const found = given.length === 0 ? 'none of them is given' : `${given.join(' and ')} are given`;
-  return [{ path: [], message: `must have exactly one of secret, file and env, but ${found}` }];
-}).meta({
+export const secretSource = checkAcross(fields, (value) =>
+  isRecord(value) ? exactlyOneFaults(value, kinds, listed) : [],
+).meta({
   example: { secret: { name: 'redis-auth', key: 'password' } },
-  'x-kubernetes-validations': [
-    {
-      rule: '(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1',
-      message: 'exactly one of secret, file and env must be given',
-    },
-  ],
+  'x-kubernetes-validations': [exactlyOneRule(kinds, listed)],
 });
 
 export type SecretSource = z.infer<typeof secretSource>;
