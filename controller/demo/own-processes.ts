@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { allPids } from '../hosts/local/process-stat.ts';
+import { attempt } from '../ports/error-code.ts';
 
 /** The processes that have a path inside the folder among their arguments, this one excepted. Reads /proc. */
 export function processesOf(folder: string): number[] {
@@ -9,13 +10,9 @@ export function processesOf(folder: string): number[] {
   );
 }
 
-function argumentsOf(pid: number): string[] {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
-  } catch {
-    return []; // gone meanwhile
-  }
-}
+/** Empty if the process is gone meanwhile. */
+const argumentsOf = (pid: number): string[] =>
+  attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')) ?? [];
 
 /** SIGKILLs them all, at once: for the last moment of a process, in which nothing can be awaited. */
 export function killProcessesOf(folder: string): void {
@@ -37,9 +34,5 @@ export async function endProcessesOf(folder: string, graceMs: number): Promise<v
 }
 
 function signal(pid: number, name: NodeJS.Signals): void {
-  try {
-    process.kill(pid, name);
-  } catch {
-    // gone meanwhile
-  }
+  attempt(() => process.kill(pid, name)); // It may be gone meanwhile.
 }

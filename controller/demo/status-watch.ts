@@ -1,6 +1,7 @@
 import { readFileSync, watch } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Status } from '../../crd/status.ts';
+import { attempt } from '../ports/error-code.ts';
 
 /** How long at most until the file is read again, if the watch of its folder tells nothing. */
 const rereadMs = 50;
@@ -67,19 +68,11 @@ export class StatusWatch {
 
   /** Synchronous, because overlapping reads could finish out of order and bring back an older status. */
   #read(): void {
-    const text = textOf(this.#file);
+    const text = attempt(() => readFileSync(this.#file, 'utf8')) ?? ''; // It may not be written yet.
     if (text === '' || text === this.#text) return;
     this.#text = text;
     this.#latest = (JSON.parse(text) as { status: Status }).status;
     for (const listener of [...this.#listeners]) listener(this.#latest);
-  }
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return ''; // not written yet
   }
 }
 

@@ -1,6 +1,7 @@
 import { backoffMs } from '../../reconcilers/backoff.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Clock } from '../ports/clock.ts';
+import { Deadline } from '../redis/transport/deadline.ts';
 import { type Delivery, failed } from './delivery.ts';
 
 const firstPauseMs = 1_000;
@@ -28,13 +29,8 @@ export class Attempts {
   }
 
   async make(attempt: () => Promise<Delivery>): Promise<Delivery> {
-    const late = Promise.withResolvers<Delivery>();
-    const timer = setTimeout(
-      () => late.resolve(failed(`it did not come to an end within ${longestTryMs / 1000} s.`)),
-      longestTryMs,
-    );
-    const delivery = await Promise.race([attempt(), late.promise]);
-    clearTimeout(timer);
+    const late = failed(`it did not come to an end within ${longestTryMs / 1000} s.`);
+    const delivery = await new Deadline(longestTryMs).race(attempt(), late);
     this.#note(delivery);
     return delivery;
   }

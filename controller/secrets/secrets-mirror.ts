@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { codeOf } from '../ports/error-code.ts';
+import { attempt, codeOf } from '../ports/error-code.ts';
 
 /** The mirror is in memory, and no key or certificate bundle is larger. */
 const maxBytes = 1024 * 1024;
@@ -70,11 +70,8 @@ async function nextChange(folder: string): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<unknown>();
   const done = new AbortController();
   const timer = setTimeout(resolve, pollMs);
-  try {
-    watch(folder, { signal: done.signal }, resolve).on('error', () => undefined);
-  } catch {
-    // The folder is missing, or inotify is exhausted. Polling covers both.
-  }
+  // The folder is missing, or inotify is exhausted. Polling covers both.
+  attempt(() => watch(folder, { signal: done.signal }, resolve).on('error', () => undefined));
   await promise;
   clearTimeout(timer);
   done.abort();

@@ -1,3 +1,4 @@
+import { attempt } from '../../ports/error-code.ts';
 import type { SpecEdit } from '../../ports/group-access.ts';
 import type { KubeObject } from '../../stores/kubernetes/kube-access.ts';
 
@@ -45,9 +46,5 @@ export function revertingTool(object: KubeObject, edit: SpecEdit): string | unde
 
 /** The spec of the last client-side apply. */
 function lastApplied(json: string | undefined): SpecEdit | undefined {
-  try {
-    return { ...(JSON.parse(json ?? '') as { spec?: SpecEdit }).spec };
-  } catch {
-    return undefined;
-  }
+  return attempt(() => ({ ...(JSON.parse(json ?? '') as { spec?: SpecEdit }).spec }));
 }

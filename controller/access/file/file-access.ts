@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
-import { type FSWatcher, watch } from 'node:fs';
+import { watch } from 'node:fs';
 import { readFile, realpath, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { readStatus } from '../../../crd/read-status.ts';
-import { codeOf } from '../../ports/error-code.ts';
+import { attempt, codeOf } from '../../ports/error-code.ts';
 import type {
   GroupAccess,
   GroupChoice,
@@ -91,12 +91,8 @@ const pollMs = 100;
 /** Watches the folder, because its files are replaced by rename. */
 function watchFolder(folder: string, onChange: () => void): () => void {
   const timer = setInterval(onChange, pollMs);
-  let watcher: FSWatcher | undefined;
-  try {
-    watcher = watch(folder, () => onChange()).on('error', () => undefined);
-  } catch {
-    // Polling is enough when the inotify limit is reached.
-  }
+  // Polling is enough when the inotify limit is reached.
+  const watcher = attempt(() => watch(folder, () => onChange()).on('error', () => undefined));
   return () => {
     clearInterval(timer);
     watcher?.close();

@@ -261,11 +261,8 @@ export class LocalHost implements HostPort {
 
   onChange(listener: () => void): void {
     this.#watch.add(listener);
-    try {
-      this.#open();
-    } catch {
-      // observe() reports what is wrong with the folder.
-    }
+    // observe() reports what is wrong with the folder.
+    attempt(() => this.#open());
   }
 
   close(): void {

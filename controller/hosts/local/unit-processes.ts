@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { attempt } from '../../ports/error-code.ts';
 import type { ProcessStat } from './process-stat.ts';
 import { allPids, livingProcess, processStat } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
@@ -70,9 +71,7 @@ function sessionOf(all: readonly ProcessStat[], record: UnitRecord | undefined):
 }
 
 function hasMarker(pid: number, marker: string): boolean {
-  try {
-    return `\0${readFileSync(`/proc/${pid}/environ`, 'utf8')}`.includes(`\0${marker}\0`);
-  } catch {
-    return false; // gone meanwhile, or another user's: no process of ours
-  }
+  // Unreadable if it is gone meanwhile, or another user's: no process of ours.
+  const environment = attempt(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
+  return `\0${environment}`.includes(`\0${marker}\0`);
 }

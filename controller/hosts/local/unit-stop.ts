@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { attempt } from '../../ports/error-code.ts';
 import { answersPlainly } from '../../redis/transport/port-checks.ts';
 import { HostFault } from './host-fault.ts';
 import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
@@ -115,11 +116,7 @@ async function untilOneIsGone(processes: readonly ProcessId[], deadline: number)
 
 function signal(process: ProcessId | undefined, name: NodeJS.Signals): void {
   if (process === undefined || livingProcess(process) === undefined) return;
-  try {
-    globalThis.process.kill(process.pid, name);
-  } catch {
-    // gone meanwhile
-  }
+  attempt(() => globalThis.process.kill(process.pid, name)); // It may be gone meanwhile.
 }
 
 function doesNotStop(place: UnitPlace, left: readonly ProcessId[]): HostFault {

@@ -1,17 +1,13 @@
 import { readFileSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
+import { attempt } from '../../ports/error-code.ts';
 
 /** A port may use this share of the process's file descriptors. The rest is for Redis, SSH and status. */
 const descriptorShare = 0.25;
 
 function descriptorLimit(): number {
-  try {
-    return Number(
-      /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity,
-    );
-  } catch {
-    return 1_024;
-  }
+  const limits = attempt(() => readFileSync('/proc/self/limits', 'utf8'));
+  return limits === undefined ? 1_024 : Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Infinity);
 }
 
 /**

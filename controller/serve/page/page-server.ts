@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname } from 'node:path';
+import { attempt } from '../../ports/error-code.ts';
 import type { Masker } from '../../ports/secret.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -204,12 +205,6 @@ async function bodyOf(request: IncomingMessage): Promise<Readonly<Record<string,
     text += String(chunk);
     if (text.length > longestBody) return undefined;
   }
-  try {
-    const body: unknown = JSON.parse(text);
-    return typeof body === 'object' && body !== null
-      ? (body as Readonly<Record<string, unknown>>)
-      : undefined;
-  } catch {
-    return undefined;
-  }
+  const body: unknown = attempt(() => JSON.parse(text));
+  return typeof body === 'object' && body !== null ? (body as Readonly<Record<string, unknown>>) : undefined;
 }

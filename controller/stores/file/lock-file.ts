@@ -54,11 +54,8 @@ export class LockFile {
   }
 
   write(text: string): void {
-    try {
-      ftruncateSync(this.#descriptor, writeSync(this.#descriptor, text, 0));
-    } catch {
-      // A full disk must not stop a controller from starting.
-    }
+    // A full disk must not stop a controller from starting.
+    attempt(() => ftruncateSync(this.#descriptor, writeSync(this.#descriptor, text, 0)));
   }
 
   release(): void {
