@@ -6,16 +6,7 @@ import { preserve } from './preserve.ts';
 import { reconnectReplica, resumeWrites, saveSnapshot } from './repairs.ts';
 import { loadBackup, promoteRestored } from './restore.ts';
 import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
-import {
-  fence,
-  moveAddress,
-  noFence,
-  noHost,
-  orderHost,
-  orderUnits,
-  startUnits,
-  stopUnits,
-} from './units.ts';
+import { fence, moveAddress, noFence, noHost, startUnits, stopUnits } from './units.ts';
 
 /** The plan that an action is part of. */
 interface Course {
@@ -49,10 +40,13 @@ export async function executeAction(
     case 'moveAddress':
       return withNode(reach, action.from, (from) => moveAddress(from, node, { ...action, epoch }));
     case 'beginStop':
+      return node.host?.beginStop(action.units, epoch) ?? noHost(node);
     case 'warmUp':
+      return node.host?.warmUp(action.units, epoch) ?? noHost(node);
     case 'shutOut':
+      return node.host?.shutOut(action.units, epoch) ?? noHost(node);
     case 'rehearse':
-      return orderUnits(node, action, epoch);
+      return node.host?.runChecks(action.units, epoch) ?? noHost(node);
     case 'fence':
       return fence(node, action.method, epoch);
     case 'kill':
@@ -92,7 +86,7 @@ export async function executeAction(
     case 'startRedis':
     case 'allowStop':
     case 'expectAddress':
-      return orderHost(node, action.kind, epoch);
+      return node.host?.order(action.kind, epoch) ?? noHost(node);
   }
 }
 

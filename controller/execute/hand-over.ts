@@ -1,4 +1,4 @@
-import type { Outcome } from '../../reconcilers/action.ts';
+import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
 import type { HandOverCommand, HandOverReply } from '../../reconcilers/plan/hand-over.ts';
 import { advanceHandOver, beginHandOver, isEnd } from '../../reconcilers/plan/hand-over.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
@@ -17,13 +17,7 @@ export async function handOver(
   reach: Reach,
   from: GroupNode,
   to: GroupNode,
-  terms: {
-    epoch: number;
-    budgetMs: number;
-    history?: string;
-    knownErrorReplies?: number;
-    knownEvictedKeys?: number;
-  },
+  terms: Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { epoch: number },
 ): Promise<Outcome> {
   const claimed = await inOrder([
     () => from.redis.claim(terms.epoch),

@@ -1,10 +1,4 @@
-import {
-  type Effect,
-  type EffectOf,
-  type HostOrder,
-  type Outcome,
-  refused,
-} from '../../reconcilers/action.ts';
+import { type Effect, type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 
@@ -65,26 +59,6 @@ export async function stopUnits(node: GroupNode, units: readonly string[], epoch
   return node.host === undefined ? noHost(node) : node.host.stopUnits(units, epoch);
 }
 
-/** Orders that no other action depends on. */
-export async function orderUnits(
-  node: GroupNode,
-  { kind, units }: EffectOf<'beginStop' | 'warmUp' | 'shutOut' | 'rehearse'>,
-  epoch: number,
-): Promise<Outcome> {
-  const { host } = node;
-  if (host === undefined) return noHost(node);
-  switch (kind) {
-    case 'beginStop':
-      return host.beginStop(units, epoch);
-    case 'warmUp':
-      return host.warmUp(units, epoch);
-    case 'shutOut':
-      return host.shutOut(units, epoch);
-    case 'rehearse':
-      return host.runChecks(units, epoch);
-  }
-}
-
 /** Stops the node's Redis, or has another machine switch the whole node off: it can take no more writes. */
 export async function fence(
   node: GroupNode,
@@ -92,11 +66,7 @@ export async function fence(
   epoch: number,
 ): Promise<Outcome> {
   if (method === 'outOfBand') return node.fence?.powerOff() ?? noFence(node);
-  return orderHost(node, method, epoch);
-}
-
-export async function orderHost(node: GroupNode, order: HostOrder, epoch: number): Promise<Outcome> {
-  return node.host === undefined ? noHost(node) : node.host.order(order, epoch);
+  return node.host?.order(method, epoch) ?? noHost(node);
 }
 
 export const noFence = (node: GroupNode): Outcome =>
