@@ -47,7 +47,7 @@ export async function storeOf({ group, secrets, to, isProbe }: StoreTerms): Prom
     );
   const { endpoint, region, ...sources } = target.s3;
   const read = async (field: 'accessKeyIdFrom' | 'secretAccessKeyFrom') => {
-    const at = { field: `spec.backup.to.s3.${field}`, ...(namespace === undefined ? {} : { namespace }) };
+    const at = { field: `spec.backup.to.s3.${field}`, namespace };
     return (await secrets.read(sources[field], at)).current.reveal().trim();
   };
   const { S3Store } = await import('./s3-store.ts');

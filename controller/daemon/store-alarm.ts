@@ -1,12 +1,13 @@
 import { accessSync, constants } from 'node:fs';
 import { sinkNames } from '../../crd/spec/notify-spec.ts';
+import { secretSourcesIn } from '../../crd/spec/secret-source.ts';
 import { writeRemedy } from '../../reconcilers/facts/causes/file-errors.ts';
 import { recipientsOf } from '../../reconcilers/notices/recipients.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { ElectionEvent } from '../leadership/election.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { sinkSecrets } from '../notify/sink.ts';
-import { type Outage, StoreNotices, sourcesOf } from '../notify/store-notices.ts';
+import { type Outage, StoreNotices } from '../notify/store-notices.ts';
 import type { Clock } from '../ports/clock.ts';
 import { codeOf } from '../ports/error-code.ts';
 import type { SecretsPort, SecretValue } from '../ports/secrets.ts';
@@ -104,7 +105,7 @@ export class StoreAlarm {
     if (last !== undefined && last.generation === generation && at - last.at < refreshSecretsMs) return;
     watched.secretsRead = { at, generation };
     const secrets = this.#secretsOf(stored, watched);
-    for (const source of (stored.group.spec.notify ?? []).flatMap(sourcesOf))
+    for (const [, source] of secretSourcesIn(stored.group.spec.notify))
       secrets.text(source, 'secret').catch(() => undefined);
   }
 

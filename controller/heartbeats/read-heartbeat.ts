@@ -19,11 +19,8 @@ export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
     { metadata: { namespace } }: FailoverGroup,
     { connectionFrom, query }: NonNullable<HeartbeatSpec['postgres']>,
   ): Promise<Reply<SignOfLife>> => {
-    const place = { field: 'heartbeat.postgres.connectionFrom', isPassword: true };
-    const { current } = await secrets.read(connectionFrom, {
-      ...place,
-      ...(namespace === undefined ? {} : { namespace }),
-    });
+    const place = { field: 'heartbeat.postgres.connectionFrom', isPassword: true, namespace };
+    const { current } = await secrets.read(connectionFrom, place);
     return pools.ask(current, query);
   };
   return {

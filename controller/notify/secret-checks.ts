@@ -1,9 +1,9 @@
 import type { FailoverGroup } from '../../crd/failover-group.ts';
+import { secretSourcesIn } from '../../crd/spec/secret-source.ts';
 import { skipsVerification } from '../heartbeats/postgres/connect.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { plainLoginWarning, smtpUrl } from './email.ts';
-import { sourcesIn } from './sink.ts';
 
 export interface SecretProblem {
   readonly kind: 'unreadable' | 'mailWithoutTls' | 'postgresUnverified';
@@ -19,18 +19,14 @@ export async function checkSecrets(
   { spec, metadata: { namespace } }: FailoverGroup,
   secrets: Pick<SecretsPort, 'read'>,
 ): Promise<readonly SecretProblem[]> {
-  const checks = sourcesIn(spec, 'spec').map(async ([field, source]): Promise<readonly SecretProblem[]> => {
+  const checks = secretSourcesIn(spec).map(async ([field, source]): Promise<readonly SecretProblem[]> => {
     const isPassword = field.startsWith('spec.redis.auth.');
     const found = (kind: SecretProblem['kind'], message: string | undefined): readonly SecretProblem[] =>
       message === undefined
         ? []
         : [{ kind, field, message: message.startsWith(field) ? message : `${field}: ${message}` }];
     try {
-      const value = await secrets.read(source, {
-        field,
-        isPassword,
-        ...(namespace === undefined ? {} : { namespace }),
-      });
+      const value = await secrets.read(source, { field, isPassword, namespace });
       const text = value.current.reveal().trim();
       if (field.endsWith('.smtpFrom')) return found('mailWithoutTls', plainLoginWarning(smtpUrl(text)));
       if (field.endsWith('.postgres.connectionFrom') && (await skipsVerification(text, connectMs)))

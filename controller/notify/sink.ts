@@ -40,7 +40,7 @@ export function sinkSecrets(
   { place, namespace }: { readonly place: string; readonly namespace: string | undefined },
 ): SinkSecrets {
   const text = async (source: SecretSource, field: string): Promise<string> => {
-    const at = { field: `${place}.${field}`, ...(namespace === undefined ? {} : { namespace }) };
+    const at = { field: `${place}.${field}`, namespace };
     return (await secrets.read(source, at)).current.reveal().trim();
   };
   return {
@@ -51,12 +51,4 @@ export function sinkSecrets(
       throw new UnderstudyError('SecretUnavailable', `${place}.${field}: what stands there is no http URL.`);
     },
   };
-}
-
-/** Every field that holds a secret source is named `…From`, so a new one is checked without a change here. */
-export function sourcesIn(value: unknown, field: string): readonly (readonly [string, SecretSource])[] {
-  if (typeof value !== 'object' || value === null) return [];
-  if (Array.isArray(value)) return value.flatMap((item, at) => sourcesIn(item, `${field}[${at}]`));
-  if (field.endsWith('From')) return [[field, value as SecretSource]];
-  return Object.entries(value).flatMap(([name, item]) => sourcesIn(item, `${field}.${name}`));
 }

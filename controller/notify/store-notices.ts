@@ -1,9 +1,9 @@
-import type { SecretSource, SinkSpec } from '../../crd/failover-group.ts';
+import type { SinkSpec } from '../../crd/failover-group.ts';
 import type { Notice } from '../../crd/notice-status.ts';
 import { isoTime } from '../../reconcilers/facts/iso-time.ts';
 import type { Recipient } from '../../reconcilers/notices/recipients.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
-import { type OnRecord, type Sink, type SinkContext, sourcesIn } from './sink.ts';
+import type { OnRecord, Sink, SinkContext } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
 export interface Outage {
@@ -86,5 +86,3 @@ export class StoreNotices {
     return notice;
   }
 }
-
-export const sourcesOf = (spec: SinkSpec): SecretSource[] => sourcesIn(spec, '').map(([, source]) => source);

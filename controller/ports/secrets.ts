@@ -15,7 +15,7 @@ export interface SecretValue {
 export interface SecretPlace {
   /** For messages only. */
   readonly field: string;
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
   /** The secret must be one line without control characters. */
   readonly isPassword?: boolean;
 }

@@ -23,9 +23,7 @@ export async function readRedisSecrets(
     field: string,
     isPassword: boolean,
   ): Promise<Partial<SecretValue>> =>
-    source === undefined
-      ? {}
-      : secrets.read(source, { field, isPassword, ...(namespace === undefined ? {} : { namespace }) });
+    source === undefined ? {} : secrets.read(source, { field, isPassword, namespace });
   const source = await read(redis.auth?.passwordFrom, 'spec.redis.auth.passwordFrom', true);
   const { current: password, former = [] } = source;
   const before = await read(redis.auth?.formerPasswordFrom, 'spec.redis.auth.formerPasswordFrom', true);

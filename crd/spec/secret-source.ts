@@ -40,3 +40,14 @@ export const secretSource = checkAcross(fields, (value) =>
 });
 
 export type SecretSource = z.infer<typeof secretSource>;
+
+/** Every secret source below a value, by field. Such fields are named `…From`, so a new one is found without a change here. */
+export function secretSourcesIn(
+  value: unknown,
+  field = 'spec',
+): readonly (readonly [string, SecretSource])[] {
+  if (typeof value !== 'object' || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap((item, at) => secretSourcesIn(item, `${field}[${at}]`));
+  if (field.endsWith('From')) return [[field, value as SecretSource]];
+  return Object.entries(value).flatMap(([name, item]) => secretSourcesIn(item, `${field}.${name}`));
+}

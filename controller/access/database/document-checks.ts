@@ -1,20 +1,10 @@
-import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { secretSourcesIn } from '../../../crd/spec/secret-source.ts';
 import { hasSameRedis } from '../../loop/retire.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { groupNamesIn, readGroupRows } from '../../stores/postgres/group-rows.ts';
 import { rowOf } from '../../stores/postgres/stored-groups.ts';
 import type { ListedRow } from '../../stores/postgres/table.ts';
-
-/** Every secret source below a value, by field: their names end in From. */
-export function secretSourcesIn(value: unknown, path = 'spec'): (readonly [string, SecretSource])[] {
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([name, part]) => {
-    const field = Array.isArray(value) ? `${path}[${name}]` : `${path}.${name}`;
-    return name.endsWith('From') && typeof part === 'object'
-      ? [[field, part] as const]
-      : secretSourcesIn(part, field);
-  });
-}
 
 /** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
 const shortestLeaseSeconds = 10;

@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
 import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
+import { secretSourcesIn } from '../../../crd/spec/secret-source.ts';
 import { runOn, say } from '../../../reconcilers/facts/advice.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
-import { secretSourcesIn } from '../../access/database/document-checks.ts';
 import { covers, type Peer } from '../../leadership/succession.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';

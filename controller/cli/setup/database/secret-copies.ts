@@ -1,5 +1,5 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
-import { secretSourcesIn } from '../../../access/database/document-checks.ts';
+import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
 import { withGroup } from '../../../access/open-group.ts';
 import { reachOf } from '../../../leadership/succession.ts';
 import { lookBeforeChange } from '../../../operations/look.ts';

@@ -30,11 +30,10 @@ export function sshLogins(
     privateKey: place('spec.ssh.privateKeyFrom', ssh.privateKeyFrom),
     knownHosts: place('spec.ssh.knownHostsFrom', ssh.knownHostsFrom),
   };
-  const at = (field: string) => ({ field, ...(namespace === undefined ? {} : { namespace }) });
   const read = async () => {
     const [privateKey, known] = await Promise.all([
-      secrets.read(ssh.privateKeyFrom, at('spec.ssh.privateKeyFrom')),
-      secrets.read(ssh.knownHostsFrom, at('spec.ssh.knownHostsFrom')),
+      secrets.read(ssh.privateKeyFrom, { field: 'spec.ssh.privateKeyFrom', namespace }),
+      secrets.read(ssh.knownHostsFrom, { field: 'spec.ssh.knownHostsFrom', namespace }),
     ]);
     return { privateKey: privateKey.current, knownHosts: known.current.reveal() };
   };
