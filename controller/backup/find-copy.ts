@@ -1,5 +1,5 @@
 import { didYouMean } from '../../crd/nearest-name.ts';
-import type { Status } from '../../crd/status.ts';
+import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import { storeCommand } from '../../reconcilers/facts/operator-command.ts';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../reconcilers/report/quantities.ts';
@@ -25,8 +25,6 @@ interface Sources extends StoreTerms {
   readonly nodes: readonly GroupNode[];
   readonly commandOptions?: readonly string[] | undefined;
 }
-
-type Preserved = NonNullable<Status['preserved']>[number];
 
 /** Assumed ratio of memory to file size, where no manifest has the figure. */
 const expansion = 5;
@@ -89,7 +87,7 @@ function storedCopy(terms: StoreTerms, backup: Backup): Copy {
   };
 }
 
-export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, kept: Preserved): Copy {
+export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, kept: PreservedSnapshot): Copy {
   const holder = holderOf(nodes, kept);
   const read = holder?.readCopy?.bind(holder);
   const place = kept.onController === true ? 'the controller' : kept.node;

@@ -1,3 +1,4 @@
+import type { LookupAddress } from 'node:dns';
 import { lookup, Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
@@ -108,11 +109,6 @@ const meanings: Readonly<Record<number, string>> = {
 const meaningOf = (status: number): string =>
   meanings[status] ?? (status >= 300 && status < 400 ? ' (it has moved: use its new URL)' : '');
 
-interface Address {
-  readonly address: string;
-  readonly family: number;
-}
-
 /**
  * Finds the addresses of a name without the threads that the system's own lookup takes. There are few of them: while a DNS
  * server is silent, some sinks would take all, and the controller could not even connect to Redis.
@@ -133,7 +129,7 @@ export const lookUpBy =
 /** A new resolver each time: it reads resolv.conf, which may have changed since the machine started. */
 const lookUp = lookUpBy(() => new Resolver({ timeout: 2_000, tries: 2 }));
 
-async function addressesOf(name: string, resolver: () => Resolver): Promise<readonly Address[]> {
+async function addressesOf(name: string, resolver: () => Resolver): Promise<readonly LookupAddress[]> {
   if (await isInHostsFile(name)) return lookup(name, { all: true });
   const asked = resolver();
   const [four, six] = await Promise.allSettled([asked.resolve4(name), asked.resolve6(name)]);

@@ -1,5 +1,6 @@
 import type { Outcome } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
+import type { Position } from '../../reconcilers/plan/hand-over.ts';
 import type { SignOfLife } from './sign-of-life.ts';
 
 export interface Endpoint {
@@ -10,15 +11,7 @@ export interface Endpoint {
 /** A reply to a question, or why there is none. These calls never reject: a fault is a value too. */
 export type Reply<T> = { readonly kind: 'done'; readonly value: T } | Exclude<Outcome, { kind: 'done' }>;
 
-/** Where a node stands in a replication history. */
-export interface ReplicationPosition {
-  readonly role: 'primary' | 'replica';
-  readonly replicationId: string;
-  readonly offset: number;
-  readonly persistentKeys?: number;
-  readonly errorReplies?: number;
-  readonly evictedKeys?: number;
-}
+export type ReplicationPosition = Position;
 
 /**
  * One Redis server over one lasting connection. Every call that changes something needs a `claim` before it: the connection

@@ -15,7 +15,8 @@ export type HandOverCommand =
   | { readonly run: 'resumeWrites'; readonly node: 'from' }
   | { readonly run: 'dropClients'; readonly node: 'from' };
 
-interface Position {
+/** Where a node stands in a replication history. */
+export interface Position {
   readonly role: 'primary' | 'replica';
   readonly replicationId: string;
   readonly offset: number;

@@ -8,7 +8,10 @@ import {
   tlsAttempts,
 } from './connection-string.ts';
 
-interface Connection extends Candidate {
+interface Connection {
+  readonly client: Client;
+  /** No other server would suit better. */
+  readonly isPreferred: boolean;
   /** Opens further connections to the same server in the same way. */
   readonly config: ClientConfig;
 }
@@ -132,12 +135,6 @@ function serversOf({
   }));
 }
 
-interface Candidate {
-  readonly client: Client;
-  /** No other server would suit better. */
-  readonly isPreferred: boolean;
-}
-
 interface Terms {
   /** A server that is silent for this long (ms) no longer holds up the next. */
   readonly turnMs: number;
@@ -146,13 +143,13 @@ interface Terms {
 }
 
 /** The first preferred server, or else the first that answers. The other connections are closed. */
-async function chooseServer<Opened extends Candidate>(
-  openers: readonly (() => Promise<Opened | undefined>)[],
+async function chooseServer(
+  openers: readonly (() => Promise<Connection | undefined>)[],
   { turnMs, mustWrite }: Terms,
-): Promise<Opened | undefined> {
-  const attempts: Promise<Opened | undefined>[] = [];
-  let chosen: Opened | undefined;
-  const isSettledBy = (opened: Opened | undefined): boolean => {
+): Promise<Connection | undefined> {
+  const attempts: Promise<Connection | undefined>[] = [];
+  let chosen: Connection | undefined;
+  const isSettledBy = (opened: Connection | undefined): boolean => {
     if (chosen === undefined || opened?.isPreferred === true) chosen = opened;
     return chosen?.isPreferred === true;
   };

@@ -3,7 +3,7 @@ import { servicesAnnotation } from '../../../../crd/annotations.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { Endpoints } from '../../../serve/clients/group-endpoints.ts';
-import type { KubeEvent } from '../events/event-object.ts';
+import type { KubeEvent, ObjectRef } from '../events/event-object.ts';
 import { type KeptEvent, KeptObject } from '../kept-object.ts';
 import type { KubeAccess } from '../kube-access.ts';
 import {
@@ -35,19 +35,13 @@ export interface PublisherContext {
   readonly onWrite: (write: Write) => void;
 }
 
-export interface GroupIdentity {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-}
-
 /** The Services and slices of one group, as its endpoints require them. */
 export class PublishedGroup {
   readonly uid: string;
   endpoints: Endpoints;
   /** False: the group has no Services. */
   on: boolean;
-  readonly #identity: GroupIdentity;
+  readonly #identity: ObjectRef;
   readonly #context: PublisherContext;
   readonly #leadership: Leadership;
   /** The objects that must be there, and those that must not, by id. */
@@ -56,7 +50,7 @@ export class PublishedGroup {
   readonly #reported = new Map<string, string>();
 
   constructor(
-    identity: GroupIdentity,
+    identity: ObjectRef,
     { endpoints, on }: { endpoints: Endpoints; on: boolean },
     leadership: Leadership,
     context: PublisherContext,

@@ -16,7 +16,7 @@ export interface ObjectRef {
   readonly uid: string;
 }
 
-interface EventTerms {
+export interface EventTerms {
   readonly name: string;
   readonly ref: ObjectRef;
   readonly news: KubeEvent;

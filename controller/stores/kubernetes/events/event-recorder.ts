@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Deadline } from '../../../redis/transport/deadline.ts';
 import { ApiFault } from '../api-fault.ts';
 import { type KubeAccess, PatchType } from '../kube-access.ts';
-import { eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';
+import { type EventTerms, eventName, eventObject, type KubeEvent, type ObjectRef } from './event-object.ts';
 
 interface RecorderTerms {
   /** The reporting component: the same in every replica. */
@@ -14,12 +14,8 @@ interface RecorderTerms {
 }
 
 /** One message about one object, repeated: a single Event with a count. */
-interface Series {
+interface Series extends EventTerms {
   readonly key: string;
-  readonly name: string;
-  readonly ref: ObjectRef;
-  readonly news: KubeEvent;
-  readonly firstAt: number;
   lastAt: number;
   count: number;
   /** The server has it. */
