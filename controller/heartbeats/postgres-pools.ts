@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClientBase, Pool, PoolClient } from 'pg';
 import { remoteText } from '../hosts/ssh/remote-text.ts';
-import { firstError } from '../ports/error-code.ts';
+import { firstError, wordsOf } from '../ports/error-code.ts';
 import type { Reply } from '../ports/redis-node.ts';
 import type { Secret } from '../ports/secret.ts';
 import { type SignOfLife, unreadable } from '../ports/sign-of-life.ts';
@@ -29,7 +29,7 @@ export class PostgresPools {
       return await this.#read(connection.reveal(), query);
     } catch (cause) {
       if (cause instanceof UnderstudyError) return unreadable(cause.message);
-      return unreadable(`the database says: ${plain(connection.redact(wordsOf(cause)))}`);
+      return unreadable(`the database says: ${plain(connection.redact(wordsOf(firstError(cause))))}`);
     }
   }
 
@@ -143,11 +143,6 @@ function signIn(row: readonly unknown[] | undefined): Reply<SignOfLife> {
 const longest = 200;
 /** One line that does not fill the status. */
 const plain = (text: string): string => remoteText(text).slice(0, longest);
-
-const wordsOf = (cause: unknown): string => {
-  const error = firstError(cause);
-  return error instanceof Error ? error.message : String(error);
-};
 
 type ServerState = Pick<SignOfLife, 'hindrance' | 'lagSeconds'>;
 

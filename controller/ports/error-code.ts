@@ -4,6 +4,9 @@ import { UnderstudyError } from './understudy-error.ts';
 /** Why a call of the system failed, such as ENOENT, for messages to people. */
 export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoException).code ?? 'unknown error';
 
+/** The message of whatever was thrown. */
+export const wordsOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
+
 /** A connection to a name with several addresses fails with an AggregateError, which has no message. Its first error has one. */
 export function firstError(cause: unknown): unknown {
   return cause instanceof AggregateError && cause.errors.length > 0 ? firstError(cause.errors[0]) : cause;

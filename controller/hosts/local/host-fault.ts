@@ -1,4 +1,5 @@
 import { type Failure, refused, unknown } from '../../../reconcilers/action.ts';
+import { wordsOf } from '../../ports/error-code.ts';
 
 /** Why the local host did not do something. */
 export type HostFaultCode =
@@ -25,11 +26,6 @@ export class HostFault extends Error {
     this.name = 'HostFault';
     this.code = code;
   }
-}
-
-/** `ENOSPC: no space left on device, write`: the words of an error of Node, for a message. */
-export function wordsOf(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause);
 }
 
 export function failureOf(cause: unknown): Failure {

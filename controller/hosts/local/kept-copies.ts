@@ -4,9 +4,10 @@ import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } f
 import { basename, dirname, join } from 'node:path';
 import type { HostCopy, SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
+import { wordsOf } from '../../ports/error-code.ts';
 import type { CopiedFile, CopyOrder } from '../../ports/host.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
-import { HostFault, wordsOf } from './host-fault.ts';
+import { HostFault } from './host-fault.ts';
 
 /** A copy that takes longer than this (ms) goes on in the background. */
 const patienceMs = 1_000;

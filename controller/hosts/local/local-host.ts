@@ -1,7 +1,7 @@
 import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
 import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
-import { attempt } from '../../ports/error-code.ts';
+import { attempt, wordsOf } from '../../ports/error-code.ts';
 import type {
   CopiedFile,
   CopyOrder,
@@ -15,7 +15,7 @@ import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { holdingFolder } from './folder-lock.ts';
-import { failureOf, HostFault, wordsOf } from './host-fault.ts';
+import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
 import { LocalGate } from './local-gate.ts';
 import { checkIn, digestOf } from './local-rehearsal.ts';

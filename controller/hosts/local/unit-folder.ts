@@ -2,8 +2,9 @@ import { mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { unitName } from '../../../crd/field-formats.ts';
 import { logFile, recordFile, unitFolders } from '../../../reconcilers/facts/programs/unit-folders.ts';
+import { wordsOf } from '../../ports/error-code.ts';
 import { writeDurably } from '../../stores/file/durable-write.ts';
-import { HostFault, wordsOf } from './host-fault.ts';
+import { HostFault } from './host-fault.ts';
 
 /** Where everything of one unit is. */
 export interface UnitPlace {

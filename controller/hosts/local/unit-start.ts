@@ -2,10 +2,12 @@ import { spawn } from 'node:child_process';
 import { accessSync, closeSync, constants, openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import { wordsOf } from '../../ports/error-code.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
-import { HostFault, wordsOf } from './host-fault.ts';
+import { HostFault } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
 import { applyStartRecord } from './redis/start-record.ts';
+import { unquoted } from './split-words.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
@@ -188,9 +190,4 @@ function readEnvironmentFile(path: string, optional: boolean): [string, string][
     if (pair === null) throw new HostFault('UnitInvalid', `${path}:${index + 1}: is not NAME=value`);
     return [[pair[1] ?? '', unquoted(pair[2] ?? '')]];
   });
-}
-
-function unquoted(value: string): string {
-  const quoted = /^(["'])(.*)\1$/.exec(value);
-  return quoted === null ? value : (quoted[2] ?? '');
 }

@@ -6,6 +6,7 @@ import { sourceOf } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { hasWatchedCode } from '../../../reconcilers/facts/programs/loaded-code.ts';
 import { isLoop } from '../../../reconcilers/facts/programs/unit-run.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { wordsOf } from '../../ports/error-code.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../../ports/heartbeat.ts';
 import type { RehearsalQuestion } from '../../ports/host.ts';
@@ -109,7 +110,7 @@ export class HeartbeatWatch {
     poll.askedAt = askedAt;
     poll.isPending = true;
     const reply = await this.#read(group, unit, primary).catch((cause: unknown) =>
-      unreadable(`${cause instanceof Error ? cause.message : String(cause)}.`.slice(0, longestProblem)),
+      unreadable(`${wordsOf(cause)}.`.slice(0, longestProblem)),
     );
     poll.isPending = false;
     const readAt = this.#clock.now();

@@ -2,6 +2,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import { jobKey, type RestoreJob } from '../../../reconcilers/facts/replication/restoring.ts';
+import { wordsOf } from '../../ports/error-code.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -49,7 +50,7 @@ export class RestoreWatch {
       (cause: unknown) => {
         const isRefused =
           restore.step === 'Prepare' && cause instanceof UnderstudyError && cause.code === 'BadUsage';
-        const message = cause instanceof Error ? cause.message : String(cause);
+        const message = wordsOf(cause);
         report({
           failure: { kind: isRefused ? 'Refused' : 'Failed', message, inStore: restore.step === 'Prepare' },
         });

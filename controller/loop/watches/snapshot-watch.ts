@@ -8,6 +8,7 @@ import { isFinal } from '../../../reconcilers/facts/replication/snapshot-compari
 import type { SnapshotContent } from '../../../reconcilers/lineage/content.ts';
 import { mayStart } from '../../../reconcilers/requests/exclusions.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { wordsOf } from '../../ports/error-code.ts';
 import { type GroupNode, holderOf } from '../../ports/group-nodes.ts';
 
 const [firstBackoffMs, longestBackoffMs] = [1_000, 3_600_000];
@@ -122,7 +123,7 @@ export class SnapshotWatch {
         of.proof = undefined;
         of.failures += 1;
         of.dueAt = this.#clock.now() + backoffMs(of.failures, firstBackoffMs, longestBackoffMs);
-        return { id: keptId(of), problem: cause instanceof Error ? cause.message : String(cause) };
+        return { id: keptId(of), problem: wordsOf(cause) };
       })
       .then((news) => {
         this.#running = undefined;

@@ -7,6 +7,7 @@ import {
   declarationKinds,
 } from '../../../../reconcilers/plan/settings/config-rewrite.ts';
 import { attempt } from '../../../ports/error-code.ts';
+import { unquoted } from '../split-words.ts';
 
 const maxIncludeDepth = 8;
 
@@ -43,8 +44,6 @@ function inLines(lines: readonly string[], place: string, depth: number): Declar
 
 const stateOf = (rules: readonly string[]): 'enabled' | 'disabled' =>
   rules.findLast((rule) => /^(on|off|reset)$/i.test(rule))?.toLowerCase() === 'on' ? 'enabled' : 'disabled';
-
-const unquoted = (word: string): string => word.replace(/^(["'])(.*)\1$/, '$2');
 
 const matching = (pattern: string): string[] =>
   isAbsolute(pattern) && /[*?[]/.test(pattern) ? globSync(pattern).sort() : [pattern];
