@@ -208,6 +208,10 @@ const nodeFields = z.strictObject({
     .array(z.string().describe('Name of the check unit'))
     .optional()
     .describe('Checks whose last run on this node failed. They block a switchover to it'),
+  failedLoads: z
+    .array(z.string().describe('Name of the unit'))
+    .optional()
+    .describe('Warm programs that keep exiting on this node, and have not reached their gate since'),
   outsideReplica: z
     .boolean()
     .optional()

@@ -3,6 +3,7 @@ import { sightsNow } from './facts/last-seen.ts';
 import { longestUnseenMs, type Memory, type NodeMemory, roleName, withRole } from './facts/memory.ts';
 import { addressOf, type UnitView } from './facts/observation.ts';
 import { cpuNow, hasUnitEnded, processEvidence, processNow } from './facts/process-evidence.ts';
+import { failedLoadsAfter } from './facts/programs/failed-loads.ts';
 import { type HeartbeatMemory, heartbeatAfter } from './facts/programs/heartbeat.ts';
 import { isHeld } from './facts/programs/held-units.ts';
 import { loadedCodeAfter } from './facts/programs/loaded-code.ts';
@@ -209,12 +210,16 @@ const isRestarting = ({ status }: GroupFacts, node: string): boolean =>
 function programsNow(
   group: GroupFacts,
   node: NodeFacts,
-): Pick<NodeMemory, 'unitRuns' | 'unitFailures' | 'untriedUnits' | 'rehearsal' | 'loadedCode'> {
+): Pick<
+  NodeMemory,
+  'unitRuns' | 'unitFailures' | 'failedLoads' | 'untriedUnits' | 'rehearsal' | 'loadedCode'
+> {
   const unitRuns = unitRunsNow(group, node);
   const rehearsal = rehearsalAfter(node.memory.rehearsal, group.rehearsals[node.name], group.now);
   return {
     unitRuns,
     unitFailures: failuresAfter(group, node, unitRuns),
+    failedLoads: failedLoadsAfter(group, node, unitRuns),
     untriedUnits: untriedAfter(node, unitRuns, group.now),
     rehearsal,
     loadedCode: loadedCodeAfter(group, node, rehearsal),

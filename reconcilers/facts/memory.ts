@@ -166,6 +166,8 @@ export interface NodeMemory extends WitnessMemory {
   readonly rehearsal?: RehearsalMemory | undefined;
   /** Starts of units there behind their gates, in a short time, and when the last one was (ms). */
   readonly warmUps?: Attempts | undefined;
+  /** How often in a row each warm program has exited there before its gate. */
+  readonly failedLoads?: Readonly<Record<string, number>> | undefined;
   /** When checks were last begun there (ms). */
   readonly rehearsedAt?: number | undefined;
   /** How its units have fared. */

@@ -6,6 +6,7 @@ import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-fact
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
+import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { loadedCodeOnRecord } from '../facts/programs/loaded-code.ts';
 import { unitExits } from '../facts/programs/unit-exits.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
@@ -140,6 +141,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
     const inSync =
       primary === undefined || node.name === primary.name ? undefined : syncVerdict(group, node, primary);
     const failed = failedChecks(group, node);
+    const unloaded = failedLoads(node);
     return {
       ...(node.host.state === 'answers' ? {} : unmanagedUnits(node.recorded)),
       ...picture(node),
@@ -149,6 +151,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
       ...(inSync === undefined ? {} : { inSync }),
       ...lagOf(node, primary),
       ...(failed.length === 0 ? {} : { failedChecks: failed }),
+      ...(unloaded.length === 0 ? {} : { failedLoads: unloaded }),
       ...integrityOnRecord(node.integrity, node.recorded?.integrity),
     };
   });

@@ -3,6 +3,7 @@ import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { UnitView } from '../facts/observation.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
+import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { isCrashLooping, unitLog } from '../facts/programs/unit-failures.ts';
 import { outdatedPrograms, type WhyKept } from '../plan/programs/outdated-programs.ts';
@@ -32,7 +33,7 @@ function gateFault(group: GroupFacts, { name }: NodeFacts, unit: UnitView): Find
 }
 
 function crashLoop(node: NodeFacts, unit: UnitView): Finding | undefined {
-  if (!isCrashLooping(node, unit.name)) return undefined;
+  if (!isCrashLooping(node, unit.name) && !failedLoads(node).includes(unit.name)) return undefined;
   const advice = say`${unit.name} should wait on ${node.name}, but keeps ending there soon after each start. ${unitLog(node, unit.name)}`;
   return { reason: Reason.UnitsNotRunning, ...advice };
 }

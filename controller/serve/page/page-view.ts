@@ -132,10 +132,15 @@ function linkOf({ redis }: NodeObservation, lag: number | undefined): NonNullabl
   return { text: lag === 0 ? 'in sync' : `${formatBytes(lag)} behind`, isUp: true };
 }
 
-function programsOn(look: Look, { host }: NodeObservation, isPrimary: boolean): NodeCard['programs'] {
+function programsOn(
+  look: Look,
+  { name: node, host }: NodeObservation,
+  isPrimary: boolean,
+): NodeCard['programs'] {
   const { situation } = look;
   const held = heldUnits(situation).map(({ name }) => name);
-  return situation.spec.units.map(({ name }) => {
+  const { failedLoads = [] } = look.decision.status.nodes?.find(({ name }) => name === node) ?? {};
+  return situation.spec.units.map(({ name, standby }) => {
     const unit = host.state === 'answers' ? host.units.find((one) => one.name === name) : undefined;
     if (unit === undefined) return { name, state: 'unknown', isRight: false };
     if (held.includes(name) && (unit.state === 'stopped' || unit.state === 'failed'))
@@ -143,10 +148,11 @@ function programsOn(look: Look, { host }: NodeObservation, isPrimary: boolean): 
     const isWaiting = isBehindGate(unit);
     const state = isWaiting ? (unit.gate === 'closed' ? 'loading' : 'waiting') : unit.state;
     const isRunning = state === 'running';
+    const failsToLoad = failedLoads.includes(name) || (standby === 'Warm' && state === 'failed');
     return {
       name,
       state,
-      isRight: isPrimary ? isRunning : !isRunning,
+      isRight: isPrimary ? isRunning : !isRunning && !failsToLoad,
       heartbeat: isPrimary ? heartbeatAge(look, name) : undefined,
     };
   });

@@ -1,0 +1,45 @@
+import { isDrained } from '../drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import type { NodeMemory } from '../memory.ts';
+import { isUnitDown, type UnitView, unitsOn } from '../observation.ts';
+import { isHeld } from './held-units.ts';
+import { isLoop, recoveryMs, type UnitRun } from './unit-run.ts';
+
+/** A warm program that fails to load this often in a row is reported. */
+const reportedLoads = 2;
+
+/** How often in a row each warm program has exited before its gate. `runs` already includes this probe. */
+export function failedLoadsAfter(
+  group: Pick<GroupFacts, 'spec' | 'held' | 'drained' | 'now'>,
+  node: NodeFacts,
+  runs: NodeMemory['unitRuns'],
+): NodeMemory['failedLoads'] {
+  const countOf = (name: string): number => {
+    if (isHeld(group, name) || isDrained(group, node)) return 0;
+    // Status stands in for the memory of a new controller.
+    const recorded = node.recorded?.failedLoads?.includes(name) === true ? reportedLoads : 0;
+    const before = node.memory.failedLoads?.[name] ?? recorded;
+    const unit = unitsOn(node.host).find((one) => one.name === name);
+    const run = runs?.[name];
+    if (unit === undefined || run === undefined) return before;
+    if (unit.gate === 'waiting') return 0;
+    // The controller's next start ends a crash loop, and proves nothing.
+    if (isLoop(run)) return Math.max(before, reportedLoads);
+    const hasStayedUp = unit.gate === 'open' && group.now - run.upSince > recoveryMs;
+    return hasStayedUp ? 0 : before + exitsWhileLoading(node.memory, unit, run);
+  };
+  const warm = group.spec.units.filter(({ standby }) => standby === 'Warm');
+  return warm.length === 0 ? undefined : Object.fromEntries(warm.map(({ name }) => [name, countOf(name)]));
+}
+
+/** Since the previous probe. The supervisor counts neither an exit with 0 nor one from before the controller's last start. */
+function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { ends }: UnitRun): number {
+  const last = unitRuns?.[unit.name];
+  if (last === undefined || last.isAsked === true || last.gate !== undefined) return 0;
+  const wasLoading = last.isGated === true || (warmUps !== undefined && warmUps.at >= last.upSince);
+  return wasLoading ? Math.max(ends - last.ends, isUnitDown(unit) ? 1 : 0) : 0;
+}
+
+/** The warm programs that keep failing to load on the node. */
+export const failedLoads = ({ memory }: NodeFacts): string[] =>
+  Object.entries(memory.failedLoads ?? {}).flatMap(([name, count]) => (count >= reportedLoads ? name : []));

@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
+import { pageView } from '../../../../controller/serve/page/page-view.ts';
+import { lookAt } from '../../../controller/cli/look-fixture.ts';
+import { SimGroup, units } from '../../../support/world/sim-group.ts';
+import type { SimUnit } from '../../../support/world/world.ts';
+
+const [name = ''] = units;
+
+async function warmGroup(): Promise<{ group: SimGroup; bot: SimUnit }> {
+  const group = new SimGroup(['a', 'b'], 5);
+  group.edit({ units: group.spec.units.map((unit) => ({ ...unit, standby: 'Warm' })) });
+  assert.ok(await group.settle());
+  const bot = group.world.host('b').units.get(name);
+  assert.ok(bot);
+  return { group, bot };
+}
+
+const readiness = (group: SimGroup): string | undefined => group.condition('FailoverReady')?.reason;
+
+async function step(group: SimGroup): Promise<void> {
+  group.world.advance((await group.pass()) === 'acted' ? 10 : 1000);
+}
+
+function isShownAsRight(group: SimGroup): boolean | undefined {
+  const decided = group.events.findLast((event) => event.kind === 'decided');
+  assert.ok(decided);
+  const { situation, decision } = decided;
+  const look = { ...lookAt({}), situation, decision, recorded: group.status, isOwnPass: true };
+  return pageView(look, 'sim', new LagHistory()).nodes[1]?.programs[0]?.isRight;
+}
+
+const exits: readonly (readonly [string, number, Partial<SimUnit>])[] = [
+  ['exits with 1 between two probes', 0, { state: 'failed' }],
+  ['exits with 1 while loading', 3_000, { state: 'failed' }],
+  ['exits with 0 between two probes', 0, { state: 'stopped' }],
+  ['exits with 0 while loading', 3_000, { state: 'stopped' }],
+  ['crashes after a long load', 50_000, { state: 'failed' }],
+  ['is restarted by systemd after a long load', 50_000, { state: 'starting' }],
+  ["hits systemd's start limit", 0, { state: 'failed', restarts: 5 }],
+];
+
+for (const [what, afterMs, exit] of exits)
+  test(`a warm program that ${what} keeps FailoverReady False until it reaches its gate`, async () => {
+    const { group, bot } = await warmGroup();
+    const { world } = group;
+    Object.assign(bot, { state: 'stopped', gateAfterMs: afterMs + 5_000 });
+    for (let loads = 0; loads < 4; ) {
+      if (bot.state === 'running' && world.now - bot.since >= afterMs) {
+        Object.assign(bot, exit, { since: world.now });
+        loads += 1;
+      }
+      if (loads === 3) group.restart();
+      await step(group);
+      if (loads < 2) continue;
+      assert.equal(readiness(group), 'UnitsNotRunning', `after ${loads} loads, ${bot.state}`);
+    }
+    assert.equal(isShownAsRight(group), false);
+    while (bot.state !== 'running' || world.now - bot.since < afterMs + 5_000) {
+      assert.equal(readiness(group), 'UnitsNotRunning');
+      await step(group);
+    }
+    // A crash loop takes longer to clear.
+    for (let pass = 0; pass < 200 && readiness(group) !== 'WouldSucceed'; pass += 1) await step(group);
+    assert.equal(readiness(group), 'WouldSucceed');
+    assert.equal(isShownAsRight(group), true);
+  });
+
+test('one failed load, after an exit at the gate, leaves FailoverReady True', async () => {
+  const { group, bot } = await warmGroup();
+  bot.gateAfterMs = 5_000;
+  for (const passes of [4, 20]) {
+    bot.state = 'failed';
+    for (let pass = 0; pass < passes; pass += 1) {
+      await step(group);
+      assert.equal(readiness(group), 'WouldSucceed');
+    }
+    assert.equal(bot.state, 'running');
+  }
+});
