@@ -5,10 +5,16 @@ const time = (meaning: string) => utcTime.optional().describe(meaning);
 
 export const outageSchema = z.strictObject({
   cause: z.string().describe('The reason with which it began'),
+  node: z.string().optional().describe('Node that was primary when it began'),
   startTime: utcTime.describe('When writes or the first program stopped'),
   detectionTime: time('When the controller noticed it'),
   writesStopTime: time('When writes stopped, other than for a handover'),
   writesResumeTime: time('When a primary accepted writes again'),
+  earlierStopSeconds: z
+    .number()
+    .min(0)
+    .optional()
+    .describe('Total length of its stops of writes before that one'),
   unitsStartTime: time('When the last program was started. It may still be loading then'),
   heartbeatTime: time('When every affected program with a heartbeat had written one again'),
   relapsed: z

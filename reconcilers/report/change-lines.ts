@@ -1,5 +1,6 @@
 import type { Severity } from '../../crd/finding-status.ts';
 import type { Outage } from '../../crd/outage-status.ts';
+import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { FailedAttempt, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { understudy } from '../facts/operator-command.ts';
@@ -107,7 +108,7 @@ export function describeChange(record: TransitionRecord): ChangeText {
     summary: isOwnRestart(record) ? title : changeSummary(record),
     title,
     severity: severityOf(record),
-    downtime: downtimeTexts(record.outage, record),
+    downtime: downtimeTexts(record.outage, writeGap(record), record.unitsSeconds),
     losses: lossTexts(record),
     timeline: timelineOf(record),
   };
@@ -147,14 +148,23 @@ interface OutageText {
 export function describeOutage({
   outage,
   lastTransition: last,
+  history = [],
   currentPrimary,
 }: Status): OutageText | undefined {
   const seconds = secondsInto(outage, outage?.endTime);
-  const change = last?.outage?.startTime === outage?.startTime ? last : undefined;
-  const downtime = downtimeTexts(outage, change);
+  const changes = [last ?? [], history.slice(1)]
+    .flat()
+    .filter((one) => one.outage?.startTime === outage?.startTime);
+  const handovers = changes.filter((one) => !endsStop(one)).map(writeGap);
+  const gaps = [stoppedSeconds(outage), ...handovers].filter((gap) => gap !== undefined);
+  const downtime = downtimeTexts(
+    outage,
+    gaps.length === 0 ? undefined : gaps.reduce((sum, gap) => sum + gap),
+  );
   if (outage === undefined || seconds === undefined || downtime.length === 0) return undefined;
-  if (change === undefined && seconds < notableSeconds) return undefined;
-  const began = `it began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, change === undefined ? currentPrimary : change.from)}`;
+  if (changes.length === 0 && seconds < notableSeconds) return undefined;
+  const node = outage.node ?? changes.at(-1)?.from ?? currentPrimary;
+  const began = `it began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, node)}`;
   return {
     title: `The outage is over after ${formatSeconds(seconds)}`,
     text: sentences([began, ...downtime]),
@@ -169,13 +179,59 @@ export function endedOutage(before: Status, after: Status): OutageText | undefin
   return hasEnded && !isWithChange ? describeOutage(after) : undefined;
 }
 
-/** How long programs and writes were down. `change` adds the pause of a handover, and the figures of older records. */
-function downtimeTexts(outage: Outage | undefined, change?: TransitionRecord): string[] {
-  const { writesStopTime: stop, writesResumeTime: resume } = outage ?? {};
-  const hasStopped = stop !== undefined && resume !== undefined && resume >= (change?.startTime ?? '');
-  const writes = hasStopped ? secondsBetween(stop, resume) : change?.writeGapSeconds;
+/** The total of an outage's stops of writes, without handovers; undefined unless writes have stopped and resumed. */
+export function stoppedSeconds(outage: Outage | undefined): number | undefined {
+  const { writesStopTime: stop, writesResumeTime: resume, earlierStopSeconds = 0 } = outage ?? {};
+  return stop === undefined || resume === undefined
+    ? undefined
+    : earlierStopSeconds + secondsBetween(stop, resume);
+}
+
+const endsStop = ({ outage, startTime }: TransitionRecord): boolean =>
+  (outage?.writesResumeTime ?? '') >= startTime;
+
+/** A handover, and a record of an older release, have their own figure. */
+const writeGap = (change: TransitionRecord): number | undefined =>
+  endsStop(change) ? stoppedSeconds(change.outage) : change.writeGapSeconds;
+
+export interface DrillDowntime {
+  /** For each outage, the time to the programs' first heartbeat. */
+  readonly gapSeconds: readonly number[];
+  /** The last outage still waits for a heartbeat. */
+  readonly isOpen: boolean;
+}
+
+/** How long the programs with a heartbeat were down during a drill. */
+export function drillDowntime(
+  { outage, history = [], heartbeats }: Status,
+  drill: DrillRecord,
+): DrillDowntime {
+  const outages = [...history.map((change) => change.outage).reverse(), outage]
+    .filter((one) => one !== undefined)
+    .filter(({ startTime }) => drill.startTime <= startTime && startTime <= drill.completionTime)
+    .filter(({ startTime }, at, all) => all[at + 1]?.startTime !== startTime);
+  return {
+    gapSeconds: outages.flatMap((one) => secondsInto(one, one.heartbeatTime) ?? []),
+    isOpen: heartbeats !== undefined && outages.some((one) => one === outage && one.endTime === undefined),
+  };
+}
+
+const downUntilHeartbeat = (gaps: readonly number[]): string =>
+  `the programs were down for ${gaps.map((gap) => formatSeconds(gap)).join(' and ')}, until their first heartbeat`;
+
+export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime): string[] => [
+  ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds)])]),
+  ...(isOpen ? ['The programs have written no heartbeat since their last start.'] : []),
+];
+
+/** How long programs and writes were down. `unitsSeconds` is the figure of an older record. */
+function downtimeTexts(
+  outage: Outage | undefined,
+  writes: number | undefined,
+  unitsSeconds?: number,
+): string[] {
   return [
-    ...programDowntime(outage, writes ?? 0, change?.unitsSeconds),
+    ...programDowntime(outage, writes ?? 0, unitsSeconds),
     ...(writes === undefined ? [] : [`no writes for ${formatSeconds(writes)}`]),
   ];
 }
@@ -183,8 +239,7 @@ function downtimeTexts(outage: Outage | undefined, change?: TransitionRecord): s
 function programDowntime(outage: Outage | undefined, writeSeconds: number, unitsSeconds?: number): string[] {
   const beat = secondsInto(outage, outage?.heartbeatTime);
   const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
-  if (beat !== undefined)
-    return [`the programs were down for ${formatSeconds(beat)}, until their first heartbeat`];
+  if (beat !== undefined) return [downUntilHeartbeat([beat])];
   const isOver = outage === undefined || outage.endTime !== undefined;
   if (started === undefined) return isOver ? [] : ['the programs are not working yet'];
   const start = `the programs were started after ${formatSeconds(started)}`;

@@ -18,7 +18,15 @@ import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { freshChanges, freshWatchStops, isSameChange, watchStopText } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
-import { describeChange, endedOutage, lossTexts, prunedSnapshots, sentences } from './change-lines.ts';
+import {
+  describeChange,
+  drillDowntime,
+  drillDowntimeLines,
+  endedOutage,
+  lossTexts,
+  prunedSnapshots,
+  sentences,
+} from './change-lines.ts';
 import { formatBytes, formatTime } from './quantities.ts';
 import { repairText } from './repairs/repair-text.ts';
 import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts';
@@ -114,10 +122,11 @@ export const requestEnded = (outcome: string, message: string): GroupEvent =>
 
 const outcomes = { Passed: 'has passed', Failed: 'has failed', Stopped: 'was stopped' } as const;
 
-function endedDrill({ drills: known }: Status, { drills }: Status): Occurrence[] {
-  const last = drills?.last;
+function endedDrill({ drills: known }: Status, after: Status): Occurrence[] {
+  const last = after.drills?.last;
   if (last === undefined || last.startTime === known?.last?.startTime) return [];
-  const { kind, outcome, message: text } = last;
+  const { kind, outcome, message } = last;
+  const text = [message, ...drillDowntimeLines(drillDowntime(after, last))].join(' ');
   const title = `${drillNames[kind]} ${outcomes[outcome]}`;
   const event = requestEnded(outcome, `${title}. ${text}`);
   const notice = { kind: 'PrimaryChanged', subject: 'drill', severity: 'info', title, text } as const;

@@ -3,6 +3,8 @@ import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
 import type { Drill, DrillKind, DrillStep } from '../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../crd/status.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
+import { usualStartupSeconds } from '../../../reconcilers/plan/programs/warm-standby.ts';
+import { drillDowntime } from '../../../reconcilers/report/change-lines.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { confirmed } from '../confirmed.ts';
@@ -56,13 +58,20 @@ export async function drillCommand(
     request,
     seconds: Number.POSITIVE_INFINITY,
     obstacle,
-    follow: ({ drills: { open, last } = {} }, step) => {
+    follow: (status, step) => {
+      const { open, last } = status.drills ?? {};
       if (open?.request === request) step(words[open.step](open));
       if (last?.request !== request) return undefined;
       endedAt ??= performance.now();
       const isKnown = last.writes !== undefined || last.clientProblem !== undefined;
-      if (!isKnown && performance.now() - endedAt <= clientSeconds * 1000) return undefined;
-      report = reportOf(last, options.targetSeconds);
+      const waited = (performance.now() - endedAt) / 1000;
+      if (!isKnown && waited <= clientSeconds) return undefined;
+      const programs = drillDowntime(status, last);
+      if (programs.isOpen && last.outcome === 'Passed' && waited <= usualStartupSeconds) {
+        step("waiting for the programs' first heartbeat");
+        return undefined;
+      }
+      report = reportOf(last, options.targetSeconds, programs);
       const code = report.ok ? ExitCode.done : ExitCode.failed;
       return { code, text: reportText(report), document: { ...report } };
     },

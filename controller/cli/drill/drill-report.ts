@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import type { DrillRecord, DrillStep } from '../../../crd/spec/drill-spec.ts';
 import { drillNames } from '../../../reconcilers/drill/drill.ts';
+import { type DrillDowntime, drillDowntimeLines } from '../../../reconcilers/report/change-lines.ts';
 import { formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 
 export interface DrillReport {
@@ -9,12 +10,14 @@ export interface DrillReport {
   readonly outcome: string;
   readonly drill: DrillRecord;
   readonly targetSeconds: number;
+  /** Only reported: the target does not apply to it. */
+  readonly programs: DrillDowntime;
 }
 
-export function reportOf(drill: DrillRecord, targetSeconds: number): DrillReport {
+export function reportOf(drill: DrillRecord, targetSeconds: number, programs: DrillDowntime): DrillReport {
   const isInTime = (drill.clientGapSeconds ?? 0) <= targetSeconds;
   const outcome = drill.outcome === 'Passed' && !isInTime ? 'TooSlow' : drill.outcome;
-  return { ok: outcome === 'Passed', outcome, drill, targetSeconds };
+  return { ok: outcome === 'Passed', outcome, drill, targetSeconds, programs };
 }
 
 const stepNames: Readonly<Record<DrillStep, (drill: DrillRecord) => string>> = {
@@ -52,11 +55,16 @@ const verdicts: Readonly<Record<string, string>> = {
 const headOf = ({ drill, outcome }: DrillReport): string =>
   `${drillNames[drill.kind]} ${verdicts[outcome] ?? outcome}. ${drill.message}`;
 
-const stepLines = ({ drill }: DrillReport): string[] =>
-  drill.steps.map(({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](drill)}`);
+const bodyLines = (report: DrillReport): string[] => [
+  ...report.drill.steps.map(
+    ({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](report.drill)}`,
+  ),
+  ...clientLines(report),
+  ...drillDowntimeLines(report.programs),
+];
 
 export const reportText = (report: DrillReport): string =>
-  [headOf(report), ...[...stepLines(report), ...clientLines(report)].map((line) => `  ${line}`)].join('\n');
+  [headOf(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
 
 /** The same for the file of an audit. */
 export async function writeReport(path: string, report: DrillReport): Promise<void> {
@@ -66,7 +74,7 @@ export async function writeReport(path: string, report: DrillReport): Promise<vo
     '',
     headOf(report),
     '',
-    ...[...stepLines(report), ...clientLines(report)].map((line) => `- ${line}`),
+    ...bodyLines(report).map((line) => `- ${line}`),
     '',
   ];
   await writeFile(path, lines.join('\n'));

@@ -16,6 +16,7 @@ import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
 import { hungPrograms } from '../../primary/hung-programs.ts';
 import { Reason } from '../../reasons.ts';
 import { freshWatchStops } from '../../transition/history.ts';
+import { stoppedSeconds } from '../change-lines.ts';
 
 /** One pass. `before` is the status on record; the facts have the status after the pass. */
 interface Pass extends GroupFacts {
@@ -60,7 +61,9 @@ function outageAfter(pass: Pass): Outage | undefined {
   if (stop !== undefined) {
     if (lacksWrites(open)) return open;
     const { writesResumeTime: _resumed, unitsStartTime: _started, ...outage } = open ?? begun(pass, stop);
-    return { ...outage, writesStopTime: isoTime(Math.max(stop.since, Date.parse(outage.startTime))) };
+    const since = Math.max(stop.since, Date.parse(open?.writesResumeTime ?? outage.startTime));
+    const earlier = stoppedSeconds(open);
+    return { ...outage, ...(earlier ? { earlierStopSeconds: earlier } : {}), writesStopTime: isoTime(since) };
   }
   if (!verdict.settled || primary.primary === undefined) return before.outage;
   const fault = programFault(pass, primary, open);
@@ -77,6 +80,7 @@ function outageAfter(pass: Pass): Outage | undefined {
 
 const begun = ({ before, now }: Pass, { cause, since }: Fault): Outage => ({
   cause,
+  ...(before.currentPrimary === undefined ? {} : { node: before.currentPrimary }),
   startTime: isoTime(Math.min(now, Math.max(since, Date.parse(before.outage?.endTime ?? isoTime(0))))),
   detectionTime: isoTime(now),
 });
@@ -186,7 +190,10 @@ function recovering(pass: Pass, { memory: { unitRuns } }: NodeFacts, outage: Out
     const known = memory.heartbeats?.[name];
     // A heartbeat that has never worked, or cannot be read, may never come.
     if (heartbeat === undefined || !hasHeartbeat(pass, name)) return [];
-    if (known !== undefined && isUnreadable(known, heartbeat, now)) return [];
+    if (known !== undefined && isUnreadable(known, heartbeat, began)) return [];
+    // A source that failed with the writes gets its time to answer from their return.
+    const goodAt = Math.max(known?.goodAt ?? now, resumed);
+    if (isUnreadable({ goodAt }, heartbeat, now)) return [];
     const view = heartbeats.find(({ unit }) => unit === name);
     // A key without a timestamp outlives the program that wrote it.
     const isLeftOver = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;

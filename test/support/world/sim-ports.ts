@@ -518,7 +518,7 @@ function unitView(name: string, unit: SimUnit, now: number): UnitView {
     ...(state === 'starting' ? { result: 'exit-code' } : {}),
     ...(gate === undefined ? {} : { gate: gate === 'closed' && !isLoading ? ('waiting' as const) : gate }),
     ...(state === 'running' ? { life: since } : {}),
-    tellsReady: kind !== 'crashes',
+    tellsReady: kind !== 'crashes' && unit.hasTrial !== true,
     ...(kind === 'once' ? { runsOnce: true } : {}),
     ...(state === 'stopping' ? { stopSeconds: stopMs / 1000 } : {}),
   };

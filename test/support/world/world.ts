@@ -35,6 +35,8 @@ export interface SimUnit {
   notSetUp?: boolean;
   /** Where the host has a gate for it: closed, it waits there and does nothing. */
   gate?: 'closed' | 'open';
+  /** It is not Type=notify, so only its trial proves it. */
+  hasTrial?: boolean;
   /** How long it takes to reach its gate after a start, in ms. */
   gateAfterMs?: number;
   /** Of the unit that holds the clients' address. */

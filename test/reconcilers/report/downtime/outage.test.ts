@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { drillAnnotation, failbackAnnotation } from '../../../../crd/annotations.ts';
 import type { Notice } from '../../../../crd/notice-status.ts';
+import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { isolate } from '../../../support/world/events.ts';
 import { SimBots } from '../../../support/world/sim-bots.ts';
@@ -198,3 +200,72 @@ test('a program that keeps exiting has one outage, which is reported only once i
   assertLasted(group, 110, 135);
   assert.equal(told(group).match(/outage is over/g)?.length, 1);
 });
+
+test('an outage with two changes of primary names the node that failed, and counts every stop of writes', async () => {
+  const bots = await withHeartbeats();
+  const { group } = bots;
+  for (const one of Object.values(bots.bots)) one.loadMs = 100_000;
+  group.leaveCrashedRedisDown();
+  group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
+  const stopFor20Seconds = async (node: string): Promise<void> => {
+    endProcess(group.world.get(node), 'crashed', group.world.now);
+    await bots.minutes(1 / 3);
+  };
+  await stopFor20Seconds('a');
+  group.edit({ failover: { ...group.spec.failover, mode: 'Automatic' } });
+  await bots.minutes(0.1);
+  startProcess(group.world.get('a'), group.world.now);
+  await bots.minutes(0.5);
+  blockWrites(group.world.get('b'), 'forgetPause', group.world.now);
+  await bots.minutes(0.5);
+  group.annotations = { [failbackAnnotation]: String(group.status.epoch) };
+  await bots.minutes(3);
+  assert.equal(group.status.lastTransition?.from, 'b');
+  assert.match(told(group), /outage is over.*because Redis on a had died.*No writes for 3\d s/);
+});
+
+test('a heartbeat in Redis is waited for, although the outage itself made it unreadable', async () => {
+  const bots = new SimBots(['a', 'b'], { staleAfterSeconds: 40 });
+  const { group } = bots;
+  group.edit({ notify });
+  await bots.minutes(1);
+  group.edit({ paused: true });
+  endProcess(group.world.get('a'), 'stopped', group.world.now);
+  bots.problem = 'Redis is down.';
+  for (const one of Object.values(bots.bots)) one.writes = false;
+  await bots.minutes(0.75);
+  startProcess(group.world.get('a'), group.world.now);
+  await bots.minutes(0.05);
+  bots.problem = undefined;
+  await bots.minutes(0.2);
+  for (const one of Object.values(bots.bots)) one.writes = true;
+  await bots.minutes(1);
+  assertLasted(group, 58, 71);
+  assert.match(told(group), /outage is over.*until their first heartbeat. No writes for 4\d s/);
+});
+
+for (const [kind, loadMs, expected] of [
+  [
+    'switchover',
+    4_000,
+    /has passed.*The programs were down for [\d.]+ s and [\d.]+ s, until their first heartbeat/,
+  ],
+  ['kill-programs', 40_000, /has passed.*The programs have written no heartbeat since.*down for 4\d s/s],
+] as const)
+  test(`a ${kind} drill reports the programs' downtime`, async () => {
+    const bots = new SimBots(
+      ['a', 'b'],
+      { postgres: { connectionFrom: { env: 'DB' }, query: 'SELECT 1' } },
+      5,
+    );
+    const { group } = bots;
+    group.edit({ notify });
+    await bots.minutes(1);
+    for (const one of Object.values(bots.bots)) one.loadMs = loadMs;
+    // Without Type=notify, a switchover lasts for the whole trial.
+    for (const host of group.world.hosts.values())
+      for (const unit of host.units.values()) unit.hasTrial = true;
+    group.annotations = { [drillAnnotation]: formatDrillRequest({ kind, at: group.world.now }) };
+    await bots.minutes(2);
+    assert.match(told(group), expected);
+  });
