@@ -3541,6 +3541,12 @@ spec:
                         items:
                           description: Name of the check unit
                           type: string
+                      failedLoads:
+                        description: Warm programs that keep exiting on this node, and have not reached their gate since
+                        type: array
+                        items:
+                          description: Name of the unit
+                          type: string
                       outsideReplica:
                         description: It is a primary with a replica that is not in spec.nodes, or was when last seen
                         type: boolean
@@ -3656,6 +3662,9 @@ spec:
                     cause:
                       description: The reason with which it began
                       type: string
+                    node:
+                      description: Node that was primary when it began
+                      type: string
                     startTime:
                       description: When writes or the first program stopped
                       type: string
@@ -3668,6 +3677,10 @@ spec:
                     writesResumeTime:
                       description: When a primary accepted writes again
                       type: string
+                    earlierStopSeconds:
+                      description: Total length of its stops of writes before that one
+                      type: number
+                      minimum: 0
                     unitsStartTime:
                       description: When the last program was started. It may still be loading then
                       type: string
@@ -3749,6 +3762,9 @@ spec:
                         cause:
                           description: The reason with which it began
                           type: string
+                        node:
+                          description: Node that was primary when it began
+                          type: string
                         startTime:
                           description: When writes or the first program stopped
                           type: string
@@ -3761,6 +3777,10 @@ spec:
                         writesResumeTime:
                           description: When a primary accepted writes again
                           type: string
+                        earlierStopSeconds:
+                          description: Total length of its stops of writes before that one
+                          type: number
+                          minimum: 0
                         unitsStartTime:
                           description: When the last program was started. It may still be loading then
                           type: string
@@ -3961,6 +3981,9 @@ spec:
                           cause:
                             description: The reason with which it began
                             type: string
+                          node:
+                            description: Node that was primary when it began
+                            type: string
                           startTime:
                             description: When writes or the first program stopped
                             type: string
@@ -3973,6 +3996,10 @@ spec:
                           writesResumeTime:
                             description: When a primary accepted writes again
                             type: string
+                          earlierStopSeconds:
+                            description: Total length of its stops of writes before that one
+                            type: number
+                            minimum: 0
                           unitsStartTime:
                             description: When the last program was started. It may still be loading then
                             type: string
