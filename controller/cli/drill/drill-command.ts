@@ -5,6 +5,12 @@ import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../crd/spec
 import type { Status } from '../../../crd/status.ts';
 import { drillNames } from '../../../reconcilers/drill/drill.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
+import { usualStartupSeconds } from '../../../reconcilers/plan/programs/warm-standby.ts';
+import {
+  type DrillDowntime,
+  drillDowntime,
+  drillDowntimeLines,
+} from '../../../reconcilers/report/change-lines.ts';
 import { formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { agreed } from '../confirmed.ts';
@@ -52,13 +58,20 @@ export async function drillCommand(
     request,
     seconds: Number.POSITIVE_INFINITY,
     obstacle,
-    follow: ({ drills: { open, last } = {} }, step) => {
+    follow: (status, step) => {
+      const { open, last } = status.drills ?? {};
       if (open?.request === request) step(words[open.step](open));
       if (last?.request !== request) return undefined;
       endedAt ??= performance.now();
       const isKnown = last.writes !== undefined || last.clientProblem !== undefined;
-      if (!isKnown && performance.now() - endedAt <= clientSeconds * 1000) return undefined;
-      report = reportOf(last, options.targetSeconds);
+      const waited = (performance.now() - endedAt) / 1000;
+      if (!isKnown && waited <= clientSeconds) return undefined;
+      const programs = drillDowntime(status, last);
+      if (programs.isOpen && last.outcome === 'Passed' && waited <= usualStartupSeconds) {
+        step("waiting for the programs' first heartbeat");
+        return undefined;
+      }
+      report = reportOf(last, options.targetSeconds, programs);
       const code = report.ok ? ExitCode.done : ExitCode.failed;
       return { code, text: reportText(report), document: { ...report } };
     },
@@ -97,12 +110,14 @@ interface DrillReport {
   readonly outcome: string;
   readonly drill: DrillRecord;
   readonly targetSeconds: number;
+  /** Only reported: the target does not apply to it. */
+  readonly programs: DrillDowntime;
 }
 
-function reportOf(drill: DrillRecord, targetSeconds: number): DrillReport {
+function reportOf(drill: DrillRecord, targetSeconds: number, programs: DrillDowntime): DrillReport {
   const isInTime = (drill.clientGapSeconds ?? 0) <= targetSeconds;
   const outcome = drill.outcome === 'Passed' && !isInTime ? 'TooSlow' : drill.outcome;
-  return { ok: outcome === 'Passed', outcome, drill, targetSeconds };
+  return { ok: outcome === 'Passed', outcome, drill, targetSeconds, programs };
 }
 
 const stepNames: Readonly<Record<DrillStep, (drill: DrillRecord) => string>> = {
@@ -140,11 +155,16 @@ const verdicts: Readonly<Record<string, string>> = {
 const headOf = ({ drill, outcome }: DrillReport): string =>
   `${drillNames[drill.kind]} ${verdicts[outcome] ?? outcome}. ${drill.message}`;
 
-const stepLines = ({ drill }: DrillReport): string[] =>
-  drill.steps.map(({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](drill)}`);
+const bodyLines = (report: DrillReport): string[] => [
+  ...report.drill.steps.map(
+    ({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](report.drill)}`,
+  ),
+  ...clientLines(report),
+  ...drillDowntimeLines(report.programs),
+];
 
 const reportText = (report: DrillReport): string =>
-  [headOf(report), ...[...stepLines(report), ...clientLines(report)].map((line) => `  ${line}`)].join('\n');
+  [headOf(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
 
 /** The same for the file of an audit. */
 async function writeReport(path: string, report: DrillReport): Promise<void> {
@@ -154,7 +174,7 @@ async function writeReport(path: string, report: DrillReport): Promise<void> {
     '',
     headOf(report),
     '',
-    ...[...stepLines(report), ...clientLines(report)].map((line) => `- ${line}`),
+    ...bodyLines(report).map((line) => `- ${line}`),
     '',
   ];
   await writeFile(path, lines.join('\n'));
