@@ -1,17 +1,22 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
+import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
+import type { Analysis } from '../primary/analysis.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
+import { type Change, ownCauses } from '../transition/change.ts';
+import { isUnderWay, openTransition, stepOf } from '../transition/open-transition.ts';
 import { admissible, admitOnly, heldBack, separatePrimaries } from './admission.ts';
-import { changePrimary } from './change-primary.ts';
-import { restoreGuards } from './followers.ts';
+import { failover } from './failover.ts';
+import { refusedRole, restoreGuards } from './followers.ts';
 import { guardWhilePaused } from './paused-guard.ts';
 import type { Plan } from './plan.ts';
+import { whatKeeps, wouldBeWiped } from './preserve.ts';
 import { stopDuplicates } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { crashedRedisStarts } from './redis-starts.ts';
@@ -20,6 +25,7 @@ import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { openReplicas, openWhilePaused } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
+import { switchover } from './switchover.ts';
 
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const plan = withSafeResyncs(group, planned(group, verdict));
@@ -131,4 +137,51 @@ function allowStop(
 function hasNobody({ status, now }: Pick<GroupFacts, 'status' | 'now'>): boolean {
   const synced = conditionOf(status, 'ReplicaInSync');
   return synced?.status === 'False' && now - Date.parse(synced.lastTransitionTime) >= mayComeBackMs;
+}
+
+/** A change of primary, from its record to the last repointed replica. */
+function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {
+  const { status, spec, nodes } = group;
+  const from = nodeOf(group, change.from);
+  const to = nodeOf(group, change.to);
+  const kept = change.how === 'promote' ? keptBefore(group, from, to) : undefined;
+  if (kept !== undefined) return kept;
+  const steps =
+    change.how === 'handOver' ? switchover(group, from, to) : failover(group, { from, to, analysis });
+  if ('reason' in steps) return { actions: stopDuplicates(nodes, from.name), ...blockedBy(steps) };
+  if (isUnderWay(group, change)) {
+    const blocked = refusedRole(to);
+    return blocked === undefined ? steps : { ...steps, blocked };
+  }
+  const transition = openTransition(group, change, stepOf(steps.actions));
+  const opened = {
+    ...status,
+    epoch: transition.epoch,
+    transition,
+    // What the controller does by itself overrides the last request. The primary moves again only after a new request.
+    ...(isUnasked(change) ? { lastRequestedPrimary: spec.primary } : {}),
+    // A demoted primary that becomes primary again continues from its present history. If that were not recorded, its next
+    // history would look as if it had come back without its data.
+    ...(from.name === to.name && to.data !== undefined
+      ? { primaryReplicationId: to.data.replicationId }
+      : {}),
+  };
+  return { ...steps, opened };
+}
+
+const isUnasked = ({ kind, cause }: Change): boolean => kind === 'Failover' || ownCauses.includes(cause);
+
+/** Copies data that only a replica of the new primary has, before the promotion: right after it, the replica would lose that data. */
+function keptBefore(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | undefined {
+  const [keep] = othersThan(group.nodes, to)
+    .filter((node) => wouldBeWiped(group, node, to))
+    .flatMap((node) => whatKeeps(group, node, to.name) ?? []);
+  if (keep === undefined) return undefined;
+  const { finding, action, retryInMs } = keep;
+  const stops = stopDuplicates(group.nodes, from.name);
+  return {
+    actions: action === undefined ? stops : [...stops, action],
+    blocked: finding,
+    ...(retryInMs === undefined ? {} : { retryInMs }),
+  };
 }

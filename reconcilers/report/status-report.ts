@@ -1,14 +1,15 @@
 import type { FailedAttempt, NodeStatus, Status } from '../../crd/status.ts';
+import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { expiredOverrides } from '../facts/expired-overrides.ts';
 import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
+import { processEvidence } from '../facts/process-evidence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { loadedCodeOnRecord } from '../facts/programs/loaded-code.ts';
-import { unitExits } from '../facts/programs/unit-exits.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { repairsOnRecord } from '../facts/repairs.ts';
 import { integrityOnRecord } from '../facts/replication/integrity.ts';
@@ -17,7 +18,6 @@ import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts'
 import type { Overrides } from '../facts/situation.ts';
 import { currentFences } from '../fencing/proofs.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
-import { demotionsUnderWay, stoppedRedis } from '../plan/pending-work.ts';
 import type { Plan } from '../plan/plan.ts';
 import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
@@ -27,7 +27,7 @@ import { holdsLostData, whyUnverified } from '../primary/stale-primary.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
-import { hungOnRecord } from './hung-units.ts';
+import { hungOnRecord, unitExits } from './hung-units.ts';
 import { primarySight } from './primary-sight.ts';
 
 interface Decided {
@@ -213,4 +213,37 @@ function picture(node: NodeFacts): NodeStatus {
     usedMemoryBytes: data.usedMemoryBytes,
     ...units,
   };
+}
+
+/** Nodes whose Redis this plan ends, or an earlier one stopped, if they have not answered since. */
+function stoppedRedis(
+  { nodes, status, spec }: Pick<GroupFacts, 'nodes' | 'status' | 'spec'>,
+  planned: readonly Effect[],
+): string[] {
+  const before = (status.stoppedRedis ?? []).filter((name) =>
+    nodes.some((node) => node.name === name && node.data === undefined),
+  );
+  const byOperator = nodes
+    .filter(({ host }) => processEvidence(host) === 'stoppedCleanly')
+    .map(({ name }) => name);
+  const ends = (action: Effect) =>
+    (action.kind === 'fence' && action.method === 'stopRedis' && !byOperator.includes(action.node)) ||
+    (action.kind === 'kill' && action.units.includes(spec.redis.unit));
+  const begun = planned.flatMap((action) => (ends(action) && 'node' in action ? [action.node] : []));
+  return [...new Set([...before, ...begun])].sort();
+}
+
+/** Former primaries whose demotion is planned or not known to be complete. They stay recorded until it is. */
+function demotionsUnderWay(
+  { nodes, status }: Pick<GroupFacts, 'nodes' | 'status'>,
+  planned: readonly Effect[],
+): string[] {
+  const { currentPrimary: current, demoting = [] } = status;
+  const before = demoting.filter((name) =>
+    nodes.some((node) => node.name === name && name !== current && node.memory.demotedFor !== current),
+  );
+  const begun = planned.flatMap((action) =>
+    action.kind === 'repoint' && action.wasPrimary ? [action.node] : [],
+  );
+  return [...new Set([...before, ...begun])].sort();
 }

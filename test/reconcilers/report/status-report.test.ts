@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailedAttempt, NodeStatus, Status } from '../../../crd/status.ts';
+import type { Effect } from '../../../reconcilers/action.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { nodeStatuses, reportStatus } from '../../../reconcilers/report/status-report.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
@@ -17,9 +18,9 @@ import {
   silentFor,
 } from '../group-of.ts';
 
-function reported(terms: GroupTerms): Status {
+function reported(terms: GroupTerms, actions: readonly Effect[] = []): Status {
   const group = groupOf(terms);
-  return reportStatus(group, { verdict: decidePrimary(group), plan: { actions: [] }, asked: {} });
+  return reportStatus(group, { verdict: decidePrimary(group), plan: { actions }, asked: {} });
 }
 
 /** The lag moves with every write; status must not. */
@@ -176,3 +177,60 @@ test('a node whose Redis does not answer has no role, and the reason', () => {
   const { role, reachable, reason } = statusOf('ct100', { nodes: { ct100: crashed } }) ?? {};
   assert.deepEqual([role, reachable, reason], ['unknown', false, 'refused']);
 });
+
+const stop: Effect = { kind: 'fence', node: 'ct101', method: 'stopRedis' };
+const demote: Effect = { kind: 'repoint', node: 'ct101', to: 'ct100', wasPrimary: true };
+
+/** What a controller that starts after a crash has to finish: it must be on record before it is begun, and until it is done. */
+const pendingWork: readonly (readonly [
+  string,
+  'stoppedRedis' | 'demoting',
+  GroupTerms,
+  readonly Effect[],
+  boolean,
+])[] = [
+  ['this plan stops it', 'stoppedRedis', {}, [stop], true],
+  [
+    'this plan has its whole machine switched off',
+    'stoppedRedis',
+    {},
+    [{ ...stop, method: 'outOfBand' }],
+    false,
+  ],
+  [
+    'an earlier plan stopped it, and it does not answer',
+    'stoppedRedis',
+    { status: { stoppedRedis: ['ct101'] }, nodes: { ct101: crashed } },
+    [],
+    true,
+  ],
+  [
+    'an earlier plan stopped it, and it answers again',
+    'stoppedRedis',
+    { status: { stoppedRedis: ['ct101'] } },
+    [],
+    false,
+  ],
+  ['this plan demotes it', 'demoting', {}, [demote], true],
+  ['this plan moves it, and it was no primary', 'demoting', {}, [{ ...demote, wasPrimary: false }], false],
+  ['another process had begun to demote it', 'demoting', { status: { demoting: ['ct101'] } }, [], true],
+  [
+    'this process has demoted it',
+    'demoting',
+    { status: { demoting: ['ct101'] }, nodes: { ct101: { memory: { demotedFor: 'ct100' } } } },
+    [],
+    false,
+  ],
+  [
+    'it is primary again',
+    'demoting',
+    { status: { demoting: ['ct101'], currentPrimary: 'ct101' } },
+    [],
+    false,
+  ],
+];
+
+for (const [what, list, terms, planned, expected] of pendingWork)
+  test(`ct101 is ${expected ? '' : 'not '}on record under ${list} when ${what}`, () => {
+    assert.deepEqual(reported(terms, planned)[list], expected ? ['ct101'] : undefined);
+  });
