@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../../crd/status.ts';
-import { startUnit } from '../hosts/local/unit-control.ts';
+import { startUnit } from '../hosts/local/unit-start.ts';
 import { closeAdmin, connectAdmin } from './admin-connection.ts';
 import { overlapMs, ownStartMs, readBotRuns, unitsGap } from './bot-record.ts';
 import { countKept, lostKeys } from './missing-keys.ts';

@@ -18,11 +18,6 @@ export function setPaused(text: string, paused: boolean): string {
   return setYamlValue(text, ['spec', 'paused'], paused);
 }
 
-/** Sets `metadata.annotations[key]`. The value is always a text, in quotes if YAML would read it as something else. */
-export function setAnnotation(text: string, key: string, value: string): string {
-  return setYamlValue(text, ['metadata', 'annotations', key], value);
-}
-
 type Value = string | boolean;
 interface Splice {
   readonly start: number;
@@ -193,7 +188,7 @@ function spliceFor(text: string, root: YAMLMap, entry: Entry): Splice {
  * The text with one value changed and every other byte as before. If the field is missing, a line (or an entry of a flow
  * map) is added. The result is parsed again, and the edit is refused if anything else has changed. Throws EditError.
  */
-function setYamlValue(text: string, path: readonly string[], value: Value): string {
+export function setYamlValue(text: string, path: readonly string[], value: Value): string {
   const { map, data } = read(text);
   const { start, end, text: added } = spliceFor(text, map, { path, value });
   const edited = text.slice(0, start) + added + text.slice(end);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
-import { setAnnotation, setPaused, setSpecPrimary } from '../../crd/yaml/edit.ts';
+import { setPaused, setSpecPrimary, setYamlValue } from '../../crd/yaml/edit.ts';
 
 const numRuns = Number(process.env.UNDERSTUDY_PROPERTY_RUNS ?? 5000);
 
@@ -163,7 +163,7 @@ test('an edit of an annotation changes that one value or adds it with its parent
   fc.assert(
     fc.property(text, fc.oneof(fc.nat().map(String), fc.string()), (before, value) => {
       onlyThatChanged(before, {
-        edited: setAnnotation(before, key, value.replaceAll('#', '')),
+        edited: setYamlValue(before, ['metadata', 'annotations', key], value.replaceAll('#', '')),
         apply: (document) => {
           const annotations = (document.metadata.annotations ?? {}) as Record<string, string>;
           document.metadata.annotations = { ...annotations, [key]: value.replaceAll('#', '') };

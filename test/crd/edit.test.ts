@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../crd/parse.ts';
-import { EditError, setAnnotation, setPaused, setSpecPrimary } from '../../crd/yaml/edit.ts';
+import { EditError, setPaused, setSpecPrimary, setYamlValue } from '../../crd/yaml/edit.ts';
 
 const quantshift = readFileSync(new URL('../../crd/examples/quantshift.yaml', import.meta.url), 'utf8');
 
@@ -76,13 +76,14 @@ test('an annotation is added with its parents, or changed, and is always text', 
     [`metadata: {annotations: {${key}: six}}\n`, `metadata: {annotations: {${key}: "7"}}\n`],
     ['{"metadata": {"name": "q"}}', `{"metadata": {"name": "q", "annotations": {"${key}": "7"}}}`],
   ];
-  for (const [before, after] of cases) assert.equal(setAnnotation(before, key, '7'), after);
+  for (const [before, after] of cases)
+    assert.equal(setYamlValue(before, ['metadata', 'annotations', key], '7'), after);
 });
 
 test('an edited example is a good group still', () => {
-  const edited = setAnnotation(
+  const edited = setYamlValue(
     setPaused(setSpecPrimary(quantshift, 'ct101'), true),
-    'understudy.dev/confirm-fenced',
+    ['metadata', 'annotations', 'understudy.dev/confirm-fenced'],
     'ct100@7',
   );
   const parsed = parseFailoverGroup(edited, 'q');

@@ -25,14 +25,13 @@ import { RecordWatch } from './record-watch.ts';
 import { declarationsOf } from './redis/declarations.ts';
 import { roleAtStart } from './redis/role-at-start.ts';
 import { LocalStartRecord } from './redis/start-record.ts';
-import { stopTermsOf } from './unit-control.ts';
 import { type ParsedUnit, parseUnitFile } from './unit-file.ts';
 import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { lookAtUnit } from './unit-look.ts';
 import { someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
-import { answersOutsideUnit, killMain, stopProcesses } from './unit-stop.ts';
+import { answersOutsideUnit, killMain, stopProcesses, stopTermsOf } from './unit-stop.ts';
 
 export interface LocalHostOptions {
   /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */

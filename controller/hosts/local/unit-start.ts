@@ -4,12 +4,13 @@ import { userInfo } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { wordsOf } from '../../ports/error-code.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
+import { holdingFolder } from './folder-lock.ts';
 import { HostFault } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
 import { applyStartRecord } from './redis/start-record.ts';
 import { unquoted } from './split-words.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
-import type { UnitPlace } from './unit-folder.ts';
+import { UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
 import { processesOf } from './unit-processes.ts';
 import { stopProcesses } from './unit-stop.ts';
@@ -190,4 +191,10 @@ function readEnvironmentFile(path: string, optional: boolean): [string, string][
     if (pair === null) throw new HostFault('UnitInvalid', `${path}:${index + 1}: is not NAME=value`);
     return [[pair[1] ?? '', unquoted(pair[2] ?? '')]];
   });
+}
+
+/** Like `systemctl start`: for a person, without an epoch. Resolves when the unit runs; rejects with a HostFault. */
+export async function startUnit(directory: string, name: string): Promise<void> {
+  const folder = new UnitFolder(directory);
+  await holdingFolder(folder.directory, () => startPrepared(prepareUnit(folder.place(name))));
 }

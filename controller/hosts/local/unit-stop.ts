@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -5,7 +6,7 @@ import { attempt } from '../../ports/error-code.ts';
 import { answersPlainly } from '../../redis/transport/port-checks.ts';
 import { HostFault } from './host-fault.ts';
 import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
-import type { UnitDefinition } from './unit-file.ts';
+import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { recordOf } from './unit-look.ts';
 import { processesOf } from './unit-processes.ts';
@@ -18,7 +19,13 @@ export interface StopTerms {
   readonly stopSeconds: number;
 }
 
-export const defaultStopTerms: StopTerms = { killSignal: 'SIGTERM', stopSeconds: 10 };
+const defaultStopTerms: StopTerms = { killSignal: 'SIGTERM', stopSeconds: 10 };
+
+/** The terms in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
+export function stopTermsOf(place: UnitPlace): StopTerms {
+  const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
+  return parsed?.ok === true ? parsed.definition : defaultStopTerms;
+}
 
 /** How long (ms) to wait for a process to end after SIGKILL. One that waits for a disk may not end at all. */
 const killedMs = 5_000;

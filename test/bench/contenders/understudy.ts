@@ -2,10 +2,10 @@ import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseDocument, stringify } from 'yaml';
-import { stopUnit } from '../../../controller/hosts/local/unit-control.ts';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import { ControllerProcess, shippedCommand } from '../../support/controller/controller-process.ts';
 import type { RedisPair } from '../../support/redis/redis-pair.ts';
+import { stopUnit } from '../../support/redis/stop-unit.ts';
 import type { CrashContender, HandoverContender } from '../contender.ts';
 import { groupDocument, type NodeName } from './group-document.ts';
 import { readStatus, type SeenStatus, untilStatus } from './status-file.ts';

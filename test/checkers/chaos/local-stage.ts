@@ -4,14 +4,15 @@ import { join } from 'node:path';
 import { type BotRun, type BotSettings, readBotRuns } from '../../../controller/demo/bot-record.ts';
 import { endProcessesOf, processesOf } from '../../../controller/demo/own-processes.ts';
 import { livingProcess } from '../../../controller/hosts/local/process-stat.ts';
-import { startUnit, stopUnit } from '../../../controller/hosts/local/unit-control.ts';
 import { UnitFolder } from '../../../controller/hosts/local/unit-folder.ts';
 import { readRecord } from '../../../controller/hosts/local/unit-record.ts';
+import { startUnit } from '../../../controller/hosts/local/unit-start.ts';
 import { entryPoint } from '../../../controller/ports/shipped-files.ts';
 import type { Weather } from '../../support/network/passage.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
+import { stopUnit } from '../../support/redis/stop-unit.ts';
 import {
   bots,
   ChaosStage,

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
 import { killProcessesOf, processesOf } from '../../../controller/demo/own-processes.ts';
-import { startUnit } from '../../../controller/hosts/local/unit-control.ts';
+import { startUnit } from '../../../controller/hosts/local/unit-start.ts';
 import { info } from '../../support/redis/info.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';

@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { endProcessesOf, killProcessesOf } from '../../../controller/demo/own-processes.ts';
-import { startUnit, stopUnit } from '../../../controller/hosts/local/unit-control.ts';
+import { startUnit } from '../../../controller/hosts/local/unit-start.ts';
 import type { Condition, Status } from '../../../crd/status.ts';
 import { ControllerProcess, type Ended, runCommand } from '../controller/controller-process.ts';
 import { groupManifest } from './group-manifest.ts';
 import { RedisServer, type RedisServerOptions } from './redis-server.ts';
+import { stopUnit } from './stop-unit.ts';
 import { type UntilOptions, until } from './until.ts';
 
 export interface RedisStageOptions {

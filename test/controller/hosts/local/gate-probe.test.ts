@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
-import { stopUnit } from '../../../../controller/hosts/local/unit-control.ts';
+import { stopUnit } from '../../../support/redis/stop-unit.ts';
 import { until } from '../../../support/redis/until.ts';
 
 /** Starts the script as a warm standby, and returns a probe of its gate. */

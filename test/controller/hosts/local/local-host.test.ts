@@ -17,8 +17,9 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { holdingFolder } from '../../../../controller/hosts/local/folder-lock.ts';
 import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
-import { startUnit, stopUnit } from '../../../../controller/hosts/local/unit-control.ts';
+import { startUnit } from '../../../../controller/hosts/local/unit-start.ts';
 import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import { stopUnit } from '../../../support/redis/stop-unit.ts';
 import { until } from '../../../support/redis/until.ts';
 import { UnitFolderStage } from './unit-folder-stage.ts';
 

@@ -4,10 +4,11 @@ import { appendFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { startUnit, stopUnit } from '../../../../controller/hosts/local/unit-control.ts';
+import { startUnit } from '../../../../controller/hosts/local/unit-start.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { redisBinary } from '../../../support/redis/redis-binary.ts';
 import { RedisServer } from '../../../support/redis/redis-server.ts';
+import { stopUnit } from '../../../support/redis/stop-unit.ts';
 import { until } from '../../../support/redis/until.ts';
 import { UnitFolderStage } from './unit-folder-stage.ts';
 
