@@ -5,7 +5,7 @@ import { firstFinding } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import type { UnitView } from '../facts/observation.ts';
+import { isUnitDown, type UnitView } from '../facts/observation.ts';
 import { isLoaded, programsExcept, rolloutChecks } from '../facts/programs/rolling-out.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
@@ -88,8 +88,6 @@ interface Step {
 const doneWithout = (programs: readonly string[], goal: string): Progress =>
   programs.length === 0 ? 'done' : { waitsFor: `${programs.join(', ')} ${goal}.` };
 
-const isDown = ({ state }: UnitView): boolean => state === 'stopped' || state === 'failed';
-
 /** A program that exits between two probes shows no crash. It is found failed again after its second start. */
 function hasExited({ memory }: NodeFacts, { name, state }: UnitView): boolean {
   return (
@@ -131,7 +129,8 @@ function switchedOver(group: GroupFacts, to: NodeFacts): Progress {
 const steps: Readonly<Record<Rollout['step'], Step>> = {
   // Once a program was seen down, its next process has the new code.
   Stop: {
-    progress: (group, node) => doneWithout(programsExcept(group, node, isDown), `to stop on ${node.name}`),
+    progress: (group, node) =>
+      doneWithout(programsExcept(group, node, isUnitDown), `to stop on ${node.name}`),
   },
   Load: {
     progress: loaded,

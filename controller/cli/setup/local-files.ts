@@ -4,7 +4,6 @@ import { codeOf, writeFailure } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { writeDurably } from '../../stores/file/durable-write.ts';
 
-export const groupsFolder = '/var/lib/understudy-controller';
 export const secretsFolder = '/etc/understudy';
 
 /** Empty if the file does not exist. */

@@ -7,11 +7,12 @@ import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
+import { serviceFolder } from '../../stores/file/options-for-file.ts';
 import { checkFree, givenPassword, groupName, whatIsThere } from '../adopt/adopt-command.ts';
 import { type CommandOutcome, refused } from '../outcome.ts';
 import type { AdminLogin, Session } from './admin-logins.ts';
 import type { SetupFlags } from './changes.ts';
-import { groupsFolder, secretsFolder, textOf } from './local-files.ts';
+import { secretsFolder, textOf } from './local-files.ts';
 import { databaseOf, type ServiceGroup, serviceGroups } from './service-group.ts';
 
 const fixedBySetup = ['restarts-itself', 'starts-at-boot'];
@@ -68,7 +69,7 @@ export async function newGroup(
     return refused(lines.join('\n'), { obstacles });
   }
   if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
-  await checkFree(groupsFolder, hosts);
+  await checkFree(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
   // With a controller on each node, the lease has to outlast an election.
   const text = groupDraft(name, hosts) + (databaseOf(flags) === undefined ? lanLines : '');
@@ -81,7 +82,7 @@ async function drafted(
   terms: SurveyTerms,
   others: readonly ServiceGroup[],
 ): Promise<DraftedGroup> {
-  const file = `${groupsFolder}/${name}.yaml`;
+  const file = `${serviceFolder}/${name}.yaml`;
   if (existsSync(file) || others.some(({ group }) => group.metadata.name === name))
     throw new UnderstudyError(
       'BadUsage',

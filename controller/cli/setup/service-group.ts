@@ -11,9 +11,10 @@ import { type SshConfig, sshConfigOf } from '../../operations/survey/ssh-program
 import type { GroupChoice, ListedDocument } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { originOf, serviceOf, unitText } from '../../secrets/secret-path.ts';
+import { serviceFolder } from '../../stores/file/options-for-file.ts';
 import { type AdminLogin, type Destination, destinationOf, logIn, type Session } from './admin-logins.ts';
 import type { ChangeFlags, SetupFlags } from './changes.ts';
-import { groupsFolder, secretsFolder } from './local-files.ts';
+import { secretsFolder } from './local-files.ts';
 import { readRecord } from './setup-record.ts';
 
 /** A group of understudy.service. */
@@ -30,16 +31,16 @@ export const choiceOf = ({ file, group, database }: ServiceGroup): GroupChoice =
 
 /** The database that --database-from names, or that this machine's service uses. */
 export const databaseOf = ({ databaseFrom }: ChangeFlags): string | undefined =>
-  databaseFileOf({ databaseFrom, file: groupsFolder });
+  databaseFileOf({ databaseFrom, file: serviceFolder });
 
 /** Teardown appends this to the name of the group's file, so that no controller picks it up. */
 export const removingSuffix = '.removing';
 
 export function unfinishedTeardown(): string | undefined {
-  const name = (existsSync(groupsFolder) ? readdirSync(groupsFolder) : []).find((one) =>
+  const name = (existsSync(serviceFolder) ? readdirSync(serviceFolder) : []).find((one) =>
     one.endsWith(removingSuffix),
   );
-  return name === undefined ? undefined : join(groupsFolder, name);
+  return name === undefined ? undefined : join(serviceFolder, name);
 }
 
 /** Throws if a file is invalid, since it may describe the same hosts or use the same secrets. */
@@ -49,13 +50,13 @@ export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> 
     throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
   };
   const database = databaseOf(flags);
-  const files = existsSync(groupsFolder) ? (await listFiles({ file: groupsFolder })).documents : [];
+  const files = existsSync(serviceFolder) ? (await listFiles({ file: serviceFolder })).documents : [];
   const rows =
     database === undefined ? [] : (await listDocuments({ file: '', databaseFrom: database })).documents;
   const inFiles = files.map((one) => ({ file: one.location, group: valid(one) }));
   const stored = rows
     .map(valid)
-    .map((group) => ({ file: `${groupsFolder}/${group.metadata.name}.yaml`, group, database }));
+    .map((group) => ({ file: `${serviceFolder}/${group.metadata.name}.yaml`, group, database }));
   // After an interrupted move a group is in both places, and its origin counts.
   const all = flags.fileMode === true ? [...stored, ...inFiles] : [...inFiles, ...stored];
   return all.filter(
@@ -65,7 +66,7 @@ export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> 
 
 /** The group that --file and --group select. */
 export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
-  const { file = groupsFolder, group } = flags;
+  const { file = serviceFolder, group } = flags;
   if (flags.file === undefined && databaseOf(flags) !== undefined) {
     const all = await serviceGroups(flags);
     const [only, second] = all.filter(
@@ -79,11 +80,11 @@ export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
     file: access.location,
     group: access.group,
   }));
-  if (existsSync(groupsFolder) && realpathSync(dirname(found.file)) === realpathSync(groupsFolder))
-    return { ...found, file: join(groupsFolder, basename(found.file)) };
+  if (existsSync(serviceFolder) && realpathSync(dirname(found.file)) === realpathSync(serviceFolder))
+    return { ...found, file: join(serviceFolder, basename(found.file)) };
   throw new UnderstudyError(
     'BadUsage',
-    `The service manages only the groups in ${groupsFolder}. Move ${found.file} there first.`,
+    `The service manages only the groups in ${serviceFolder}. Move ${found.file} there first.`,
   );
 }
 
@@ -144,7 +145,7 @@ export async function logInToNodes(
 /** The file that root edits; undefined if the secret is not in a file. */
 export async function secretFile(source: SecretSource | undefined): Promise<string | undefined> {
   if (source?.file === undefined) return undefined;
-  const file = resolve(groupsFolder, source.file);
+  const file = resolve(serviceFolder, source.file);
   if (serviceOf(file) === undefined) return file;
   return (await originOf(file, unitText)) ?? join(secretsFolder, basename(file));
 }
