@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { shellCommand, shellQuote } from '../../../reconcilers/facts/shell-word.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { assembleScript } from './assemble-script.ts';
 
 /**
  * How the script gets to run on a host: sent along each time, or installed there as the one command that our
@@ -61,28 +60,4 @@ export class NodeScript {
     const sudo = user === 'root' ? '' : 'sudo -n ';
     return { command: `${sudo}sh -c ${shellQuote(loader)} ${shell}`, stdin: this.text + input };
   }
-}
-
-const partsFolder = /^parts=.*\n/m;
-const reference = /^( *)(\.|cat) "\$parts\/([\w/.-]+)"$/;
-
-/**
- * Makes one self-contained script of an entry file in deploy and its sources in deploy/node. A line `. "$parts/FILE"` becomes
- * that file's code, and a line `cat "$parts/FILE"` a here-document with its text.
- */
-async function assembleScript(entry: string): Promise<string> {
-  const text = await readFile(entry, 'utf8');
-  return inline(text.replace(partsFolder, ''), join(dirname(entry), 'node'));
-}
-
-async function inline(text: string, folder: string): Promise<string> {
-  const lines: string[] = [];
-  for (const line of text.split('\n')) {
-    const [, indent, command, name] = reference.exec(line) ?? [];
-    const part = name === undefined ? undefined : await readFile(join(folder, name), 'utf8');
-    if (part === undefined) lines.push(line);
-    else if (command === '.') lines.push(await inline(part, folder));
-    else lines.push(`${indent}cat <<'END_OF_PART'\n${part}END_OF_PART`);
-  }
-  return lines.join('\n');
 }

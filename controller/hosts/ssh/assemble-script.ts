@@ -1,0 +1,26 @@
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+const partsFolder = /^parts=.*\n/m;
+const reference = /^( *)(\.|cat) "\$parts\/([\w/.-]+)"$/;
+
+/**
+ * Makes one self-contained script of an entry file in deploy and its sources in deploy/node. A line `. "$parts/FILE"` becomes
+ * that file's code, and a line `cat "$parts/FILE"` a here-document with its text.
+ */
+export async function assembleScript(entry: string): Promise<string> {
+  const text = await readFile(entry, 'utf8');
+  return inline(text.replace(partsFolder, ''), join(dirname(entry), 'node'));
+}
+
+async function inline(text: string, folder: string): Promise<string> {
+  const lines: string[] = [];
+  for (const line of text.split('\n')) {
+    const [, indent, command, name] = reference.exec(line) ?? [];
+    const part = name === undefined ? undefined : await readFile(join(folder, name), 'utf8');
+    if (part === undefined) lines.push(line);
+    else if (command === '.') lines.push(await inline(part, folder));
+    else lines.push(`${indent}cat <<'END_OF_PART'\n${part}END_OF_PART`);
+  }
+  return lines.join('\n');
+}
