@@ -32,7 +32,7 @@ const retryMs: readonly number[] = [200, 1_000, 3_000];
 
 /**
  * Writes core/v1 Events, as client-go does: a message that repeats within 10 minutes is one Event with a count, and a
- * token bucket limits the Events of one object (25 at once, then one every 10 s). Callers never wait. Events that the
+ * token bucket limits the Events of one object (75 at once, then one every 10 s). Callers never wait. Events that the
  * server does not accept are dropped and counted.
  */
 export class EventRecorder {
@@ -40,7 +40,8 @@ export class EventRecorder {
   readonly #terms: Required<RecorderTerms>;
   readonly #series = new Map<string, Series>();
   readonly #queue: Series[] = [];
-  readonly #buckets = new TokenBuckets(25, 10_000);
+  /** Each finding is an Event, so one failover and the return of its old primary take about 20. */
+  readonly #buckets = new TokenBuckets(75, 10_000);
   #sending: Promise<void> | undefined;
   #dropped = 0;
   #lastName = 0n;

@@ -102,15 +102,15 @@ test('what waits to be sent is counted without a request of its own', async () =
   assert.deepEqual(server.said, ['POST first 1', 'POST second 3']);
 });
 
-test('one object tells 25 things at once and one more every ten seconds; another is not kept from it', async () => {
+test('one object tells 75 things at once and one more every ten seconds; another is not kept from it', async () => {
   const { server, clock, recorder } = stage();
-  for (let index = 0; index < 40; index += 1) recorder.record(ref, news(`thing ${index}`));
+  for (let index = 0; index < 90; index += 1) recorder.record(ref, news(`thing ${index}`));
   recorder.record({ ...ref, name: 'other' }, news('of another'));
   clock.now += 10_000;
   recorder.record(ref, news('later'));
   recorder.record(ref, news('too soon'));
   await recorder.flush(5_000);
-  assert.equal(server.calls.length, 27);
+  assert.equal(server.calls.length, 77);
   assert.equal(recorder.dropped, 16);
 });
 
