@@ -1,5 +1,6 @@
 import type { BulkClient, BulkReply, DirectClient } from '../../ports/direct-client.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
+import { emptyWrite } from '../../redis/probe/write-trial.ts';
 import { isRefusal } from './live-primary.ts';
 
 /** A batch aims at this many bytes of values, and starts small because their sizes are unknown. */
@@ -103,7 +104,8 @@ export class LiveKeys {
     const names = [...stats.matchAll(/^cmdstat_(\S+?):calls=[1-9]/gm)].map(([, name = '']) => name);
     // CONFIG RESETSTAT counts itself, and erases the others.
     if (names.includes('config|resetstat')) return true;
-    const others = names.filter((name) => !ownCommands.test(name));
+    // Every primary runs the controller's trial of a write. A client that uses nothing else is overlooked: this is an estimate.
+    const others = names.filter((name) => !ownCommands.test(name) && name !== emptyWrite[0]);
     if (others.length === 0) return false;
     const described = await this.#call('COMMAND', 'INFO', ...others).catch(() => [null]);
     return (described as ([Buffer, number, Buffer[]] | null)[]).some(

@@ -1,5 +1,5 @@
 import type { RedisView, WriteBlock } from '../../../reconcilers/facts/observation.ts';
-import { type Command, errorOf, textOf } from '../answers.ts';
+import { errorOf, textOf } from '../answers.ts';
 import { listClients } from '../epoch-claim.ts';
 import type { RedisNodeOptions } from '../options.ts';
 import type { Wire } from '../transport/connection.ts';
@@ -7,7 +7,7 @@ import { Deadline } from '../transport/deadline.ts';
 import { HeldConnection } from '../transport/held-connection.ts';
 
 /** Redis checks this like any write. It changes and replicates nothing, whatever the key holds. */
-const emptyWrite: Command = ['setrange', 'understudy:trial', 0, ''];
+export const emptyWrite = ['setrange', 'understudy:trial', 0, ''] as const;
 
 /** The time (ms) between two trials at rest, and while something is wrong. */
 const restMs = 5_000;

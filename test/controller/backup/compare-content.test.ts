@@ -4,6 +4,7 @@ import { compareContent } from '../../../controller/backup/keys/compare-content.
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { directClient } from '../../../controller/redis/direct-client.ts';
 import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
+import { emptyWrite } from '../../../controller/redis/probe/write-trial.ts';
 import { BulkConnection } from '../../../controller/redis/transport/bulk-connection.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 
@@ -81,6 +82,8 @@ test('a primary counts as unchanged since its restart until a write runs, even o
   await b.call('SET', 'key:1', 'newer');
   await a.restart();
   await a.call('GET', 'key:1');
+  // The controller's own trial of a write, which changes nothing.
+  await a.call(...emptyWrite);
   assert.deepEqual(await compared(), { state: 'different', isPrimaryUnchanged: true });
   await a.call('EVAL', "redis.call('set', 'key:2', 'later')", 0);
   assert.deepEqual(await compared(), { state: 'different', isPrimaryUnchanged: false });
