@@ -15,9 +15,10 @@ export type Delivery =
       readonly isRefused?: true;
     };
 
-export const failed = (problem: string): Extract<Delivery, { kind: 'failed' }> => ({
+export const failed = (problem: string, detail?: string): Extract<Delivery, { kind: 'failed' }> => ({
   kind: 'failed',
   problem,
+  ...(detail === undefined ? {} : { detail }),
 });
 
 /** Does that without ever rejecting. `done`: what could not be done then, such as sent. */

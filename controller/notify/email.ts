@@ -114,18 +114,15 @@ function mail(message: Message, to: readonly string[], from: string) {
 /** SMTP's own words stay out of status: only its code is told. */
 function judged(cause: unknown): Delivery {
   const { responseCode, code, message } = cause as { responseCode?: number; code?: string; message?: string };
-  const detail = message === undefined ? {} : { detail: message.slice(0, 300) };
+  const detail = message?.slice(0, 300);
   if (responseCode === undefined)
-    return {
-      ...failed(`${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause)}.`),
-      ...detail,
-    };
+    return failed(
+      `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause)}.`,
+      detail,
+    );
   if (code === 'ETLS')
-    return {
-      ...failed(`the mail server refused STARTTLS (${responseCode}), so nothing was sent.`),
-      ...detail,
-    };
+    return failed(`the mail server refused STARTTLS (${responseCode}), so nothing was sent.`, detail);
   const why = code === 'EAUTH' ? ' (the login is wrong)' : '';
   const isRefused = responseCode >= 550 && code !== 'EAUTH' ? { isRefused: true as const } : {};
-  return { ...failed(`the mail server answered with ${responseCode}${why}.`), ...detail, ...isRefused };
+  return { ...failed(`the mail server answered with ${responseCode}${why}.`, detail), ...isRefused };
 }

@@ -80,18 +80,16 @@ async function answerTo({ method = 'POST', url, headers = {}, body = '' }: HttpR
 
 function judged({ status, headers, detail }: Answer): Delivery {
   if (status >= 200 && status < 300 && /^<(!doctype html|html)/i.test(detail))
-    return {
-      ...failed('it answered with a web page, as a login page or a proxy does: the URL may be wrong.'),
+    return failed(
+      'it answered with a web page, as a login page or a proxy does: the URL may be wrong.',
       detail,
-    };
+    );
   if (status >= 200 && status < 300)
     return { kind: 'delivered', detail: `${status}${detail === '' ? '' : ` ${detail}`}` };
   const problem = `it answered with HTTP status ${status}${meaningOf(status)}.`;
   const rest = Number(headers['retry-after'] ?? Number.NaN) * 1000;
   return {
-    kind: 'failed',
-    problem,
-    ...(detail === '' ? {} : { detail }),
+    ...failed(problem, detail === '' ? undefined : detail),
     ...(rest > 0 ? { retryAfterMs: Math.min(rest, longestRestMs) } : {}),
     ...([400, 413, 422].includes(status) ? { isRefused: true } : {}),
   };

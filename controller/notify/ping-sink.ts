@@ -19,7 +19,7 @@ const ignoredPings: Readonly<Record<string, string>> = {
 function counted(delivery: Delivery): Delivery {
   if (delivery.kind === 'failed') return delivery;
   const problem = ignoredPings[delivery.detail];
-  return problem === undefined ? delivery : { ...failed(problem), detail: delivery.detail };
+  return problem === undefined ? delivery : failed(problem, delivery.detail);
 }
 
 /** Healthy, and a failover would succeed, but for a node that somebody has drained: no alarm is needed then. */
@@ -59,7 +59,7 @@ export class PingSink implements Sink {
 
   test(): Promise<Delivery> {
     return attempted('called', async () => {
-      const url = await this.#context.secrets.url(this.#settings.urlFrom, 'urlFrom');
+      const url = await this.#context.secrets.url(this.#settings.urlFrom);
       return counted(await send({ method: 'GET', url }));
     });
   }

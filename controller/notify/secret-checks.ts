@@ -1,16 +1,10 @@
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../crd/spec/secret-source.ts';
+import type { DoctorFinding } from '../../reconcilers/doctor/patient.ts';
 import { skipsVerification } from '../heartbeats/postgres/connect.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { plainLoginWarning, smtpUrl } from './email.ts';
-
-export interface SecretProblem {
-  readonly kind: 'unreadable' | 'mailWithoutTls' | 'postgresUnverified';
-  /** Such as spec.notify[0].email.smtpFrom. */
-  readonly field: string;
-  readonly message: string;
-}
 
 const connectMs = 5_000;
 
@@ -18,25 +12,26 @@ const connectMs = 5_000;
 export async function checkSecrets(
   { spec, metadata: { namespace } }: FailoverGroup,
   secrets: Pick<SecretsPort, 'read'>,
-): Promise<readonly SecretProblem[]> {
-  const checks = secretSourcesIn(spec).map(async ([field, source]): Promise<readonly SecretProblem[]> => {
+): Promise<readonly DoctorFinding[]> {
+  const checks = secretSourcesIn(spec).map(async ([field, source]): Promise<readonly DoctorFinding[]> => {
     const isPassword = field.startsWith('spec.redis.auth.');
-    const found = (kind: SecretProblem['kind'], message: string | undefined): readonly SecretProblem[] =>
-      message === undefined
-        ? []
-        : [{ kind, field, message: message.startsWith(field) ? message : `${field}: ${message}` }];
+    const found = (reason: string, text: string | undefined): readonly DoctorFinding[] => {
+      if (text === undefined) return [];
+      const message = text.startsWith(field) ? text : `${field}: ${text}`;
+      return [{ reason, subject: field, severity: 'warning', message }];
+    };
     try {
       const value = await secrets.read(source, { field, isPassword, namespace });
       const text = value.current.reveal().trim();
-      if (field.endsWith('.smtpFrom')) return found('mailWithoutTls', plainLoginWarning(smtpUrl(text)));
+      if (field.endsWith('.smtpFrom')) return found('mail-without-tls', plainLoginWarning(smtpUrl(text)));
       if (field.endsWith('.postgres.connectionFrom') && (await skipsVerification(text, connectMs)))
         return found(
-          'postgresUnverified',
+          'postgres-unverified',
           "As in psql, this sslmode does not fully verify the server's certificate, although it is valid. Set sslmode=verify-full.",
         );
       return [];
     } catch (cause) {
-      if (cause instanceof UnderstudyError) return found('unreadable', cause.message);
+      if (cause instanceof UnderstudyError) return found('unreadable-secret', cause.message);
       throw cause;
     }
   });

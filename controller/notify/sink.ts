@@ -31,7 +31,7 @@ export interface Sink {
 /** Reads the secrets of one sink, each time that they are needed: a changed one counts at once. */
 export interface SinkSecrets {
   text(source: SecretSource, field: string): Promise<string>;
-  url(source: SecretSource, field: string): Promise<URL>;
+  url(urlFrom: SecretSource): Promise<URL>;
 }
 
 /** `place`: the sink in messages, such as spec.notify[0].slack. */
@@ -45,10 +45,10 @@ export function sinkSecrets(
   };
   return {
     text,
-    url: async (source, field) => {
-      const url = URL.parse(await text(source, field));
+    url: async (urlFrom) => {
+      const url = URL.parse(await text(urlFrom, 'urlFrom'));
       if (url !== null && /^https?:$/.test(url.protocol)) return url;
-      throw new UnderstudyError('SecretUnavailable', `${place}.${field}: what stands there is no http URL.`);
+      throw new UnderstudyError('SecretUnavailable', `${place}.urlFrom: what stands there is no http URL.`);
     },
   };
 }

@@ -27,14 +27,14 @@ const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
   webhook: messages<'webhook'>(({ urlFrom, secretFrom }, secrets) => ({
     send: async (message) => {
       const secret = secretFrom && (await secrets.text(secretFrom, 'secretFrom'));
-      return post(message, toWebhook(message, await secrets.url(urlFrom, 'urlFrom'), secret));
+      return post(message, toWebhook(message, await secrets.url(urlFrom), secret));
     },
   })),
   slack: messages<'slack'>(({ urlFrom }, secrets) => ({
-    send: async (message) => post(message, toSlack(message, await secrets.url(urlFrom, 'urlFrom'))),
+    send: async (message) => post(message, toSlack(message, await secrets.url(urlFrom))),
   })),
   discord: messages<'discord'>(({ urlFrom }, secrets) => ({
-    send: async (message) => post(message, toDiscord(message, await secrets.url(urlFrom, 'urlFrom'))),
+    send: async (message) => post(message, toDiscord(message, await secrets.url(urlFrom))),
   })),
   telegram: messages<'telegram'>((settings, secrets) => ({
     send: async (message) =>
@@ -43,7 +43,7 @@ const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
   ntfy: messages<'ntfy'>(({ urlFrom, tokenFrom }, secrets) => ({
     send: async (message) => {
       const token = tokenFrom && (await secrets.text(tokenFrom, 'tokenFrom'));
-      return post(message, toNtfy(message, await secrets.url(urlFrom, 'urlFrom'), token));
+      return post(message, toNtfy(message, await secrets.url(urlFrom), token));
     },
   })),
   pagerduty: messages<'pagerduty'>(({ routingKeyFrom, server }, secrets) => ({
@@ -59,9 +59,9 @@ const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
   alertmanager: messages<'alertmanager'>(({ urlFrom }, secrets) => ({
     send: async (message) => {
       const alerts = [message, replacedBy(message) ?? []].flat();
-      return post(message, toAlertmanager(alerts, await secrets.url(urlFrom, 'urlFrom')));
+      return post(message, toAlertmanager(alerts, await secrets.url(urlFrom)));
     },
-    repeat: async (firing) => send(toAlertmanager(firing, await secrets.url(urlFrom, 'urlFrom'))),
+    repeat: async (firing) => send(toAlertmanager(firing, await secrets.url(urlFrom))),
   })),
   email: messages<'email'>((settings, secrets) => {
     const mailer = new Mailer(settings);

@@ -170,15 +170,10 @@ const hints: Readonly<Record<string, string>> = {
 function judged(cause: unknown): Delivery {
   if (cause instanceof UnderstudyError) return failed(cause.message);
   const { code, message } = cause as { code?: string; message?: string };
-  const detail = message === undefined ? {} : { detail: message.slice(0, 300) };
-  return /^[0-9A-Z]{5}$/.test(code ?? '')
-    ? {
-        ...failed(
-          `the database refused the ${code?.startsWith('28') ? 'login' : 'statement'} (SQLSTATE ${code}).${hints[code ?? ''] ?? ''}`,
-        ),
-        ...detail,
-      }
-    : { ...failed(`${whyNoAnswer(cause)}.`), ...detail };
+  const detail = message?.slice(0, 300);
+  if (code === undefined || !/^[0-9A-Z]{5}$/.test(code)) return failed(`${whyNoAnswer(cause)}.`, detail);
+  const what = code.startsWith('28') ? 'login' : 'statement';
+  return failed(`the database refused the ${what} (SQLSTATE ${code}).${hints[code] ?? ''}`, detail);
 }
 
 /** Where a program runs and where not, as a table shows it. */
@@ -199,18 +194,16 @@ function programRoles(
   { transition, nodes: seen = [], currentPrimary }: Status,
 ): readonly ProgramRole[] | undefined {
   if (transition !== undefined || currentPrimary === undefined) return undefined;
-  const stateOf = (unit: string, node: string): string | undefined =>
-    seen.find(({ name }) => name === node)?.units?.find(({ name }) => name === unit)?.state;
+  const stateOf = (unit: string, node: string): string =>
+    seen.find(({ name }) => name === node)?.units?.find(({ name }) => name === unit)?.state ?? '';
   const roles = units.flatMap(({ name: unit }) =>
-    nodes.map(({ name: node }): ProgramRole & { readonly isPassing: boolean } => {
-      const state = stateOf(unit, node) ?? '';
-      const role = state === 'running' && node === currentPrimary ? 'PRIMARY' : 'STANDBY';
-      return { unit, node, role, isPassing: passing.includes(state) && node === currentPrimary };
+    nodes.map(({ name: node }): ProgramRole => {
+      const isRunning = node === currentPrimary && stateOf(unit, node) === 'running';
+      return { unit, node, role: isRunning ? 'PRIMARY' : 'STANDBY' };
     }),
   );
-  if (roles.some(({ isPassing }) => isPassing)) return undefined;
+  if (roles.some(({ unit, node }) => node === currentPrimary && passing.includes(stateOf(unit, node))))
+    return undefined;
   // PRIMARY comes last: a table with one row for each program then shows that.
-  return roles
-    .map(({ unit, node, role }) => ({ unit, node, role }))
-    .sort((one, other) => Number(one.role === 'PRIMARY') - Number(other.role === 'PRIMARY'));
+  return roles.sort((one, other) => Number(one.role === 'PRIMARY') - Number(other.role === 'PRIMARY'));
 }

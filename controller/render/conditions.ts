@@ -28,8 +28,6 @@ export function accountOf(look: Look): Account {
 export const recordedAccount = (record: LastRecord, now: number): Account =>
   account(record.status, record.controllerRunning ? [] : [absence(record.controllerAdvice)], now);
 
-export const findingsOf = (look: Look): readonly ReportedFinding[] => accountOf(look).findings;
-
 function account(status: Status, unrecorded: readonly ReportedFinding[], now: number): Account {
   const conditions = (status.conditions ?? []).map((condition) => {
     const cause = unrecorded.find((one) => one.condition === condition.type);

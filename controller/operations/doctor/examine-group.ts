@@ -6,18 +6,20 @@ import type { DoctorFinding, ExaminedNode, Patient } from '../../../reconcilers/
 import { examinedSettings } from '../../../reconcilers/doctor/redis-checks.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
+import { unitsOn } from '../../../reconcilers/facts/observation.ts';
+import { isHeld } from '../../../reconcilers/facts/programs/held-units.ts';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { inStore } from '../../backup/in-store.ts';
 import { startupConfig } from '../../execute/roles.ts';
 import { NodeScript } from '../../hosts/ssh/node-script.ts';
-import { checkSecrets, type SecretProblem } from '../../notify/secret-checks.ts';
+import { checkSecrets } from '../../notify/secret-checks.ts';
 import type { ControllerAdvice } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { findingsOf } from '../../render/conditions.ts';
+import { accountOf } from '../../render/conditions.ts';
 import { fileAdvice } from '../../render/controller-advice.ts';
 import { Looker } from '../look.ts';
 import { refusedClients } from '../redis-clients.ts';
@@ -64,27 +66,14 @@ export async function examineGroup(
     refusedLogins: status.passwordRotation === undefined ? await refusedLogins(all) : [],
     openSecrets: await openSecrets(document),
   };
-  const [secretProblems, storeFindings] = await Promise.all([
+  const [secretFindings, storeFindings] = await Promise.all([
     checkSecrets(document, context.secrets),
     context.runBy === 'controller' ? backupStoreFindings(document, context.secrets) : [],
   ]);
   // The controller has probed again in the meantime.
-  const findings = findingsOf({ ...look, recorded: context.latestStatus?.() ?? status });
-  return examine(patient, findings, [...secretProblems.map(secretFinding), ...storeFindings]);
+  const { findings } = accountOf({ ...look, recorded: context.latestStatus?.() ?? status });
+  return examine(patient, findings, [...secretFindings, ...storeFindings]);
 }
-
-const secretReasons: Readonly<Record<SecretProblem['kind'], string>> = {
-  unreadable: 'unreadable-secret',
-  mailWithoutTls: 'mail-without-tls',
-  postgresUnverified: 'postgres-unverified',
-};
-
-const secretFinding = ({ kind, field, message }: SecretProblem): DoctorFinding => ({
-  reason: secretReasons[kind],
-  subject: field,
-  severity: 'warning',
-  message,
-});
 
 /** Lists the backup store, which tries its address, host key and credentials before a backup needs them. */
 async function backupStoreFindings(
@@ -135,14 +124,13 @@ async function examined(
     askFence(node),
     startupConfig(node),
   ]);
-  const isStanding = node.name === primary;
   return {
     facts,
     machine: told?.kind === 'done' ? machineExam(told.value, { nowSeconds, script, peers }) : undefined,
     ...(told === undefined || told.kind === 'done' ? {} : { examFailure: told }),
     settings,
     ...(config?.kind === 'done' ? { config: config.value } : {}),
-    logs: isStanding ? await logsOf(node, facts, group) : {},
+    logs: node.name === primary ? await logsOf(node, facts, group) : {},
     // refused: it is not off, as it should be.
     ...(off?.kind === 'unknown' ? { fenceProblem: off.message } : {}),
   };
@@ -176,11 +164,10 @@ async function settingsOf(node: GroupNode): Promise<Readonly<Record<string, stri
 async function logsOf(
   node: GroupNode,
   { host }: NodeFacts,
-  { held }: GroupFacts,
+  group: GroupFacts,
 ): Promise<ExaminedNode['logs']> {
-  const units = host.state === 'answers' ? host.units : [];
-  const down = units.filter(
-    ({ name, state }) => !['running', 'starting'].includes(state) && !held.some((one) => one.name === name),
+  const down = unitsOn(host).filter(
+    ({ name, state }) => !['running', 'starting'].includes(state) && !isHeld(group, name),
   );
   const logs = down.map(async ({ name }) => {
     const told = await node.host?.logOf?.(name);

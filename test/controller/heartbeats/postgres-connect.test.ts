@@ -121,9 +121,9 @@ test('doctor reports a connection that would pass verification but does not ask 
   } as FailoverGroup;
   const found = async (options: string): Promise<readonly string[]> => {
     const current = new Secret(filled(`host=localhost ${keywords} ${options}`));
-    return (await checkSecrets(group, { read: async () => ({ current }) })).map(({ kind }) => kind);
+    return (await checkSecrets(group, { read: async () => ({ current }) })).map(({ reason }) => reason);
   };
-  assert.deepEqual(await found('sslmode=require sslrootcert=OUR_CA'), ['postgresUnverified']);
+  assert.deepEqual(await found('sslmode=require sslrootcert=OUR_CA'), ['postgres-unverified']);
   assert.deepEqual(await found('sslmode=verify-full sslrootcert=OUR_CA'), []);
   assert.deepEqual(await found('sslmode=require'), []);
 });
