@@ -16,7 +16,7 @@ import { repairsStatus } from './spec/repair-spec.ts';
 
 /** The steps a change of primary goes through; `status.transition.step` names the next one to do. */
 const transitionSteps = ['StopUnits', 'Fence', 'HandOver', 'Promote', 'StartUnits', 'Repoint'] as const;
-const transitionKinds = ['Switchover', 'Failover', 'Failback', 'Adoption'] as const;
+export const transitionKinds = ['Switchover', 'Failover', 'Failback', 'Adoption'] as const;
 const fencingProofs = ['Stopped', 'PoweredOff', 'LeaseExpired', 'OperatorConfirmed'] as const;
 
 const seconds = z.number().min(0);

@@ -1,12 +1,9 @@
 import type { Ailment } from '../../reconcilers/doctor/patient.ts';
-import type { Paint } from './paint.ts';
+import type { Page } from './status-text.ts';
 import { partsOf, widthFor, wrap } from './wrap.ts';
 
 /** A numbered list. Each command stands alone in its line, to be pasted. */
-export function ailmentLines(
-  ailments: readonly Ailment[],
-  { columns, paint }: { readonly columns: number; readonly paint: Paint },
-): readonly string[] {
+export function ailmentLines(ailments: readonly Ailment[], { columns, paint }: Page): readonly string[] {
   const width = Math.min(columns, 100);
   return ailments.flatMap((ailment, index) => {
     const { reason, about, on, command } = ailment;

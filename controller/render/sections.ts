@@ -1,6 +1,12 @@
 import type { RolloutRecord, RolloutStep } from '../../crd/requests/rollout-request.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
-import type { PreservedSnapshot, Status, TransitionRecord } from '../../crd/status.ts';
+import type {
+  FailedAttempt,
+  PreservedSnapshot,
+  Status,
+  Transition,
+  TransitionRecord,
+} from '../../crd/status.ts';
 import { say } from '../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { operatorCommand, understudy } from '../../reconcilers/facts/operator-command.ts';
@@ -8,15 +14,10 @@ import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { comparisonText, isPending } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { type Advice, Reason } from '../../reconcilers/reasons.ts';
-import {
-  attemptLines,
-  describeChange,
-  describeOutage,
-  inProgressLine,
-  passwordLine,
-} from '../../reconcilers/report/change-lines.ts';
+import { changeSummary, describeChange, describeOutage } from '../../reconcilers/report/change-lines.ts';
 import { formatAge, formatBytes, formatSeconds, formatTime } from '../../reconcilers/report/quantities.ts';
 import { repairText } from '../../reconcilers/report/repairs/repair-text.ts';
+import { waitsForPerson } from '../../reconcilers/transition/failed-attempt.ts';
 import { isWatchStop, watchStopText } from '../../reconcilers/transition/history.ts';
 
 /** A part of what status says, with its title. The command line and the page show the same. */
@@ -24,6 +25,8 @@ export interface Section {
   readonly title: string;
   readonly lines: readonly (Advice | string)[];
 }
+
+type Moment = Pick<Situation, 'now' | 'commandOptions'>;
 
 /** How many changes before the last one are shown. */
 const shownHistory = 5;
@@ -144,7 +147,7 @@ function outageLines(recorded: Status, now: number): string[] {
 }
 
 /** A failed backup has a finding. */
-function backupLines({ backups }: Status, situation: Pick<Situation, 'now' | 'commandOptions'>): string[] {
+function backupLines({ backups }: Status, situation: Moment): string[] {
   const { last, lastGoodTime: time } = backups ?? {};
   if (time === undefined) return [];
   const size = last?.time === time && last.bytes !== undefined ? `, ${formatBytes(last.bytes)}` : '';
@@ -154,11 +157,37 @@ function backupLines({ backups }: Status, situation: Pick<Situation, 'now' | 'co
   ];
 }
 
+/** The change of primary in progress, and its age. `now` in ms. */
+function inProgressLine(open: Transition, now: number): string {
+  return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAge(open.startTime, now)} ago`;
+}
+
+function attemptLines(attempt: FailedAttempt, situation: Moment): Advice[] {
+  const { now } = situation;
+  const times = attempt.count === 1 ? '' : ` (attempt ${attempt.count})`;
+  const due = waitsForPerson(attempt)
+    ? say`To try again, run: ${understudy(situation, 'switchover', attempt.to)}`
+    : Date.parse(attempt.retryTime) > now
+      ? `Next attempt at ${formatTime(attempt.retryTime)}`
+      : 'The next attempt is due';
+  return [
+    say`Switchover to ${attempt.to}${times}, ${formatAge(attempt.time, now)} ago. ${due}`,
+    say`${attempt.reason}: ${attempt}`,
+  ];
+}
+
+/** How long clients may still use the old password. */
+function passwordLine(
+  { startTime, formerUntil }: NonNullable<Status['passwordRotation']>,
+  { now, ...target }: Moment,
+): Advice | string {
+  return formerUntil === undefined
+    ? `Started ${formatAge(startTime, now)} ago. The old password works too, until every node uses the new one`
+    : say`The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${understudy(target, 'rotate-password', '--finish')}`;
+}
+
 /** The change of primary in progress, the last ones, and the copies that they left. */
-export function changeSections(
-  recorded: Status,
-  situation: Pick<Situation, 'now' | 'commandOptions'>,
-): Section[] {
+export function changeSections(recorded: Status, situation: Moment): Section[] {
   const { now } = situation;
   const { transition, failedAttempt, lastTransition, passwordRotation, history = [] } = recorded;
   const changes = history.filter((record) => !isWatchStop(record));

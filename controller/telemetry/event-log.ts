@@ -85,9 +85,9 @@ export class EventLog {
     }
   }
 
-  #decided(decision: Decision, fields: LogFields): void {
+  #decided(decision: Decision, fields: LogFields & { readonly group: string }): void {
     const { verdict, plan } = decision;
-    const { reported, group } = this.#of(fields);
+    const reported = this.#reported.get(fields.group) ?? nothingReported;
     const node = verdict.current === undefined ? {} : { node: verdict.current };
     const reason = verdict.analysis?.reason ?? verdict.blocked?.reason ?? 'NoPrimaryKnown';
     const analysis = `${verdict.current ?? ''} ${reason}`;
@@ -106,7 +106,7 @@ export class EventLog {
         });
       if (blocked === '') this.#log.write('info', 'no longer blocked', { ...fields, ...node });
     }
-    this.#reported.set(group, { analysis, blocked, fault: '' });
+    this.#reported.set(fields.group, { analysis, blocked, fault: '' });
     if (this.#log.keeps('debug')) this.#log.write('debug', 'decided', { ...fields, ...node, reason });
   }
 
@@ -131,10 +131,6 @@ export class EventLog {
     const fault = `${reason} ${detail}`;
     this.#log.write(fault === reported.fault ? 'debug' : 'error', 'pass failed', { group, reason, detail });
     this.#reported.set(group, { ...reported, fault });
-  }
-
-  #of({ group = '' }: LogFields): { reported: Reported; group: string } {
-    return { reported: this.#reported.get(group) ?? nothingReported, group };
   }
 }
 

@@ -38,8 +38,8 @@ const perNode =
   (known, now) =>
     known.nodes.map((node) => [{ node: node.name }, value(node, known, now)]);
 
-const perRedis = (value: (redis: ServerView, known: Known, now: number) => number): Figure['of'] =>
-  perNode(({ redis }, known, now) => (redis.state === 'answers' ? value(redis, known, now) : unknown));
+const perRedis = (value: (redis: ServerView) => number): Figure['of'] =>
+  perNode(({ redis }) => (redis.state === 'answers' ? value(redis) : unknown));
 
 const isPrimary = ({ name }: NodeObservation, { status }: Known): boolean => name === status.currentPrimary;
 

@@ -39,7 +39,7 @@ export interface Log {
 
 /** One line for each entry on stderr: JSON, or a sentence. */
 export function stderrLog(level: LogLevel, format: LogFormat = 'json'): Log {
-  const stderr = new LineSink(2);
+  const stderr = new LineSink();
   stderr.masker.addArguments(process.argv);
   if (format === 'text') return textLog(level, stderr);
   const logger: Logger = pino({ level, base: null, timestamp: stdTimeFunctions.isoTime }, stderr);
@@ -80,18 +80,13 @@ const mostUnread = 1_048_576;
 const stalledMs = 100;
 
 /**
- * Lines on their way to a file descriptor. Where nobody takes them, because the reader is gone or the disk is full, they are
+ * Lines on their way to stderr. Where nobody takes them, because the reader is gone or the disk is full, they are
  * dropped. pino's own destination then tries for ever when the process ends.
  */
 class LineSink {
   readonly masker: Masker = new Masker();
-  readonly #fd: number;
   #waiting = '';
   #isWriting = false;
-
-  constructor(fd: number) {
-    this.#fd = fd;
-  }
 
   write(line: string): void {
     if (this.#waiting.length < mostUnread) this.#waiting += this.masker.mask(line);
@@ -103,7 +98,7 @@ class LineSink {
     const rest = Buffer.from(this.#waiting);
     this.#waiting = '';
     try {
-      for (let from = 0; from < rest.length; ) from += writeSync(this.#fd, rest, from);
+      for (let from = 0; from < rest.length; ) from += writeSync(2, rest, from);
     } catch {
       // Nobody takes them.
     }
@@ -118,7 +113,7 @@ class LineSink {
   }
 
   #send(chunk: Buffer): void {
-    write(this.#fd, chunk, (error, written) => {
+    write(2, chunk, (error, written) => {
       if (error?.code === 'EAGAIN') return void setTimeout(() => this.#send(chunk), stalledMs).unref();
       if (error === null && written < chunk.length) return this.#send(chunk.subarray(written));
       this.#isWriting = false;

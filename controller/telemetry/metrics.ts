@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { sinkNames } from '../../crd/spec/notify-spec.ts';
-import type { Status, TransitionKind, TransitionRecord } from '../../crd/status.ts';
+import { type Status, type TransitionRecord, transitionKinds } from '../../crd/status.ts';
 import { freshChanges } from '../../reconcilers/transition/history.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -168,7 +168,6 @@ function known({ decision, situation }: Decided, before: Known | undefined): Kno
   };
 }
 
-const kinds: readonly TransitionKind[] = ['Switchover', 'Failover', 'Failback', 'Adoption'];
 /** From a switchover in milliseconds to a night without a person (s). */
 const buckets = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800];
 
@@ -198,14 +197,14 @@ class ChangeFigures {
     this.#parts = parts.map(([name, what, of]) => {
       const help = `${what} in a change of primary`;
       const histogram = new Histogram({ name, help, labelNames: ['kind'], buckets, registers });
-      for (const kind of kinds) histogram.zero({ kind });
+      for (const kind of transitionKinds) histogram.zero({ kind });
       return [histogram, of];
     });
   }
 
   /** A new group. Its series begin with 0: an increase from nothing would be seen by no rule. */
   begin(group: string): void {
-    for (const kind of kinds) this.#changes.inc({ group, kind }, 0);
+    for (const kind of transitionKinds) this.#changes.inc({ group, kind }, 0);
   }
 
   /** Status went from one record to the next. */
@@ -221,6 +220,6 @@ class ChangeFigures {
   }
 
   end(group: string): void {
-    for (const kind of kinds) this.#changes.remove({ group, kind });
+    for (const kind of transitionKinds) this.#changes.remove({ group, kind });
   }
 }

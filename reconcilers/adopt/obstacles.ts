@@ -1,14 +1,20 @@
 import type { Ailment } from '../doctor/patient.ts';
+import { theController } from '../facts/advice.ts';
 import { commandLine, shellWord } from '../facts/shell-word.ts';
 import { programObstacles } from './program-obstacles.ts';
-import type { SurveyedHost, SurveyedRedis } from './surveyed-host.ts';
-import { isLocal, isReplica, keysOf, primaryAmong } from './surveyed-host.ts';
+import {
+  isLocal,
+  isReplica,
+  keysOf,
+  primaryAmong,
+  type SurveyedHost,
+  type SurveyedRedis,
+} from './surveyed-host.ts';
 
 /** The same command again, with more words at its end. */
 type Again = (...more: string[]) => string;
 type Obstacle = (host: SurveyedHost, hosts: readonly SurveyedHost[], again: Again) => Ailment | undefined;
 
-const controller = 'the controller';
 const oldest = [6, 2] as const;
 
 const noRedis: Obstacle = ({ name, redis, ports }) =>
@@ -29,7 +35,7 @@ const severalServers: Obstacle = ({ name, ports }, _hosts, again) =>
         subject: 'several-redis',
         urgency: 1,
         message: `${name} has several Redis servers (ports ${ports.join(', ')}), and a group is about one. Say which port.`,
-        on: controller,
+        on: theController,
         command: again('--port', String(ports[0])),
       };
 
@@ -50,7 +56,7 @@ const noAnswer: Obstacle = ({ name, redis }, _hosts, again) => {
     subject: 'redis-refuses',
     urgency: 1,
     message: `Redis on ${name} does not tell anything about itself: ${answer.replace(/\.$/, '')}. Put its password into a file.`,
-    on: controller,
+    on: theController,
     command: again('--password-from', '/etc/understudy/redis-password'),
   };
 };
@@ -84,7 +90,7 @@ const followsStranger: Obstacle = (host, hosts, again) => {
     subject: 'other-primary',
     urgency: 1,
     message: `${host.name} is a replica of ${source}, which you did not name.`,
-    on: controller,
+    on: theController,
     command: again(source),
   };
 };
@@ -196,11 +202,8 @@ const obstacles: readonly Obstacle[] = [
 /** Without these answers there is nothing to write into the group's file. */
 const blocking: readonly Obstacle[] = [noRedis, severalServers, noAnswer, otherMode, followsStranger];
 
-const found = (
-  checks: readonly Obstacle[],
-  hosts: readonly SurveyedHost[],
-  again: Again,
-): readonly Ailment[] => hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, again) ?? []));
+const found = (checks: readonly Obstacle[], hosts: readonly SurveyedHost[], again: Again): Ailment[] =>
+  hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, again) ?? []));
 
 export const blockingObstacles = (hosts: readonly SurveyedHost[], again: Again): readonly Ailment[] =>
   found(blocking, hosts, again);

@@ -3,7 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
+import { isoTime, secondsSince } from '../facts/iso-time.ts';
 import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
@@ -53,7 +53,7 @@ function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }):
   const failure = whyFailed(group, open);
   if (failure !== undefined) return ended(group, drills, 'Failed', failure);
   if (!isDone[open.step](group, open)) return drills;
-  const seconds = Math.round(Math.max(0, now - Date.parse(open.stepTime))) / 1000;
+  const seconds = secondsSince(open.stepTime, now);
   const steps = [...open.steps, { step: open.step, seconds }];
   const next = stepsOf[open.kind][steps.length];
   if (next !== undefined) return { ...drills, open: { ...open, steps, step: next, stepTime: isoTime(now) } };

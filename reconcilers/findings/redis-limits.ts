@@ -12,6 +12,9 @@ import type { Found } from './reported.ts';
 /** Memory use hovers around the limit while writes are refused, so the finding outlasts a refusal by this long (ms). */
 const oomLingerMs = 60_000;
 
+const wasListed = ({ findings = [] }: GroupFacts['status'], reason: Reason, node: string): boolean =>
+  findings.some((one) => one.reason === reason && one.subject === node);
+
 const memoryShare = ({ usedMemoryBytes, uncountedMemoryBytes = 0, maxMemoryBytes }: ServerView): number =>
   maxMemoryBytes === undefined ? 0 : (usedMemoryBytes - uncountedMemoryBytes) / maxMemoryBytes;
 
@@ -44,10 +47,8 @@ function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding 
   const { name, data, primary } = node;
   const limit = Number(data?.config.maxclients ?? Number.POSITIVE_INFINITY);
   const share = ((data?.clients ?? 0) + (primary?.replicas.length ?? 0)) / limit;
-  const wasNear = status.findings?.some(
-    ({ reason, subject }) => reason === Reason.MaxClientsNear && subject === name,
-  );
-  if (!(share >= (wasNear === true ? 0.8 : 0.9))) return undefined;
+  const wasNear = wasListed(status, Reason.MaxClientsNear, name);
+  if (!(share >= (wasNear ? 0.8 : 0.9))) return undefined;
   return {
     reason: Reason.MaxClientsNear,
     subject: name,
@@ -65,9 +66,9 @@ export function noPersistence(
   // An outage does not resolve it.
   const isOff =
     data === undefined
-      ? status.findings?.some((one) => one.reason === reason && one.subject === name)
+      ? wasListed(status, reason, name)
       : data.config.save === '' && data.config.appendonly === 'no';
-  if (isOff !== true) return undefined;
+  if (!isOff) return undefined;
   const remedy = Object.hasOwn(spec.redis.config, 'save')
     ? 'set spec.redis.config.save to "900 1".'
     : say`run on ${name}: ${lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'save', '900 1'], isRewriteUnsafe)}`;
@@ -116,12 +117,11 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
   );
   if (unknown.length === 0) return undefined;
   const reason = Reason.ReplicaNotInSpec;
-  const wasListed = group.status.findings?.some((one) => one.reason === reason && one.subject === name);
   const disguised = others.filter((other) => {
     if (attached.includes(addressOf(other.spec?.redis))) return false;
     const mayFollow = other.primary === undefined && (other.follows ?? name) === name;
     // The connection of a node that has just left lingers, but an outage of a standby must not resolve the finding.
-    return wasListed === true
+    return wasListed(group.status, reason, name)
       ? mayFollow && other.replica?.link === 'up'
       : mayFollow || primary !== undefined;
   });

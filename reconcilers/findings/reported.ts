@@ -24,6 +24,7 @@ export interface Found extends Finding, Pick<ReportedFinding, 'condition' | 'unt
   readonly summary?: Advice;
 }
 
+type Identity = { readonly reason: string } & Pick<Finding, 'subject'>;
 type Acknowledging = Pick<FailoverGroupSpec, 'acknowledge'>;
 
 export const wholeGroup = 'group';
@@ -35,11 +36,7 @@ export const severityOf = ({ reason, severity, condition }: Found): Severity =>
 
 export const isAcknowledged = (
   { acknowledge = [] }: Acknowledging,
-  {
-    reason,
-    subject = wholeGroup,
-    severity,
-  }: { readonly reason: string } & Pick<Finding, 'subject' | 'severity'>,
+  { reason, subject = wholeGroup, severity }: Identity & Pick<Finding, 'severity'>,
 ): boolean =>
   severity !== 'critical' &&
   acknowledge.some(
@@ -64,8 +61,6 @@ export function reported(spec: Acknowledging, found: Found): ReportedFinding {
     ...(isAcknowledged(spec, { reason, subject, severity }) ? { acknowledged: true } : {}),
   };
 }
-
-type Identity = { readonly reason: string } & Pick<Finding, 'subject'>;
 
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);

@@ -93,7 +93,14 @@ export function afterDeliveries(
   const failing = names.flatMap((name): FailingSink[] => {
     const known = failed.find((sink) => sink.name === name);
     const lost = due.filter((notice) => notice.to.includes(name) && isGivenUp(name, notice)).length;
-    return failingSink(name, { known, report: sinks[name], dropped: (known?.dropped ?? 0) + lost });
+    const dropped = (known?.dropped ?? 0) + lost;
+    const given = dropped === 0 ? {} : { dropped };
+    const report = sinks[name];
+    // Without a report, this process has not tried it yet: what is on record still holds.
+    if (report === undefined) return known === undefined ? [] : [{ ...known, ...given }];
+    if (report.failing === undefined) return [];
+    const { since, problem } = report.failing;
+    return [{ name, since: known?.since ?? isoTime(since), problem, ...given }];
   });
   const notices = {
     ...rest,
@@ -112,19 +119,4 @@ function presentNames(to: readonly string[], sinks: readonly SinkSpec[]): string
     return only?.name === undefined || more.length > 0 ? [] : [only.name];
   });
   return [...new Set(present)];
-}
-
-interface Failure {
-  readonly known: FailingSink | undefined;
-  readonly report: SinkReport | undefined;
-  readonly dropped: number;
-}
-
-/** Without a report, this process has not tried it yet: what is on record still holds. */
-function failingSink(name: string, { known, report, dropped }: Failure): FailingSink[] {
-  const given = dropped === 0 ? {} : { dropped };
-  if (report === undefined) return known === undefined ? [] : [{ ...known, ...given }];
-  if (report.failing === undefined) return [];
-  const { since, problem } = report.failing;
-  return [{ name, since: known?.since ?? isoTime(since), problem, ...given }];
 }

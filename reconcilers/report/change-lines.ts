@@ -1,49 +1,12 @@
 import type { Severity } from '../../crd/finding-status.ts';
 import type { Outage } from '../../crd/outage-status.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
-import type { FailedAttempt, Status, Transition, TransitionRecord } from '../../crd/status.ts';
-import { say } from '../facts/advice.ts';
-import { understudy } from '../facts/operator-command.ts';
+import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
-import type { Situation } from '../facts/situation.ts';
-import { type Advice, Reason, traitsOf } from '../reasons.ts';
+import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
-import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { freshChanges } from '../transition/history.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
-import { formatAge, formatBytes, formatCount, formatSeconds, formatTime } from './quantities.ts';
-
-/** The change of primary in progress, and its age. `now` in ms. */
-export function inProgressLine(open: Transition, now: number): string {
-  return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAge(open.startTime, now)} ago`;
-}
-
-export function attemptLines(
-  attempt: FailedAttempt,
-  situation: Pick<Situation, 'now' | 'commandOptions'>,
-): Advice[] {
-  const { now } = situation;
-  const times = attempt.count === 1 ? '' : ` (attempt ${attempt.count})`;
-  const due = waitsForPerson(attempt)
-    ? say`To try again, run: ${understudy(situation, 'switchover', attempt.to)}`
-    : Date.parse(attempt.retryTime) > now
-      ? `Next attempt at ${formatTime(attempt.retryTime)}`
-      : 'The next attempt is due';
-  return [
-    say`Switchover to ${attempt.to}${times}, ${formatAge(attempt.time, now)} ago. ${due}`,
-    say`${attempt.reason}: ${attempt}`,
-  ];
-}
-
-/** How long clients may still use the old password. */
-export function passwordLine(
-  { startTime, formerUntil }: NonNullable<Status['passwordRotation']>,
-  { now, ...target }: Pick<Situation, 'now' | 'commandOptions'>,
-): Advice | string {
-  return formerUntil === undefined
-    ? `Started ${formatAge(startTime, now)} ago. The old password works too, until every node uses the new one`
-    : say`The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${understudy(target, 'rotate-password', '--finish')}`;
-}
+import { formatBytes, formatCount, formatSeconds, formatTime } from './quantities.ts';
 
 type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
 
@@ -169,14 +132,6 @@ export function describeOutage({
     title: `The outage is over after ${formatSeconds(seconds)}`,
     text: sentences([began, ...downtime]),
   };
-}
-
-/** The outage that ended between two records of status, unless the message of a change of primary has its length. */
-export function endedOutage(before: Status, after: Status): OutageText | undefined {
-  const isWithChange =
-    after.transition !== undefined || freshChanges(before, after).some(({ outage }) => outage);
-  const hasEnded = before.outage?.endTime !== after.outage?.endTime && after.outage?.relapsed !== true;
-  return hasEnded && !isWithChange ? describeOutage(after) : undefined;
 }
 
 /** The total of an outage's stops of writes, without handovers; undefined unless writes have stopped and resumed. */

@@ -1,6 +1,7 @@
 import type { HungUnit, Status } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say } from '../facts/advice.ts';
+import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime, wholeSecond } from '../facts/iso-time.ts';
 import { isUnreadable, sourceOf } from '../facts/programs/heartbeat.ts';
@@ -126,9 +127,7 @@ function hungFinding({ whyIdle }: GroupFacts, primary: NodeFacts, hung: HungProg
 function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory } = group;
   // It was well before: this process has only not seen it yet.
-  const wasWell = status.conditions?.some(
-    ({ type, status: is }) => type === 'ProgramsAlive' && is === 'True',
-  );
+  const wasWell = isTrue(status, 'ProgramsAlive');
   const waits = (status.hungUnits ?? []).filter(
     ({ name, lastStep, restarts }) =>
       lastStep !== undefined &&
@@ -136,7 +135,7 @@ function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
       !isHeld(group, name) &&
       (memory.heartbeats?.[name]?.beatenAt ?? 0) < Date.parse(lastStep),
   );
-  return (wasWell === true ? [] : waits).map(({ name }) => ({
+  return (wasWell ? [] : waits).map(({ name }) => ({
     reason: Reason.ProgramHung,
     subject: name,
     ...say`${name} hung and was restarted. It has given no sign of life since. ${unitLog(primary, name)}`,

@@ -1,4 +1,5 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { unitsOn } from '../facts/observation.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import type { Plan } from '../plan/plan.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
@@ -28,8 +29,7 @@ export function nextLook(
 function isMoving(node: NodeFacts): boolean {
   const { redis, replica, host } = node;
   if (redis.state === 'loading' || (replica !== undefined && replica.link !== 'up')) return true;
-  if (host.state !== 'answers') return false;
-  return host.units.some(
+  return unitsOn(host).some(
     ({ name, state }) => (state === 'starting' || state === 'stopping') && !isCrashLooping(node, name),
   );
 }

@@ -21,9 +21,9 @@ import { freshChanges, freshWatchStops, isSameChange, watchStopText } from '../t
 import { isOwnRestart } from '../transition/restart-loss.ts';
 import {
   describeChange,
+  describeOutage,
   drillDowntime,
   drillDowntimeLines,
-  endedOutage,
   lossTexts,
   prunedSnapshots,
   sentences,
@@ -162,9 +162,13 @@ function endedRestore({ restores: known }: Status, { restores }: Status): Occurr
   return [{ event, notice: { kind: 'ActionNeeded', subject: 'restore', severity: 'warning', title, text } }];
 }
 
+/** The outage that has ended, unless the message of a change of primary has its length. */
 function outageEnd(before: Status, after: Status): Occurrence[] {
   const { outage, lastTransition: last, drills, rollouts } = after;
-  const ended = endedOutage(before, after);
+  const isWithChange =
+    after.transition !== undefined || freshChanges(before, after).some((one) => one.outage);
+  const hasEnded = before.outage?.endTime !== outage?.endTime && outage?.relapsed !== true;
+  const ended = hasEnded && !isWithChange ? describeOutage(after) : undefined;
   if (ended === undefined || outage === undefined) return [];
   const event = observed('info', Reason.OutageEnded, `${ended.title}. ${ended.text}`);
   // A drill or rollout reports its own downtime.

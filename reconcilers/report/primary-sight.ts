@@ -17,8 +17,7 @@ export function primarySight(
   const { currentPrimary, primaryLastSeen: before } = status;
   const isSettled = settled !== undefined && settled === currentPrimary;
   const seen = isSettled ? memory.nodes[settled]?.lastSeen : undefined;
-  if (settled === undefined || seen === undefined)
-    return before === undefined ? {} : { primaryLastSeen: before };
+  if (seen === undefined) return before === undefined ? {} : { primaryLastSeen: before };
   const isSynced = nodes.some(({ inSyncWith }) => inSyncWith === settled);
   const known = before?.replicationId === seen.replicationId ? before.syncedOffset : undefined;
   const syncedOffset = isSynced ? seen.offset : known;

@@ -35,9 +35,8 @@ export function whyNoBackup(group: GroupFacts): Finding | undefined {
 
 /** Why nobody knows whether a standby would take over: the last drill failed, or the last good one is too old. */
 export function whyNotDrilled(group: GroupFacts): Finding | undefined {
-  const { spec, status, drillDue: due } = group;
+  const { status, drillDue: due } = group;
   const { last, lastPassTime, since } = status.drills ?? {};
-  if (spec.drill === undefined) return undefined;
   const again = understudy(group, 'drill', 'switchover');
   if (last?.outcome === 'Failed') {
     const advice = say`The drill of ${formatTime(last.startTime)} failed: ${last.message} The schedule waits until one has passed. To hold one, run: ${again}`;

@@ -1,13 +1,11 @@
 import { say } from '../facts/advice.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
 
 type Difference = Omit<Finding, 'reason'>;
@@ -15,6 +13,7 @@ type Difference = Omit<Finding, 'reason'>;
 const asFinding = (difference: Difference): Finding => ({ ...difference, reason: Reason.SettingsDiffer });
 
 interface Pair {
+  readonly spec: GroupFacts['spec'];
   readonly primary: string;
   readonly node: string;
   readonly wanted: ServerView;
@@ -30,15 +29,15 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
   if (from?.data === undefined || nodes.some(({ data }) => data === undefined))
     return recordedDifferences(group).map(asFinding);
   const { name: primary, data: wanted } = from;
-  const differences = othersThan(nodes, { name: primary }).flatMap((other) => {
+  const differences = othersThan(nodes, from).flatMap((other) => {
     const { name: node, data: shown } = other;
     if (shown === undefined) return [];
-    const pair = { primary, node, wanted, shown, from, other };
+    const pair = { spec, primary, node, wanted, shown, from, other };
     return [
       ...versionDifference(pair).map((message) => ({ subject: `${node}/version`, message })),
       ...moduleDifferences(pair),
-      ...settingDifferences(spec, pair),
-      ...userDifferences(spec, pair),
+      ...settingDifferences(pair),
+      ...userDifferences(pair),
     ];
   });
   return [...differences, ...fileDifferences(group, from)].map(asFinding);
@@ -70,7 +69,7 @@ export function whyNotCompared(
  * 12" and stays empty. The format may change with every minor version.
  */
 function versionDifference({ primary, node, wanted, shown }: Pair): string[] {
-  const [one, other] = [releaseOf(wanted), releaseOf(shown)];
+  const [one, other] = [releaseOf(wanted.version), releaseOf(shown.version)];
   if (one === undefined || other === undefined) return [];
   const both = `${node} runs ${shown.version} and ${primary} ${wanted.version}.`;
   if (one.server !== other.server)
@@ -98,18 +97,13 @@ function moduleDifferences(pair: Pair): Difference[] {
 }
 
 /** 'Redis 7.2.4' is release 7.002 of Redis. */
-function releaseOf({
-  version = '',
-}: ServerView): { readonly server: string; readonly release: number } | undefined {
+function releaseOf(version = ''): { readonly server: string; readonly release: number } | undefined {
   const [, server, major, minor] = /^(\w+) (\d+)\.(\d+)/.exec(version) ?? [];
   return server === undefined ? undefined : { server, release: Number(major) + Number(minor) / 1000 };
 }
 
 /** Settings in spec.redis.config are left out: the controller keeps them the same everywhere. */
-function settingDifferences(
-  spec: GroupFacts['spec'],
-  { primary, node, wanted, shown, other: at }: Pair,
-): Difference[] {
+function settingDifferences({ spec, primary, node, wanted, shown, other: at }: Pair): Difference[] {
   return comparedSettings.flatMap((name) => {
     const [one, other] = [wanted.config[name], shown.config[name]];
     if (one === undefined || other === undefined || one === other || Object.hasOwn(spec.redis.config, name))
@@ -130,10 +124,7 @@ function settingDifferences(
 const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? value : `"${value}"`);
 
 /** The group's own user is left out: its password may just be changing. */
-function userDifferences(
-  spec: GroupFacts['spec'],
-  { primary, node, wanted, shown, from, other }: Pair,
-): Difference[] {
+function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pair): Difference[] {
   const [ones, theirs] = [wanted.users, shown.users];
   if (ones === undefined || theirs === undefined) return [];
   const own = spec.redis.auth?.username ?? 'default';

@@ -1,24 +1,22 @@
 import { firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import type { UnitView } from '../facts/observation.ts';
+import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
 import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { isCrashLooping, unitLog } from '../facts/programs/unit-failures.ts';
 import { outdatedPrograms, type WhyKept } from '../plan/programs/outdated-programs.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 
 /** What a program must do before it does its work. */
 const gateLine = `open(os.environ.get("UNDERSTUDY_GATE", os.devnull)).read()`;
 
 /** The node's view of each warm program that is set up there. */
 function warmUnits({ spec }: GroupFacts, { host }: NodeFacts): UnitView[] {
-  if (host.state !== 'answers') return [];
   return spec.units
     .filter(({ standby }) => standby === 'Warm')
-    .flatMap(({ name }) => host.units.filter((view) => view.name === name && view.notSetUp !== true));
+    .flatMap(({ name }) => unitsOn(host).filter((view) => view.name === name && view.notSetUp !== true));
 }
 
 function gateFault(group: GroupFacts, { name }: NodeFacts, unit: UnitView): Finding | undefined {

@@ -4,7 +4,7 @@ import type { Status } from '../../crd/status.ts';
 import { firstFinding } from '../checklist.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isoTime } from '../facts/iso-time.ts';
+import { isoTime, secondsSince } from '../facts/iso-time.ts';
 import { isUnitDown, type UnitView } from '../facts/observation.ts';
 import { isLoaded, programsExcept, rolloutChecks } from '../facts/programs/rolling-out.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
@@ -62,9 +62,6 @@ function advanced(group: GroupFacts, rollouts: WithOpen): Rollouts {
   const message = `The programs were restarted in ${formatSeconds(secondsSince(open.startTime, now))}, and ${open.node} is primary again.`;
   return ended({ ...rollouts, open: { ...open, steps } }, { outcome: 'Completed', message }, now);
 }
-
-const secondsSince = (time: string, now: number): number =>
-  Math.round(Math.max(0, now - Date.parse(time))) / 1000;
 
 function ended({ open, ...rollouts }: WithOpen, ending: Ending, now: number): Rollouts {
   const { request, startTime, steps, step, node } = open;

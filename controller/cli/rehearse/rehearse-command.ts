@@ -18,8 +18,7 @@ import { type CommandOutcome, done, refused } from '../outcome.ts';
 /** Runs the checks of all programs on the standbys now, and says whether a failover would succeed. */
 export async function rehearseCommand(access: GroupAccess, seconds: number): Promise<CommandOutcome> {
   const rehearsal = await rehearseStandbys(access, seconds);
-  const problems = problemsOf(access, rehearsal);
-  const account = await accountAfter(access, rehearsal, problems.length === 0);
+  const account = await accountAfter(access, rehearsal);
   return rehearsalOutcome(access, account, rehearsal);
 }
 
@@ -27,17 +26,14 @@ export async function rehearseCommand(access: GroupAccess, seconds: number): Pro
 const catchUpSeconds = 10;
 
 /** If the checks ran and only this command's probe failed, the controller's record is enough. */
-async function accountAfter(
-  access: GroupAccess,
-  { results }: Rehearsal,
-  hasPassed: boolean,
-): Promise<Account> {
+async function accountAfter(access: GroupAccess, rehearsal: Rehearsal): Promise<Account> {
+  const { results } = rehearsal;
   const look = await reliableLook(access).catch((error: unknown) => {
     if (!(error instanceof HiddenNodesError) || results.some(({ problem }) => problem !== undefined))
       throw error;
   });
   const probed = look?.decision.status ?? {};
-  const mayBeFixed = hasPassed && obstaclesIn(probed, true).length === 0;
+  const mayBeFixed = problemsOf(access, rehearsal).length === 0 && obstaclesIn(probed, true).length === 0;
   if (mayBeFixed && look?.controllerRunning !== false)
     await untilTrue(access, catchUpSeconds, (status) => obstaclesIn(status, false).length === 0);
   const { status } = await access.record();

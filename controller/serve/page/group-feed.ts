@@ -96,9 +96,8 @@ export class GroupFeed {
     const chosen = key ?? this.list()[0]?.key ?? '';
     const seen = this.#seen.get(chosen);
     const fault = this.#faults.get(chosen);
-    if (seen === undefined) return fault === undefined ? undefined : faultView(chosen, fault);
-    const view = pageView(seen.look, chosen, seen.lag);
-    return fault === undefined ? view : { ...view, ...faultView(chosen, fault, view) };
+    const view = seen && pageView(seen.look, chosen, seen.lag);
+    return fault === undefined ? view : faultView(chosen, fault, view);
   }
 
   /** All groups; those that are not well come first. */
@@ -149,7 +148,7 @@ export class GroupFeed {
   }
 }
 
-const faultView = (group: string, fault: Fault, known?: PageView): PageView => ({
+const faultView = (group: string, fault: Fault, known: PageView | undefined): PageView => ({
   at: Date.now(),
   isPaused: false,
   nodes: [],

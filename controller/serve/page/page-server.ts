@@ -115,11 +115,7 @@ export class PageServer {
     push();
   }
 
-  async #asked(
-    request: IncomingMessage,
-    response: ServerResponse,
-    what: string,
-  ): Promise<{ status: number; body: object }> {
+  async #asked(request: IncomingMessage, response: ServerResponse, what: string): Promise<Reply> {
     const { control } = this.#terms;
     if (control === undefined)
       return refusal(
@@ -141,7 +137,7 @@ export class PageServer {
         return refusal(401, 'You are not logged in, or your session has expired.');
       if (what === 'logout') {
         sessions.close(id);
-        return { status: 200, body: { ok: true } };
+        return accepted;
       }
       return await carryOut(requests, what, body);
     } catch (cause) {
@@ -150,10 +146,7 @@ export class PageServer {
     }
   }
 
-  #login(
-    response: ServerResponse,
-    opened: Awaited<ReturnType<Sessions['open']>>,
-  ): { status: number; body: object } {
+  #login(response: ServerResponse, opened: Awaited<ReturnType<Sessions['open']>>): Reply {
     if (opened === 'tooMany') return refusal(429, 'Too many failed logins. Try again in a minute.');
     if (opened === 'wrong') return refusal(401, 'Invalid token.');
     const secure = this.#terms.isSecure ? '; Secure' : '';
@@ -161,17 +154,20 @@ export class PageServer {
       'set-cookie',
       `${cookieName}=${opened.id}; Path=/; HttpOnly; SameSite=Strict${secure}`,
     );
-    return { status: 200, body: { ok: true } };
+    return accepted;
   }
 }
 
-const refusal = (status: number, message: string) => ({ status, body: { ok: false, message } });
+type Reply = { readonly status: number; readonly body: object };
+
+const accepted: Reply = { status: 200, body: { ok: true } };
+const refusal = (status: number, message: string): Reply => ({ status, body: { ok: false, message } });
 
 async function carryOut(
   requests: PageRequests,
   what: string,
   { group, to, confirm, paused }: Readonly<Record<string, unknown>>,
-): Promise<{ status: number; body: object }> {
+): Promise<Reply> {
   const key = String(group ?? '');
   if (what === 'plan') return { status: 200, body: requests.plan(key, String(to ?? '')) };
   if (what === 'switchover') {
@@ -179,7 +175,7 @@ async function carryOut(
     await requests.switchover(key, String(to ?? ''));
   } else if (what === 'pause') await requests.pause(key, paused === true);
   else return refusal(404, 'Unknown action.');
-  return { status: 200, body: { ok: true } };
+  return accepted;
 }
 
 async function sendFile(response: ServerResponse, name: string): Promise<void> {
