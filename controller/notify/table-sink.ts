@@ -171,7 +171,8 @@ function judged(cause: unknown): Delivery {
   if (cause instanceof UnderstudyError) return failed(cause.message);
   const { code, message } = cause as { code?: string; message?: string };
   const detail = message?.slice(0, 300);
-  if (code === undefined || !/^[0-9A-Z]{5}$/.test(code)) return failed(`${whyNoAnswer(cause)}.`, detail);
+  // No SQLSTATE begins with E, as EPIPE does.
+  if (code === undefined || !/^(?!E)[0-9A-Z]{5}$/.test(code)) return failed(`${whyNoAnswer(cause)}.`, detail);
   const what = code.startsWith('28') ? 'login' : 'statement';
   return failed(`the database refused the ${what} (SQLSTATE ${code}).${hints[code] ?? ''}`, detail);
 }

@@ -64,7 +64,7 @@ function differencesTo(model: Result | undefined, { node, files = {} }: Result):
 }
 
 function problemsOf(document: GroupDocument, { results, model }: Rehearsal): string[] {
-  const problems = results.flatMap(({ node, checks, problem }) => [
+  const problems = results.concat(model ?? []).flatMap(({ node, checks, problem }) => [
     ...(problem === undefined ? [] : [`${node}: ${problem}`]),
     ...checks
       .filter(({ state }) => state !== 'passed')
