@@ -1,6 +1,5 @@
 import type { Parsed } from '../parsed.ts';
-import type { DrillKind } from '../spec/drill-spec.ts';
-import { drillKinds } from '../spec/drill-spec.ts';
+import { type DrillKind, drillKinds } from '../spec/drill-spec.ts';
 import { requestTime, type TimedRequest } from './timed-request.ts';
 
 export interface DrillRequest extends TimedRequest {

@@ -1,10 +1,8 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Ailment } from '../doctor/patient.ts';
 import { commandLine } from '../facts/shell-word.ts';
-import type { FoundProgram } from './programs.ts';
-import { foundPrograms, isSingle, serviceOf } from './programs.ts';
-import type { SurveyedHost } from './surveyed-host.ts';
-import { isLocal, primaryAmong } from './surveyed-host.ts';
+import { type FoundProgram, foundPrograms, isSingle, serviceOf } from './programs.ts';
+import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
 type Obstacle = (program: FoundProgram, hosts: readonly SurveyedHost[]) => readonly Ailment[];
 

@@ -1,13 +1,11 @@
 import type { Drill, DrillKind, Drills } from '../../crd/spec/drill-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import { conditionOf, isStandbyReady, isTrue } from '../facts/condition-of.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { withAnswer } from '../requests/accept.ts';
 import { blocker, mayStart, type Recorded } from '../requests/exclusions.ts';
 import { stepsOf } from './drill.ts';

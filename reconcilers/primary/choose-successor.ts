@@ -1,14 +1,12 @@
 import type { Status } from '../../crd/status.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf, othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { compare, isShortOf } from '../lineage/compare.ts';
 import { seemsFurther } from '../lineage/estimate.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { hasLostMostKeys } from '../lineage/restart.ts';
 import { holdsDeletions } from '../lineage/resync-risk.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
 import { leadInBytes } from './newer-standby.ts';
 

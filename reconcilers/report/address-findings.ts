@@ -1,12 +1,10 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { Check } from '../checklist.ts';
-import { firstAmong } from '../checklist.ts';
+import { type Check, firstAmong } from '../checklist.ts';
 import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { lastingRedisCommand } from '../facts/redis-command.ts';
-import type { Finding } from '../reasons.ts';
-import { type Advice, Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
 
 /** What `bind` has for every address of a kind: neither stands for those of the other. */

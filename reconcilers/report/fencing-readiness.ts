@@ -2,15 +2,13 @@ import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { needsStopProof } from '../facts/condition-of.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { confirmOff, installNode } from '../facts/operator-command.ts';
 import { canUseRefusal } from '../fencing/isolated-writes.ts';
 import { isKeptWriting, isWatched } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { missingNode } from '../fencing/replica-contact.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 
 /** One node, with the facts of its group. */
 export interface Place {

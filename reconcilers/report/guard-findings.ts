@@ -4,8 +4,7 @@ import { redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit, guardUserPrefix } from '../facts/replication/resync-guard.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { whyNotWritten } from '../plan/settings/config-files.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 
 /** What keeps the resync guard from working. What the plan repairs in the same pass does not count. */
 export function guardFindings(group: GroupFacts): Finding[] {

@@ -1,9 +1,7 @@
 import { runOn, say } from '../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 
 /** Why a standby could not run the group's programs, as their checks there have it. */
 export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | undefined {

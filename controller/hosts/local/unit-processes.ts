@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { attempt } from '../../ports/error-code.ts';
-import type { ProcessStat } from './process-stat.ts';
-import { allPids, livingProcess, processStat } from './process-stat.ts';
+import { allPids, livingProcess, type ProcessStat, processStat } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import type { UnitRecord } from './unit-record.ts';
 

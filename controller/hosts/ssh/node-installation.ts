@@ -7,8 +7,7 @@ import { failureOf, scriptReply } from './script-reply.ts';
 import { isPlainPath } from './script-words.ts';
 import { openSession } from './transport/open-session.ts';
 import { publicKeyOf } from './transport/private-key.ts';
-import type { SshLogin, SshTarget } from './transport/ssh-login.ts';
-import { loginName } from './transport/ssh-login.ts';
+import { loginName, type SshLogin, type SshTarget } from './transport/ssh-login.ts';
 import { type Command, type Ran, SshSession } from './transport/ssh-session.ts';
 
 export interface Installation {

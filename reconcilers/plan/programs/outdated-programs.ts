@@ -1,8 +1,7 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Repairing } from '../../action.ts';
 import { isDrained } from '../../facts/drained-nodes.ts';
-import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { othersThan } from '../../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { failedChecks } from '../../facts/programs/failed-checks.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { versionOf } from '../../facts/programs/loaded-code.ts';

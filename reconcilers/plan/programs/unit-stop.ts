@@ -3,8 +3,7 @@ import { runOn, say } from '../../facts/advice.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
 import type { UnitView } from '../../facts/observation.ts';
-import type { Finding } from '../../reasons.ts';
-import { Reason } from '../../reasons.ts';
+import { type Finding, Reason } from '../../reasons.ts';
 
 /** The verb after a list of units. */
 export const isOrAre = (units: readonly unknown[]): string => (units.length === 1 ? 'is' : 'are');

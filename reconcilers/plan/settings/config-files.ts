@@ -3,10 +3,8 @@ import { backoffMs } from '../../backoff.ts';
 import { runOn, say } from '../../facts/advice.ts';
 import { writeRemedy } from '../../facts/causes/file-errors.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import type { Memory, NodeMemory } from '../../facts/memory.ts';
-import { nodeMemory } from '../../facts/memory.ts';
-import type { Finding } from '../../reasons.ts';
-import { type Advice, Reason } from '../../reasons.ts';
+import { type Memory, type NodeMemory, nodeMemory } from '../../facts/memory.ts';
+import { type Advice, type Finding, Reason } from '../../reasons.ts';
 import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
