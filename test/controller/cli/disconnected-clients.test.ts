@@ -56,7 +56,7 @@ test('an old primary that was only silent is demoted after the failover, and its
   const { ended } = await idleClients(stage.pair.replica);
   await stage.pair.replica.kill('SIGSTOP');
   await stage.untilStatus('b to be missed', ({ conditions }) =>
-    conditions?.some(({ reason }) => reason === 'FencingMissing'),
+    conditions?.some(({ type, reason }) => type === 'Ready' && reason === 'FencingMissing'),
   );
   assert.equal((await stage.command('confirm-off', 'b')).code, 0);
   await stage.untilStatus('a to take over', ({ currentPrimary }) => currentPrimary === 'a');
