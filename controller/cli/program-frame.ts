@@ -57,7 +57,7 @@ export const milliseconds = numberWithin(10, 60_000);
 export const seconds = numberWithin(0, 86_400);
 export const portNumber = numberWithin(1, 65_535);
 
-const unitMs: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
+export const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** A time span such as 30m, 2h or 3d, in milliseconds. */
 export function timeSpan(text: string): number {

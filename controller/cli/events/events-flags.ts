@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from 'commander';
-import { type Frame, type GroupFlags, onGroup } from '../program-frame.ts';
+import { type Frame, type GroupFlags, onGroup, unitMs } from '../program-frame.ts';
 
 export function addEventsCommand(program: Command, { terminal, ended, choice }: Frame): void {
   onGroup(program.command('events'))
@@ -15,8 +15,6 @@ export function addEventsCommand(program: Command, { terminal, ended, choice }: 
       ended(await eventsCommand(terminal, { ...choice(), ...flags }));
     });
 }
-
-const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** A time without a zone is local, as for journalctl. */
 function since(text: string): number {
