@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { eventsSchema } from './event-status.ts';
 import { utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
+import { sourceStatus } from './git-source.ts';
 import { keyCollapseSchema } from './key-collapse-status.ts';
 import { lastSeenSchema, lineageSchema } from './lineage-status.ts';
 import { noticesSchema } from './notice-status.ts';
@@ -395,6 +396,7 @@ export const statusSchema = z.strictObject({
     .string()
     .optional()
     .describe('In Kubernetes: the last valid spec as JSON, which stays in force while the spec is invalid'),
+  source: sourceStatus.optional(),
   tasks: tasksStatus.optional(),
   notices: noticesSchema.optional(),
   findings: findingsSchema.optional(),

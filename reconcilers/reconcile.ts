@@ -95,8 +95,13 @@ function withRepetitions(group: GroupFacts, plan: Plan, outcome: Status): GroupF
 
 function report(situation: Situation, { group, verdict, plan, outcome }: Planned): Status {
   const after = withStatus(group, outcome);
-  const status = reportStatus(after, { verdict, plan, asked: situation.overrides });
+  const status = withSource(situation, reportStatus(after, { verdict, plan, asked: situation.overrides }));
   return withNotices(situation, withOutage({ ...after, status, before: situation.status, verdict }));
+}
+
+function withSource({ observation }: Situation, { source: recorded, ...status }: Status): Status {
+  const { source = recorded ?? 'none' } = observation;
+  return source === 'none' ? status : { ...status, source };
 }
 
 /** Leaves out the actions in backoff, and adds the status write, if one is due, and the time of the next probe. */

@@ -7,7 +7,12 @@ import { applyDocument, rowOf, rowsIfAny, validGroup } from '../stores/postgres/
 import { requiredDatabase } from './database/choose-database.ts';
 import { chosenName } from './database/database-access.ts';
 import { DatabaseView, withTable } from './database/database-view.ts';
-import { checkPortable, checkServersFree } from './database/document-checks.ts';
+import {
+  checkNotFromGit,
+  checkPortable,
+  checkServersFree,
+  groupsInForce,
+} from './database/document-checks.ts';
 import { readDocuments } from './file/group-document.ts';
 
 interface Applied {
@@ -24,8 +29,9 @@ export async function applyDocuments(
   const documents = await documentsAt(resolve(file));
   return withTable(database, async (table) => {
     const rows = await rowsIfAny(table);
+    for (const { group } of documents) checkNotFromGit(rows, group.metadata.name);
     checkServersFree(
-      rows,
+      groupsInForce(rows),
       documents.map(({ group }) => group),
     );
     const results: Applied[] = [];

@@ -27,6 +27,7 @@ import { addRunCommand } from './run/run-flags.ts';
 import { addSetupCommands } from './setup/setup-flags.ts';
 import { addStatusCommands } from './status/status-flags.ts';
 import { addMoveCommands } from './switchover/switchover-flags.ts';
+import { addSyncCommand } from './sync/sync-flags.ts';
 import type { Terminal } from './terminal.ts';
 import { addValidateCommand } from './validate/validate-flags.ts';
 
@@ -41,6 +42,7 @@ const commands: readonly ((program: Command, frame: Frame) => void)[] = [
   addRolloutCommand,
   addValidateCommand,
   addApplyCommands,
+  addSyncCommand,
   addMoveCommands,
   addPauseCommands,
   addHoldCommands,
@@ -66,8 +68,8 @@ Exit codes:
 
 Without --file, the file is $UNDERSTUDY_FILE, or else ./failovergroup.yaml, or else
 the groups of the service: in /var/lib/understudy-controller, or in the database that
-/etc/understudy/store-url names.
-If the file is applied from Git, edit spec.primary in Git instead of running switchover.`;
+/etc/understudy/store-url names. Without a service, it is the groups of run --git.
+If another tool applies the file from Git, edit spec.primary there instead of running switchover.`;
 
 /** Runs one command line and resolves with its exit code. All output goes to the terminal. */
 export async function runProgram(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
@@ -131,7 +133,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
   const choice = () => {
     const { file, group, stateDir, databaseFrom } = program.opts<Partial<GroupChoice>>();
     return {
-      file: file ?? defaultFile(process.env),
+      file: file ?? defaultFile(process.env, stateDir),
       databaseFrom:
         databaseFrom ?? (file === undefined ? process.env.UNDERSTUDY_DATABASE_FROM || undefined : undefined),
       group,

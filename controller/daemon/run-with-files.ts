@@ -1,11 +1,16 @@
 import { randomBytes } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { formatProblem } from '../../crd/parse.ts';
 import { commandTimeoutMs, connectGroups, controllerPrefix } from '../connect-group.ts';
+import { folderDestination } from '../git/destinations.ts';
+import { GitFollower } from '../git/follower.ts';
+import { checkGitOptions, type GitOptions } from '../git/git-options.ts';
 import { heartbeatsFrom } from '../heartbeats/read-heartbeat.ts';
 import { Controller } from '../loop/controller.ts';
 import { Notifier } from '../notify/notifier.ts';
 import { performTask } from '../operations/tasks/perform-task.ts';
+import { codeOf } from '../ports/error-code.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { fileAdvice } from '../render/controller-advice.ts';
 import { FileSecrets } from '../secrets/file-secrets.ts';
@@ -16,6 +21,7 @@ import { type ClaimedPath, claimPath } from '../stores/file/exclusive.ts';
 import { FileStore, skippedFileFindings } from '../stores/file/file-store.ts';
 import { KeptText } from '../stores/file/group-file.ts';
 import { readGroupFile, unreadablePath } from '../stores/file/group-text.ts';
+import { gitFolder, localFile } from '../stores/file/options-for-file.ts';
 import { pruneTemporaryState } from '../stores/file/state-dir.ts';
 import { stateDiskFindings } from '../stores/file/state-disk.ts';
 import { EventLog } from '../telemetry/event-log.ts';
@@ -26,7 +32,7 @@ import { checkPortOptions, openPorts, type PortOptions } from './open-ports.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
 import { StoreAlarm, whyNotWritable } from './store-alarm.ts';
 
-export interface RunOptions extends PortOptions {
+export interface RunOptions extends PortOptions, GitOptions {
   readonly file: string;
   readonly stateDir?: string | undefined;
   readonly probeMs: number;
@@ -37,7 +43,8 @@ export interface RunOptions extends PortOptions {
 /** Manages the groups of a file or folder until SIGTERM. Throws UnderstudyError when it cannot start. */
 export async function runWithFiles(options: RunOptions): Promise<void> {
   checkPortOptions(options);
-  const path = resolve(options.file);
+  const source = checkGitOptions(options);
+  const path = source === undefined ? resolve(options.file) : await folderForGit(options);
   const { folder, dirs, warning, release } = await claimGroups(path, options.stateDir);
   const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
@@ -64,7 +71,11 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   const heartbeats = heartbeatsFrom(secrets);
   const clock = monotonicClock();
   const alarm = new StoreAlarm({ store, secrets, clock, probe: () => whyNotWritable(dirs.current) });
+  const follower =
+    source &&
+    new GitFollower(source, { destination: folderDestination(store, folder), stateDir: dirs.current, log });
   const controller = new Controller({
+    specSource: follower,
     masker: log.masker,
     store,
     secrets,
@@ -99,7 +110,9 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   state.isReady = true;
   ports.setLeading(true);
   log.write('info', 'started', { detail: `${path}: ${store.keys().join(', ')}; state in ${dirs.current}` });
+  void follower?.run();
   await ended;
+  await follower?.stop();
   ending.abort();
   alarm.stop();
   await controller.stop();
@@ -108,6 +121,21 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   await release();
   log.write('info', 'stopped');
   log.flush();
+}
+
+/** Creates the folder that the groups of each good commit are written to. Throws UnderstudyError. */
+async function folderForGit({ file, stateDir }: RunOptions): Promise<string> {
+  const folder = file === localFile ? gitFolder(stateDir) : resolve(file);
+  if (/\.ya?ml$/.test(folder))
+    throw new UnderstudyError(
+      'BadUsage',
+      `With --git, --file is the folder for the controller's copies of the groups, but it names ${folder}. To choose a file in the repository, use --git-path.`,
+    );
+  await mkdir(folder, { recursive: true }).catch((cause: unknown) => {
+    const message = `${folder} cannot be created (${codeOf(cause)}). Name a writable folder with --state-dir or --file.`;
+    throw new UnderstudyError('BadUsage', message, { cause });
+  });
+  return folder;
 }
 
 /** The groups of a folder, as the page names them. */

@@ -13,7 +13,7 @@ import { isFromPass, unconnectedStatus } from '../../reconcilers/report/unconnec
 import { decideOrSkip } from '../../reconcilers/rest/skip-pass.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
 import type { Masker } from '../ports/secret.ts';
-import type { StoredGroup } from '../ports/store.ts';
+import type { SpecSource, StoredGroup } from '../ports/store.ts';
 import type { PerformTask } from '../ports/task.ts';
 import type { Timers } from '../ports/timers.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -46,6 +46,7 @@ export interface ControllerOptions extends Connecting {
   readonly identity?: string;
   readonly commandTimeoutMs: number;
   readonly findingSources?: readonly FindingSource[];
+  readonly specSource?: SpecSource | undefined;
   readonly tell: (event: ControllerEvent) => void;
 }
 
@@ -218,7 +219,7 @@ export class Controller {
         ...held.snapshots.take({ spec: group.spec, status: stored.status, nodes }, seen),
       }),
       programs: () => ({
-        findings: this.#options.findingSources?.flatMap((source) => source(stored)) ?? [],
+        ...contributions(this.#options, stored),
         ...programs.take(group, nodes, stored.status),
         ...drills.take(group.spec, stored.status, nodes),
         ...backups.take(group, stored.status, nodes),
@@ -354,6 +355,14 @@ export class Controller {
     this.#options.notifier?.forget(key);
     this.#options.tell({ kind: 'retired', key, unreached });
   }
+}
+
+function contributions(
+  { findingSources = [], specSource }: ControllerOptions,
+  stored: StoredGroup,
+): Pick<Observation, 'findings' | 'source'> {
+  const { source = 'none', findings = [] } = specSource?.report(stored) ?? {};
+  return { source, findings: [...findingSources.flatMap((one) => one(stored)), ...findings] };
 }
 
 function invalid({ problem, unknownToCrd }: StoredGroup): Finding | undefined {

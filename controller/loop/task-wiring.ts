@@ -1,16 +1,18 @@
 import type { BackupResult } from '../backup/manual-backup.ts';
+import type { SpecSource } from '../ports/store.ts';
 import type { PerformTask } from '../ports/task.ts';
 import { TaskRunner } from '../tasks/task-runner.ts';
 import type { ConnectedGroups, Connecting } from './connected-groups.ts';
 
 interface TaskOptions extends Pick<Connecting, 'store' | 'clock' | 'secrets'> {
   readonly performTask?: PerformTask | undefined;
+  readonly specSource?: SpecSource | undefined;
   readonly tell: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
 }
 
 /** Gives tasks the controller's secrets, and lets manual backups take turns with scheduled ones. */
 export function taskRunnerFor(
-  { store, clock, secrets, performTask, tell }: TaskOptions,
+  { store, clock, secrets, performTask, specSource, tell }: TaskOptions,
   groups: ConnectedGroups,
   onEnd: (key: string) => void,
 ): TaskRunner | undefined {
@@ -21,6 +23,7 @@ export function taskRunnerFor(
     onEnd,
     onFault: (key, cause) => tell({ kind: 'fault', key, cause }),
     perform: (task, { key, group, status, commandOptions }, control) => {
+      if (task.kind === 'sync' && specSource !== undefined) return specSource.sync(task);
       // Doctor shows the record, so a complete pass runs beside it.
       if (task.kind === 'doctor') {
         groups.get(key)?.observer.forget();

@@ -1,6 +1,9 @@
 import type { FailoverGroup } from '../../crd/failover-group.ts';
+import type { SourceStatus } from '../../crd/git-source.ts';
+import type { Task } from '../../crd/requests/task-request.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Outcome } from '../../reconcilers/action.ts';
+import type { Finding } from '../../reconcilers/reasons.ts';
 
 /** A group as the store last knew it. */
 export interface StoredGroup {
@@ -53,4 +56,12 @@ export interface StorePort {
   /** Writes are atomic, and durable (fsync) once `done`. Refused with Conflict or StoreUnavailable; unknown when in doubt. */
   writeStatus(key: string, status: Status, version: string): Promise<Outcome>;
   stop(): Promise<void>;
+}
+
+/** A repository from which specs come into the store. */
+export interface SpecSource {
+  /** Called on every pass, so it does no I/O. */
+  report(group: StoredGroup): { readonly source: SourceStatus; readonly findings: readonly Finding[] };
+  /** Fetches now. The result is plain JSON. */
+  sync(request: Pick<Task, 'commit' | 'force'>): Promise<unknown>;
 }

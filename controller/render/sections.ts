@@ -1,3 +1,4 @@
+import { commitText } from '../../crd/git-source.ts';
 import type { RolloutRecord, RolloutStep } from '../../crd/requests/rollout-request.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type {
@@ -157,6 +158,15 @@ function backupLines({ backups }: Status, situation: Moment): string[] {
   ];
 }
 
+function sourceLines({ source }: Status): string[] {
+  if (source === undefined) return [];
+  const { url, branch, file, commit } = source;
+  return [
+    commit === undefined ? 'No commit is in force yet' : `Commit ${commitText(source)}`,
+    [url, branch && `branch ${branch}`, file].filter(Boolean).join(', '),
+  ];
+}
+
 /** The change of primary in progress, and its age. `now` in ms. */
 function inProgressLine(open: Transition, now: number): string {
   return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAge(open.startTime, now)} ago`;
@@ -198,6 +208,7 @@ export function changeSections(recorded: Status, situation: Moment): Section[] {
       'Password change',
       passwordRotation === undefined ? [] : [passwordLine(passwordRotation, situation)],
     ),
+    titled('Git', sourceLines(recorded)),
     titled('Rollout', rolloutLines(recorded, now)),
     titled('Drills', drillLines(recorded, now)),
     titled(

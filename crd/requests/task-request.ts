@@ -7,13 +7,17 @@ export const taskAnnotationPrefix = 'task.understudy.dev/';
 export const taskRequestMs = 300_000;
 
 const requestSchema = z.object({
-  kind: z.enum(['backup', 'doctor', 'notifyTest', 'dismiss']),
+  kind: z.enum(['backup', 'doctor', 'notifyTest', 'dismiss', 'sync']),
   /** The node to back up. */
   from: z.string().optional(),
   /** The only sink to test. */
   sink: z.string().optional(),
   /** The IDs of the preserved snapshots to dismiss. */
   snapshots: z.array(z.string()).optional(),
+  /** The commit that the branch must have. */
+  commit: z.string().optional(),
+  /** Accept a rewritten branch. */
+  force: z.boolean().optional(),
   time: z.iso.datetime(),
   /** The X25519 public key to encrypt the result with. */
   replyKey: z.base64url().length(43),
@@ -44,7 +48,7 @@ export const isExpired = ({ time }: TaskRequest, now: number): boolean =>
 const taskStatus = z
   .strictObject({
     id: z.string().describe('ID of the request in the annotation task.understudy.dev/ID'),
-    kind: z.string().describe('backup, dismiss, doctor or notifyTest'),
+    kind: z.string().describe('backup, dismiss, doctor, notifyTest or sync'),
     progress: z.string().optional().describe('The current step'),
     endTime: z.string().optional().describe('When it ended; absent while it runs'),
     result: z.string().optional().describe('The result, encrypted for the command that asked'),
@@ -55,4 +59,6 @@ export type TaskStatus = z.infer<typeof taskStatus>;
 
 export const tasksStatus = z
   .array(taskStatus)
-  .describe('Work that the controller does for a waiting backup, dismiss, doctor or notify test command');
+  .describe(
+    'Work that the controller does for a waiting backup, dismiss, doctor, notify test or sync command',
+  );

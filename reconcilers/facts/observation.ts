@@ -1,3 +1,4 @@
+import type { SourceStatus } from '../../crd/git-source.ts';
 import type { RestoreJob } from '../../crd/requests/restore-request.ts';
 import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
 import type { Finding } from '../reasons.ts';
@@ -393,6 +394,8 @@ export interface Observation {
   readonly snapshotReports?: readonly SnapshotReport[];
   /** What the controller's other parts report about this group. */
   readonly findings?: readonly Finding[];
+  /** The repository that the controller follows. Absent: a command's probe, which cannot know. */
+  readonly source?: SourceStatus | 'none';
   /** One for each unit with a heartbeat, once its source was asked. */
   readonly heartbeats?: readonly HeartbeatView[];
   /** By the name of the sink. Absent: it was not tried yet. */

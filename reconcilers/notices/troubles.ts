@@ -129,6 +129,13 @@ const topics: readonly Topic[] = [
     resolved: 'No request waits any more',
   },
   {
+    reasons: [Reason.SourceInvalid, Reason.SourceRewritten, Reason.SourceMissing, Reason.SourceStale],
+    subject: 'git',
+    kind: 'ActionNeeded',
+    title: 'The newest commit is not in force',
+    resolved: 'No commit waits any more',
+  },
+  {
     condition: 'DrillsPass',
     subject: 'drills',
     kind: 'ActionNeeded',

@@ -1,3 +1,4 @@
+import { commitText } from '../../crd/git-source.ts';
 import type { FailingSink, Notice, NoticeRecord } from '../../crd/notice-status.ts';
 import { kindOf, type SinkSpec, sinkNames } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
@@ -32,7 +33,7 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
   const { troubles, drafts } = troublesAfter({ status: after, recipients, now, statusCommand });
   const fresh = [...news, ...drafts].filter(({ to }) => to.length > 0);
   const { outbox: _sent, troubles: _known, failing: _failed, ...kept } = known;
-  const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, now)];
+  const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, now, after)];
   const outbox = waiting.slice(-longestOutbox);
   const failing = withDropped(known.failing ?? [], waiting.slice(0, -longestOutbox));
   const notices: NoticeRecord = {
@@ -58,11 +59,13 @@ const withDropped = (failing: readonly FailingSink[], dropped: readonly Notice[]
     return count === 0 ? sink : { ...sink, dropped: (sink.dropped ?? 0) + count };
   });
 
-function numbered(drafts: readonly Draft[], last: number, now: number): Notice[] {
+function numbered(drafts: readonly Draft[], last: number, now: number, { source }: Status): Notice[] {
+  const footer = source?.commit === undefined ? '' : `\nCommit in force: ${commitText(source)}`;
+  const room = longestText - footer.length;
   return drafts.map((draft, at) => ({
     ...draft,
     id: last + at + 1,
-    text: draft.text.length > longestText ? `${draft.text.slice(0, longestText - 1)}…` : draft.text,
+    text: (draft.text.length > room ? `${draft.text.slice(0, room - 1)}…` : draft.text) + footer,
     time: isoTime(now),
   }));
 }

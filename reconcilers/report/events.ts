@@ -1,4 +1,5 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
+import { commitText } from '../../crd/git-source.ts';
 import type { Condition, Status, TransitionKind } from '../../crd/status.ts';
 import type { Action, Outcome } from '../action.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
@@ -28,6 +29,7 @@ export function eventsOf(before: Status, after: Status, context: EventContext = 
   const failed = occurred.rollback.length > 0 ? events(occurred.rollback) : cancellations(before, after);
   const echoed = completed.length + failed.length > 0 ? echoes : [];
   return [
+    ...commits(before, after, context),
     ...edits(before, after, context),
     ...fences(before, after),
     // The record that ends a change has its effects, and the one that begins it has its cause.
@@ -76,6 +78,14 @@ export const interruptions = (status: Status): GroupEvent[] =>
     .map(({ name }) =>
       requestEnded('Failed', `${name} was interrupted: the controller stopped before it recorded a result.`),
     );
+
+/** Commits to other files would push the group's own history out of the timeline. */
+function commits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
+  const { source } = after;
+  if (source?.blob === undefined || source.blob === before.source?.blob) return [];
+  const at = after.observedGeneration === before.observedGeneration ? undefined : edit?.at;
+  return [{ ...observed('info', Reason.SourceApplied, `Commit ${commitText(source)} is in force.`), at }];
+}
 
 function edits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
   const [known, generation] = [before.observedGeneration, after.observedGeneration];

@@ -83,6 +83,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'stores/postgres',
     'render',
     'access',
+    'git',
     'operations',
     'serve/page',
     'demo',

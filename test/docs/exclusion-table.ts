@@ -22,6 +22,7 @@ const rows: Readonly<Record<Wanted, string>> = {
   dismiss: '`dismiss`',
   doctor: '`doctor`',
   notifyTest: '`notify test`',
+  sync: '`sync`',
   switchover: 'A requested switchover or failback',
   setup: '`teardown`, or a move to or from a database',
   scheduledDrill: 'A scheduled drill',

@@ -35,14 +35,25 @@ export function checkPortable({ spec }: FailoverGroup, location: string): void {
     );
 }
 
-/** A changed name would otherwise add a second group on the same servers. Throws UnderstudyError. */
-export function checkServersFree(rows: readonly ListedRow[], groups: readonly FailoverGroup[]): void {
-  const names = groups.map(({ metadata }) => metadata.name);
-  const stored = groupNamesIn(rows)
-    .filter((name) => !names.includes(name))
-    .flatMap(
-      (name) => readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.inForce?.group ?? [],
+export const groupsInForce = (rows: readonly ListedRow[]): FailoverGroup[] =>
+  groupNamesIn(rows).flatMap(
+    (name) => readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.inForce?.group ?? [],
+  );
+
+/** The next fetch would undo the change. Throws UnderstudyError. */
+export function checkNotFromGit(rows: readonly ListedRow[], name: string): void {
+  const source = readGroupRows(rowOf(rows, name, 'spec'), rowOf(rows, name, 'status'))?.status.source;
+  if (source?.file !== undefined)
+    throw new UnderstudyError(
+      'EditFailed',
+      `The controllers take ${name} from ${source.url}, so nothing was stored. Commit the change to ${source.file} there.`,
     );
+}
+
+/** A changed name would otherwise add a second group on the same servers. Throws UnderstudyError. */
+export function checkServersFree(inForce: readonly FailoverGroup[], groups: readonly FailoverGroup[]): void {
+  const names = groups.map(({ metadata }) => metadata.name);
+  const stored = inForce.filter(({ metadata }) => !names.includes(metadata.name));
   for (const group of groups) {
     const other = [...stored, ...groups].find((one) => one !== group && hasSameRedis(one, group));
     if (other !== undefined)

@@ -1,12 +1,14 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { HttpOptions } from '../../daemon/http-side.ts';
 import type { SentinelOptions } from '../../daemon/sentinel-side.ts';
+import type { GitOptions } from '../../git/git-options.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type LogFormat, type LogLevel, logFormats, logLevels } from '../../telemetry/log.ts';
+import { withGitFlags } from '../git-flags.ts';
 import { type Frame, milliseconds } from '../program-frame.ts';
 import type { Terminal } from '../terminal.ts';
 
-interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions> {
+interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions>, GitOptions {
   readonly probeMs: number;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat;
@@ -20,8 +22,7 @@ interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions> {
 
 /** The command that is the controller. */
 export function addRunCommand(program: Command, { terminal, choice }: Frame): void {
-  const command = program
-    .command('run')
+  const command = withGitFlags(program.command('run'))
     .description('run the controller until it is stopped (SIGTERM); it logs to stderr')
     .option('--kubernetes', 'manage the groups in a Kubernetes cluster, with leader election among replicas')
     .option('-n, --namespace <name>', 'with --kubernetes: only the groups in this namespace')
@@ -71,7 +72,14 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
         .default('json'),
     )
     .action(async ({ kubernetes, ...flags }: RunFlags) => {
+      if (flags.git === undefined && Object.keys(flags).some((key) => key.startsWith('git')))
+        terminal.err('The --git-… options have no effect, because --git is not set.\n');
       if (kubernetes === true) {
+        if (flags.git !== undefined)
+          throw new UnderstudyError(
+            'BadUsage',
+            '--git does not work with --kubernetes. In a cluster, use Flux or Argo CD.',
+          );
         const { runInKubernetes } = await import('../../daemon/run-in-kubernetes.ts');
         await runInKubernetes(flags);
         return;

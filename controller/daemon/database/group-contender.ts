@@ -13,7 +13,7 @@ import { Looker } from '../../operations/look.ts';
 import { performTask } from '../../operations/tasks/perform-task.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
-import type { StoredGroup } from '../../ports/store.ts';
+import type { SpecSource, StoredGroup } from '../../ports/store.ts';
 import type { GroupDocument, Look } from '../../render/look.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import type { FindDocument } from '../../serve/page/group-feed.ts';
@@ -37,6 +37,7 @@ export interface ContenderOptions {
   readonly identity?: string | undefined;
   readonly over: (connect: ConnectGroup) => ConnectGroup;
   readonly findingSources: readonly FindingSource[];
+  readonly specSource?: SpecSource | undefined;
   readonly hasDatabase: () => boolean;
   readonly flapping: () => string | undefined;
   /** Gets the events of the loop, and `waiting` when a term has ended. */
@@ -151,7 +152,7 @@ export class GroupContender {
   }
 
   async #lead(term: Term): Promise<void> {
-    const { mirror, log, probeMs, over, note, findingSources } = this.#options;
+    const { mirror, log, probeMs, over, note, findingSources, specSource } = this.#options;
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
     const seen = this.#look?.situation.observation.nodes ?? [];
     [this.#leadership, this.#look] = ['leading', undefined];
@@ -187,7 +188,7 @@ export class GroupContender {
       term.handOver(next.to.identity);
     }, successionMs);
     await runTerm(term, {
-      ...{ secrets, commandTimeoutMs, probeMs, log, identity },
+      ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource },
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#sightings.memory(now),
       connect: expectingSilence(connect, seen),

@@ -1,7 +1,12 @@
 import { hostname } from 'node:os';
+import { dirname } from 'node:path';
+import { databaseDestination } from '../../git/destinations.ts';
+import { GitFollower } from '../../git/follower.ts';
+import { checkGitOptions } from '../../git/git-options.ts';
 import { nodeElectionTimes } from '../../leadership/succession.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { databaseAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { Directory } from '../../serve/clients/directory.ts';
@@ -33,6 +38,7 @@ export interface DatabaseRunOptions extends Omit<RunOptions, 'file'> {
 /** Contends for every group of a database until SIGTERM. It starts without the database, too. Throws UnderstudyError. */
 export async function runWithDatabase(options: DatabaseRunOptions): Promise<void> {
   checkPortOptions(options);
+  const source = checkGitOptions(options);
   const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
   const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, { mustWrite: true });
   await database.readConnectionString();
@@ -45,6 +51,17 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   });
   const store = new PostgresStore(mirror);
   const contenders = new Map<string, Running>();
+  const leadsAny = (): boolean => [...contenders.values()].some(({ contender }) => contender.isLeading);
+  const follower =
+    source &&
+    new GitFollower(source, {
+      destination: databaseDestination(store, mirror.table),
+      stateDir: stateDirOf(copyFile),
+      log,
+      // An empty database has no leader.
+      isLeading: () =>
+        leadsAny() || (contenders.size === 0 && mirror.staleMs < nodeElectionTimes.renewDeadlineMs),
+    });
   const find: FindDocument = (key) => {
     const { group, commandOptions } = store.get(key) ?? {};
     return (
@@ -75,12 +92,12 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     ports.note(event);
     alarm.note(event);
     if (event.kind === 'waiting') alarm.forgetWrites();
-    if (event.kind === 'waiting' || event.kind === 'decided')
-      ports.setLeading([...contenders.values()].some(({ contender }) => contender.isLeading));
+    if (event.kind === 'waiting' || event.kind === 'decided') ports.setLeading(leadsAny());
   };
   const shared: ContenderOptions = {
     ...{ mirror, store, find, log, probeMs, identity, over, note },
     findingSources: await certificateFindings(options),
+    specSource: follower,
     hasDatabase: () => watch.isHere,
     flapping: () => outage.flapping,
     onLook: (key, look) => ports.show(key, look),
@@ -97,15 +114,24 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   log.write('info', 'started', {
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
   });
+  void follower?.run();
   await ended;
   ending.abort();
   stopFollowing();
   alarm.stop();
-  await Promise.all([...contenders.values()].map(({ stop }) => stop()));
+  await Promise.all([follower?.stop(), ...[...contenders.values()].map(({ stop }) => stop())]);
   await mirror.stop();
   await ports.close();
   log.write('info', 'stopped');
   log.flush();
+}
+
+function stateDirOf(copyFile: string | undefined): string {
+  if (copyFile !== undefined) return dirname(copyFile);
+  throw new UnderstudyError(
+    'BadUsage',
+    '--git needs a writable folder for its clone. Name one with --state-dir.',
+  );
 }
 
 interface Running {

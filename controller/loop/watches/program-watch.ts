@@ -16,6 +16,7 @@ import { unreadable } from '../../ports/sign-of-life.ts';
 export type ProgramLook = Pick<
   Observation,
   | 'findings'
+  | 'source'
   | 'heartbeats'
   | 'rehearsals'
   | 'sinks'

@@ -7,6 +7,7 @@ import type { SinkTest } from '../../notify/test-sinks.ts';
 import type { ControllerAdvice, GroupAccess } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { closeNodes, connectNodes } from '../connect-nodes.ts';
 
 export interface TaskResults {
@@ -14,6 +15,8 @@ export interface TaskResults {
   readonly dismiss: Dismissal;
   readonly doctor: Examination;
   readonly notifyTest: readonly SinkTest[];
+  /** A controller that follows a repository hands this one to its `SpecSource`. */
+  readonly sync: never;
 }
 
 /** What a request cannot choose. */
@@ -66,6 +69,11 @@ async function dispatch(
         context,
         isControllerRunning,
         controllerAdvice,
+      );
+    case 'sync':
+      throw new UnderstudyError(
+        'NotSupported',
+        'The controller follows no Git repository, so there is nothing to fetch. Start it with --git; in a cluster, use Flux or Argo CD.',
       );
     case 'notifyTest':
       return (await import('../../notify/test-sinks.ts')).testSinks(context, sink);

@@ -20,7 +20,7 @@ const maxProblems = 20;
 /** Parsing blocks the loop, so a longer text must look like a group. */
 const maxStrayLength = 16_384;
 
-function parseUnlessStray(text: string, file: string): ParsedGroup {
+export function parseUnlessStray(text: string, file: string): ParsedGroup {
   if (text.length <= maxStrayLength || text.includes('FailoverGroup')) return parseFailoverGroup(text, file);
   return {
     ok: false,

@@ -8,10 +8,13 @@ import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { isMissing } from './stamp.ts';
 
+export const isGroupFileName = (name: string): boolean =>
+  /^[^.].*\.ya?ml$/.test(name) && !/^kustomization\.ya?ml$/.test(name);
+
 /** The files of a folder that should hold a group, sorted. */
 export async function groupFilesIn(folder: string): Promise<string[]> {
   return (await readdir(folder))
-    .filter((name) => /^[^.].*\.ya?ml$/.test(name) && !/^kustomization\.ya?ml$/.test(name))
+    .filter(isGroupFileName)
     .sort()
     .map((name) => join(folder, name));
 }

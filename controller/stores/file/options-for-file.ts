@@ -1,16 +1,26 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { userRoot } from './state-dir.ts';
 
-const localFile = './failovergroup.yaml';
+export const localFile = './failovergroup.yaml';
 /** Where the controller runs as a service, its groups are here (docs/two-hosts.md). */
 export const serviceFolder = '/var/lib/understudy-controller';
 /** With this file, the database replaces the service's folder of groups, for the service and the commands alike. */
 export const serviceDatabaseFile = '/etc/understudy/store-url';
 
+/** Where `run --git` keeps its groups without --file. */
+export const gitFolder = (stateDir: string | undefined): string =>
+  resolve(stateDir || userRoot(), 'git-groups');
+
 /** The file to use when --file is not given. Whoever is woken at night should not have to know it. */
-export function defaultFile(env: NodeJS.ProcessEnv): string {
+export function defaultFile(
+  env: NodeJS.ProcessEnv,
+  stateDir: string | undefined = env.UNDERSTUDY_STATE_DIR,
+): string {
   if (env.UNDERSTUDY_FILE !== undefined && env.UNDERSTUDY_FILE !== '') return env.UNDERSTUDY_FILE;
-  return !existsSync(localFile) && existsSync(serviceFolder) ? serviceFolder : localFile;
+  const usual = [localFile, serviceFolder];
+  const places = stateDir ? [gitFolder(stateDir), ...usual] : [...usual, gitFolder(undefined)];
+  return places.find(existsSync) ?? localFile;
 }
 
 /** The file or folder that a bare command opens in this shell. Empty if it opens a database. */

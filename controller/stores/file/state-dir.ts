@@ -17,7 +17,7 @@ const serviceDirs = ['/var/lib/understudy-state', '/var/lib/understudy-controlle
 const label = '.folder';
 const temporaryStateMs = 600_000;
 
-function userRoot(): string {
+export function userRoot(): string {
   const { XDG_STATE_HOME: state = '' } = process.env;
   try {
     return join(state.startsWith('/') ? state : join(homedir(), '.local/state'), 'understudy');

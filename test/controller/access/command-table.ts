@@ -55,6 +55,8 @@ export const commandTable: Readonly<Record<string, Row>> = {
     await botsOn(group, 'a');
     await redis(group, 'SET', 'order:1', 'filled');
   },
+  sync: async (group) =>
+    assert.match(String((await run(group, 'sync', [2])).message), /follows no Git repository/),
   status: async (group) =>
     assert.partialDeepStrictEqual(await run(group, 'status'), {
       ready: true,

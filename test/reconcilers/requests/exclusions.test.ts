@@ -20,7 +20,15 @@ interface Running {
 }
 
 const disruptive: readonly Kind[] = ['restore', 'drill', 'rollout', 'password'];
-const requests: readonly Kind[] = [...disruptive, 'backup', 'dismiss', 'doctor', 'notifyTest', 'switchover'];
+const requests: readonly Kind[] = [
+  ...disruptive,
+  'backup',
+  'dismiss',
+  'doctor',
+  'notifyTest',
+  'sync',
+  'switchover',
+];
 
 const restore = (step: string): Running => ({
   kind: 'restore',
@@ -58,6 +66,7 @@ const cases: readonly Running[] = [
   { kind: 'dismiss', named: /preserved snapshot is running/, refuses: ['restore'] },
   { kind: 'doctor' },
   { kind: 'notifyTest' },
+  { kind: 'sync' },
 ];
 
 const isOver = (fate: Fate): boolean => fate !== 'waits' && fate !== 'runs';
@@ -125,7 +134,7 @@ for (const [at, one] of rivals.entries())
   }
 
 for (const running of cases) {
-  const waits = !['dismiss', 'doctor', 'notifyTest'].includes(running.kind);
+  const waits = !['dismiss', 'doctor', 'notifyTest', 'sync'].includes(running.kind);
   test(`during ${nameOf(running)}, a scheduled backup ${waits ? 'waits' : 'starts'}`, async (t) => {
     const { group } = (await during(t, running)).stage;
     const spec = { ...group.spec, backup: { schedule: '* * * * *', timeZone: 'UTC' } };

@@ -2,7 +2,7 @@ import { rename } from 'node:fs/promises';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { DatabaseView, withTable } from '../../../access/database/database-view.ts';
-import { checkPortable, checkServersFree } from '../../../access/database/document-checks.ts';
+import { checkPortable, checkServersFree, groupsInForce } from '../../../access/database/document-checks.ts';
 import { forgetState } from '../../../access/file/file-access.ts';
 import { withGroup } from '../../../access/open-group.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
@@ -34,7 +34,7 @@ export async function checkMoveIn(
       `The service also manages ${other.file}, and it uses either files or a database. Nothing was changed. Remove that group first, and set it up again afterwards: ${operatorCommand({}, 'teardown', '--group', other.group.metadata.name)}`,
     );
   await withTable(database, (table) => table.checkCreatable());
-  checkServersFree(await withTable(database, rowsIfAny), [group]);
+  checkServersFree(groupsInForce(await withTable(database, rowsIfAny)), [group]);
   const view = await DatabaseView.open(database, undefined);
   view.close();
   const leader = view.leader(group.metadata.name);

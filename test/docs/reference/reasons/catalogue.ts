@@ -44,6 +44,7 @@ const files = [
   'limits',
   'changes',
   'controller',
+  'git',
   'commands',
   'actions',
   'healthy',

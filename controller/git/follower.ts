@@ -1,0 +1,155 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import PQueue from 'p-queue';
+import { type Commit, commitText } from '../../crd/git-source.ts';
+import type { Task } from '../../crd/requests/task-request.ts';
+import type { SpecSource, StoredGroup } from '../ports/store.ts';
+import { UnderstudyError } from '../ports/understudy-error.ts';
+import type { Log } from '../telemetry/log.ts';
+import { applyCommit, type InForce, lostCommit } from './apply-commit.ts';
+import { type CommittedGroup, groupsOfCommit } from './commit-groups.ts';
+import type { Destination } from './destinations.ts';
+import type { GitSource } from './git-options.ts';
+import { Repository } from './repository.ts';
+import {
+  type SourceState,
+  type SyncResult,
+  sourceFindings,
+  sourceStatusOf,
+  syncFinding,
+  type Verdict,
+} from './source-findings.ts';
+
+interface FollowerOptions {
+  readonly destination: Destination;
+  readonly stateDir: string;
+  readonly log: Pick<Log, 'write' | 'masker'>;
+  /** Of several controllers, only the leader fetches. */
+  readonly isLeading?: () => boolean;
+}
+
+type SyncRequest = Pick<Task, 'commit' | 'force'>;
+
+/** After a failure, the next fetch comes at least this soon (s). */
+const retrySeconds = 60;
+
+/** Keeps a store at the newest good commit of a branch. It works beside the loop, which never waits for it. */
+export class GitFollower implements SpecSource {
+  readonly #options: FollowerOptions;
+  readonly #repository: Repository;
+  readonly #syncs = new PQueue({ concurrency: 1 });
+  readonly #stopping = new AbortController();
+  #state: SourceState = {};
+  #validated: { readonly commit: string; readonly groups: readonly CommittedGroup[] } | undefined;
+  #logged = '';
+
+  constructor(source: GitSource, options: FollowerOptions) {
+    this.#options = options;
+    this.#repository = new Repository(source, {
+      stateDir: options.stateDir,
+      runtimeDir: process.env.RUNTIME_DIRECTORY,
+      masker: options.log.masker,
+      signal: this.#stopping.signal,
+    });
+  }
+
+  /** Fetches at the interval until `stop`. Call it once the store has read its groups. */
+  async run(): Promise<void> {
+    const [{ signal }, { gitInterval }] = [this.#stopping, this.#repository.source];
+    for (let dueAt = 0; !signal.aborted; await delay(1_000, undefined, { signal }).catch(() => undefined)) {
+      if (this.#options.isLeading?.() === false) [this.#state, dueAt] = [{}, 0];
+      else if (performance.now() >= dueAt) {
+        const begun = performance.now();
+        const { kind } = await this.sync({});
+        dueAt = begun + 1000 * (kind === 'failed' ? Math.min(gitInterval, retrySeconds) : gitInterval);
+      }
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#syncs.onIdle();
+  }
+
+  report(stored: StoredGroup): ReturnType<SpecSource['report']> {
+    const { source } = this.#repository;
+    return { source: sourceStatusOf(stored, source), findings: sourceFindings(this.#state, stored, source) };
+  }
+
+  /** Rejects only if the branch lacks the requested commit. */
+  sync(request: SyncRequest): Promise<SyncResult> {
+    return this.#syncs.add(async () => {
+      let result = await this.#attempt(request);
+      // A damaged clone may also seem to lack the commit in force.
+      const isSuspect =
+        result.kind === 'failed'
+          ? this.#state.failure === undefined
+          : result.kind === 'rewritten' && this.#state.verdict?.kind !== 'rewritten';
+      if (isSuspect && (await this.#repository.discardIfDamaged().catch(() => false)))
+        result = await this.#attempt(request);
+      if (!this.#stopping.signal.aborted) this.#note(result);
+      return result;
+    });
+  }
+
+  async #attempt({ commit, force = false }: SyncRequest): Promise<SyncResult> {
+    const { store } = this.#options.destination;
+    // Before the fetch, so that no commit in force can be newer than the head.
+    const inForce = new Map(
+      store
+        .keys()
+        .flatMap((key) => store.get(key) ?? [])
+        .map((one) => [one.key, one]),
+    );
+    let head: Commit;
+    try {
+      head = await this.#repository.fetch();
+      if (commit === undefined || (await this.#repository.contains(head.commit, commit)))
+        return await this.#apply(head, inForce, force);
+    } catch (cause) {
+      return { kind: 'failed', detail: (cause as Error).message };
+    }
+    throw new UnderstudyError(
+      'TaskFailed',
+      `The branch that the controller follows has no commit ${commit}: its head is ${commitText(head)}. Push or merge the commit first.`,
+    );
+  }
+
+  async #apply(head: Commit, inForce: InForce, force: boolean): Promise<Verdict> {
+    try {
+      if (this.#validated?.commit !== head.commit)
+        this.#validated = { commit: head.commit, groups: await groupsOfCommit(this.#repository, head) };
+      const { groups } = this.#validated;
+      const lost = force ? undefined : await lostCommit(this.#repository, groups, inForce);
+      if (lost !== undefined) return { kind: 'rewritten', head, lost };
+      await applyCommit(this.#options.destination, groups, inForce);
+      return { kind: 'applied', head, groups: groups.map(({ group }) => group.metadata.name) };
+    } catch (cause) {
+      if (!(cause instanceof UnderstudyError) || cause.code !== 'GroupInvalid') throw cause;
+      return { kind: 'invalid', head, detail: cause.message };
+    }
+  }
+
+  #note(result: SyncResult): void {
+    if (result.kind === 'failed') {
+      const { failure: last = { ...result, count: 0 } } = this.#state;
+      // Git's errors have durations and temporary names, and each new message would cost a status write.
+      const [before, now] = [last, result].map(({ detail }) => detail.replace(/\w*[\d_]\w*/g, ''));
+      this.#state = {
+        ...this.#state,
+        failure: { ...(before === now ? last : result), count: last.count + 1 },
+      };
+    } else this.#state = { verdict: result };
+    this.#log(this.#state.failure ?? result);
+  }
+
+  /** Before the first good commit there is no group with a status, so only the log says what is wrong. */
+  #log(result: SyncResult): void {
+    const detail =
+      result.kind === 'applied'
+        ? `Commit ${commitText(result.head)} has ${result.groups.join(', ') || 'no group. Check --git-path'}.`
+        : syncFinding(result, {}).message;
+    const isGood = result.kind === 'applied' && result.groups.length > 0;
+    if (detail !== this.#logged) this.#options.log.write(isGood ? 'info' : 'warn', 'git', { detail });
+    this.#logged = detail;
+  }
+}

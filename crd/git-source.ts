@@ -1,0 +1,79 @@
+import { z } from 'zod';
+
+/** JSON: where the stored copy of a group comes from. It is in the document, so that both change in one write. */
+export const originAnnotation = 'source.understudy.dev/git';
+
+const repository = {
+  url: z.string().describe('URL of the repository'),
+  branch: z.string().optional().describe('The branch. Absent: the default one'),
+};
+
+const revision = z.object({
+  commit: z.string().describe('ID of the commit in force'),
+  subject: z.string().describe('Its subject, as plain text'),
+  author: z.string().describe('Its author, as plain text'),
+  file: z.string().describe("The group's file in the repository"),
+  blob: z.string().describe("Git's ID of that file's content"),
+});
+
+/** The fields of the spec that commands edit. */
+const editable = z.strictObject({
+  primary: z.string().describe('spec.primary, as switchover has set it'),
+  paused: z.boolean().describe('spec.paused, as pause or resume has set it'),
+});
+
+/** `committed`: the values in the repository. */
+const originSchema = z.object({ ...repository, ...revision.shape, committed: editable });
+
+export const sourceStatus = z
+  .strictObject({
+    ...repository,
+    path: z.string().optional().describe('The folder or file in the repository. Absent: its top level'),
+    ...revision.partial().shape,
+    overrides: editable.partial().optional().describe('What commands have changed since, and Git lacks'),
+  })
+  .describe('The Git repository that the controller follows, and the commit that the spec comes from');
+
+export type Origin = z.infer<typeof originSchema>;
+export type SourceStatus = z.infer<typeof sourceStatus>;
+export type Commit = Pick<Origin, 'commit' | 'subject' | 'author'>;
+type Editable = z.infer<typeof editable>;
+
+interface Group {
+  readonly metadata: { readonly annotations?: Readonly<Record<string, string>> | undefined };
+  readonly spec: Editable;
+}
+
+/** undefined: the group does not come from Git. */
+export function gitOriginOf({ metadata }: Group): Origin | undefined {
+  try {
+    return originSchema.safeParse(JSON.parse(metadata.annotations?.[originAnnotation] ?? 'null')).data;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The values that commands have set against Git. Of a group that Git has not taken over yet, only a pause counts. */
+export function commandEdits(live: Group): Partial<Editable> {
+  const { primary, paused } = live.spec;
+  const committed = gitOriginOf(live)?.committed ?? { primary, paused: false };
+  return {
+    ...(primary !== committed.primary && { primary }),
+    ...(paused !== committed.paused && { paused }),
+  };
+}
+
+/** The edits that outlive a commit: those of fields that it leaves alone. */
+export function keptEdits(live: Group, { spec: next }: Group): Partial<Editable> {
+  const { primary, paused } = commandEdits(live);
+  const keepsPrimary = primary !== undefined && next.primary === gitOriginOf(live)?.committed.primary;
+  return {
+    ...(keepsPrimary && { primary }),
+    ...(paused !== undefined && paused !== next.paused && { paused }),
+  };
+}
+
+export const shortId = (commit: string): string => commit.slice(0, 12);
+
+export const commitText = ({ commit = '', subject, author }: Pick<SourceStatus, keyof Commit>): string =>
+  `${shortId(commit)} "${subject}" by ${author}`;

@@ -1,0 +1,232 @@
+import assert from 'node:assert/strict';
+import {
+  globSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { withGroup } from '../../../controller/access/open-group.ts';
+import { applyCommit } from '../../../controller/git/apply-commit.ts';
+import { groupsOfCommit } from '../../../controller/git/commit-groups.ts';
+import { folderDestination } from '../../../controller/git/destinations.ts';
+import { GitFollower } from '../../../controller/git/follower.ts';
+import { checkGitOptions, type GitOptions } from '../../../controller/git/git-options.ts';
+import { Repository } from '../../../controller/git/repository.ts';
+import { Masker } from '../../../controller/ports/secret.ts';
+import { FileStore } from '../../../controller/stores/file/file-store.ts';
+import { reported } from '../../../reconcilers/findings/reported.ts';
+import { groupText, nodesAt, Origin } from './origin.ts';
+
+/** A follower whose store is read anew around each sync. */
+function following(t: TestContext, options: GitOptions = {}) {
+  const origin = new Origin();
+  t.after(() => origin.remove());
+  const folder = join(origin.root, 'groups');
+  mkdirSync(folder);
+  const destination = folderDestination(new FileStore(folder), folder);
+  const reload = async () => {
+    const store = new FileStore(folder);
+    await store.start(() => undefined);
+    await store.stop();
+    Object.assign(destination, folderDestination(store, folder));
+  };
+  const sourceOf = (more?: GitOptions) =>
+    checkGitOptions({ git: origin.url, ...options, ...more }) ?? assert.fail();
+  const log = { write: () => undefined, masker: new Masker() };
+  const start = (more?: GitOptions) =>
+    new GitFollower(sourceOf(more), { destination, stateDir: origin.root, log });
+  const first = start();
+  const stored = (name = 'one') => destination.store.get(name) ?? assert.fail(`no group ${name}`);
+  const sync = async (request = {}, follower = first) => {
+    await reload();
+    return follower.sync(request).finally(reload);
+  };
+  return {
+    ...{ origin, folder, destination, sourceOf, start, stored, sync },
+    push: (...args: Parameters<Origin['commit']>) => {
+      origin.commit(...args);
+      return sync();
+    },
+    edit: (edit: object) => withGroup({ file: folder, group: 'one' }, (access) => access.editSpec(edit)),
+    report: () => first.report(stored()),
+    reasons: (name?: string) => first.report(stored(name)).findings.map(({ reason }) => reason),
+  };
+}
+
+const two = (spec?: object) => groupText(spec, 'two');
+const badFiles = {
+  'an unknown node': [two({ primary: 'x' }), /two\.yaml:\d+:\d+.*spec\.primary/],
+  'broken YAML': ['a: [', /two\.yaml:1/],
+  'a second file for a group': [groupText(), /both define the group one/],
+  "another group's server": [two({ nodes: nodesAt(1) }), /Redis in common/],
+  'a missing secret': [
+    two({ redis: { auth: { passwordFrom: { file: '/nonexistent/typo' } } } }),
+    /passwordFrom.*cannot be read/,
+  ],
+  'a huge file': ['#'.repeat(2 ** 20 + 1), /larger than 1 MiB/],
+} as const;
+
+for (const [name, [text, message]] of Object.entries(badFiles))
+  test(`a commit with ${name} changes no group, until the next one corrects it`, async (t) => {
+    const { push, stored, report, reasons } = following(t);
+    await push({ 'one.yaml': groupText() });
+    await push({ 'one.yaml': groupText({ primary: 'b' }), 'two.yaml': text });
+    assert.equal(stored().group.spec.primary, 'a');
+    assert.deepEqual(reasons(), ['SourceInvalid']);
+    assert.match(report().findings[0]?.message ?? '', message);
+    await push({ 'two.yaml': two() });
+    assert.deepEqual([stored().group.spec.primary, reasons(), reasons('two')], ['b', [], []]);
+  });
+
+test('a link in the repository is not followed', async (t) => {
+  const { origin, push } = following(t);
+  symlinkSync(origin.file('outside', groupText()), join(origin.url, 'one.yaml'));
+  assert.partialDeepStrictEqual(await push({}), {
+    kind: 'invalid',
+    detail: 'one.yaml is a link, not a regular file.',
+  });
+});
+
+for (const gitPath of ['prod', './prod/', '/prod', 'prod/one.yml'])
+  test(`the path ${gitPath} finds a group as Windows saved it, and nothing else`, async (t) => {
+    const text = Buffer.from(`\ufeff${groupText().replaceAll('\n', '\r\n')}`, 'utf16le');
+    const files = {
+      'prod/one.yml': text,
+      'prod/kustomization.yaml': 'a',
+      'prod/old/x.yaml': 'a',
+      'ci.yaml': 'a',
+    };
+    assert.partialDeepStrictEqual(await following(t, { gitPath }).push(files), {
+      kind: 'applied',
+      groups: ['one'],
+    });
+  });
+
+test('a force-push waits for the operator, unless it only removes commits that were never in force', async (t) => {
+  const { push, sync, start, stored, reasons } = following(t);
+  await push({ 'one.yaml': groupText() });
+  await push({ 'one.yaml': 'bad' });
+  await push({ 'one.yaml': groupText({ primary: 'b' }) }, 'Corrected', '--amend');
+  await push({ 'one.yaml': groupText({ primary: 'c' }) }, 'Rewritten', '--amend');
+  assert.equal((await sync({}, start())).kind, 'rewritten');
+  await assert.rejects(sync({ force: true, commit: 'abcdef0' }), /has no commit abcdef0/);
+  assert.deepEqual([stored().group.spec.primary, reasons()], ['b', ['SourceRewritten']]);
+  await sync({ force: true });
+  assert.deepEqual([stored().group.spec.primary, reasons()], ['c', []]);
+});
+
+test('a branch that is reset to an older commit is not followed, but another branch is', async (t) => {
+  const { origin, push, sync, start } = following(t);
+  await push({ 'one.yaml': groupText() });
+  origin.git('branch', 'stable');
+  await push({ 'one.yaml': groupText({ primary: 'b' }) });
+  origin.git('reset', '--hard', 'stable');
+  assert.equal((await sync()).kind, 'rewritten');
+  assert.equal((await sync({}, start({ gitBranch: 'stable' }))).kind, 'applied');
+});
+
+test('a file that vanishes deletes no group, and a renamed one adds none', async (t) => {
+  const { push, reasons, folder } = following(t);
+  await push({ 'one.yaml': groupText(), 'two.yaml': two() });
+  await push({ 'one.yaml': null, 'two.yaml': null, 'renamed.yaml': two() });
+  assert.deepEqual([reasons(), reasons('two')], [['SourceMissing'], []]);
+  assert.deepEqual(globSync('*.yaml', { cwd: folder }).sort(), ['one.yaml', 'two.yaml']);
+});
+
+test('a pause and a switchover each hold until a commit changes their field', async (t) => {
+  const { push, edit, report, stored, reasons } = following(t);
+  await push({ 'one.yaml': groupText() });
+  await edit({ primary: 'b', paused: true });
+  await push({ 'one.yaml': groupText({ failover: { maxLagBytes: 7 } }) });
+  assert.partialDeepStrictEqual(stored().group.spec, {
+    primary: 'b',
+    paused: true,
+    failover: { maxLagBytes: 7 },
+  });
+  assert.deepEqual(reasons(), ['DiffersFromGit', 'DiffersFromGit']);
+  await push({ 'one.yaml': groupText({ primary: 'c' }) });
+  assert.deepEqual([stored().group.spec.primary, report().source.overrides], ['c', { paused: true }]);
+  await push({ 'one.yaml': groupText({ paused: true }) });
+  await push({ 'one.yaml': groupText() });
+  assert.partialDeepStrictEqual(stored().group.spec, { primary: 'a', paused: false });
+  assert.deepEqual(reasons(), []);
+});
+
+test('a commit cannot remove the node that a switchover has made primary', async (t) => {
+  const { push, edit, stored, report } = following(t);
+  await push({ 'one.yaml': groupText() });
+  await edit({ primary: 'c' });
+  await push({ 'one.yaml': groupText({ nodes: nodesAt(1, 'ab') }) });
+  assert.equal(stored().group.spec.nodes.length, 3);
+  assert.match(report().findings[0]?.message ?? '', /removes c, which a switchover/);
+});
+
+test('an existing group is taken over with its pause, and its file is kept', async (t) => {
+  const { origin, push, stored } = following(t);
+  const file = origin.file('groups/mine.yaml', groupText({ paused: true }));
+  await push({ 'one.yaml': groupText({ primary: 'b' }) });
+  assert.partialDeepStrictEqual(stored().group.spec, { primary: 'b', paused: true });
+  assert.equal(readFileSync(`${file}.before-git`, 'utf8'), groupText({ paused: true }));
+});
+
+test('the stored copy is written again only if somebody has edited it', async (t) => {
+  const { push, sync, folder } = following(t);
+  await push({ 'one.yaml': groupText({ failover: { mode: 'Automatic' } }) });
+  const file = join(folder, 'one.yaml');
+  const [text, { mtimeMs }] = [readFileSync(file, 'utf8'), statSync(file)];
+  await sync();
+  assert.equal(statSync(file).mtimeMs, mtimeMs);
+  for (const edited of ['Manual', '[']) {
+    writeFileSync(file, text.replace('Automatic', edited));
+    await sync();
+    assert.equal(readFileSync(file, 'utf8'), text);
+  }
+});
+
+test('the third failed fetch is a finding, which only a good fetch resolves', async (t) => {
+  const { origin, push, sync, reasons, report, start, stored } = following(t);
+  await push({ 'one.yaml': groupText() });
+  renameSync(origin.url, `${origin.url}.away`);
+  for (const expected of [[], [], ['SourceStale']]) {
+    await sync();
+    assert.deepEqual(reasons(), expected);
+  }
+  const recorded = { ...stored(), status: { findings: report().findings.map((one) => reported({}, one)) } };
+  const restarted = start();
+  await sync({}, restarted);
+  assert.deepEqual(restarted.report(recorded).findings, report().findings);
+  renameSync(`${origin.url}.away`, origin.url);
+  await sync({}, restarted);
+  assert.deepEqual(restarted.report(recorded).findings, []);
+});
+
+for (const damaged of ['HEAD', 'refs/heads/fetched', 'objects/pack/*.pack'])
+  test(`a clone whose ${damaged} was emptied by a power loss is replaced`, async (t) => {
+    const { origin, push, stored } = following(t);
+    await push({ 'one.yaml': groupText() });
+    const [file = ''] = globSync(join(origin.root, '.source.git', damaged));
+    rmSync(file);
+    writeFileSync(file, '');
+    origin.file('.source.git/refs/heads/fetched.lock', '');
+    await push({ 'one.yaml': groupText({ primary: 'b' }) });
+    assert.equal(stored().group.spec.primary, 'b');
+  });
+
+test('a controller that resumes after its fetch does not put back an older commit', async (t) => {
+  const { origin, push, stored, sourceOf, destination } = following(t);
+  await push({ 'one.yaml': groupText() });
+  origin.commit({ 'one.yaml': groupText({ primary: 'b' }) });
+  const frozen = new Repository(sourceOf(), { stateDir: join(origin.root, 'frozen') });
+  const [inForce, groups] = [
+    new Map([['one', stored()]]),
+    await groupsOfCommit(frozen, await frozen.fetch()),
+  ];
+  await push({ 'one.yaml': groupText({ primary: 'c' }) });
+  await assert.rejects(applyCommit(destination, groups, inForce), /Another commit was stored/);
+});
