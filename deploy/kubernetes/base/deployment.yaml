@@ -69,10 +69,15 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
           ports:
             - { name: http, containerPort: 8080, protocol: TCP }
+          # A busy node gets two minutes to start the program before liveness counts.
+          startupProbe:
+            httpGet: { path: /healthz, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 60
           # Alive says nothing of the API server: a restart would not bring that back.
           livenessProbe:
             httpGet: { path: /healthz, port: http }
-            initialDelaySeconds: 10
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 3
