@@ -108,6 +108,13 @@ const checks: Readonly<Record<string, Check>> = {
     value === 'off' || value === 'on' ? undefined : `must be "off" or "on", but is "${value}"`,
 };
 
+/** The same rule for names as in `annotationFaults`, as JSON Schema. */
+export const annotationNameSchema = () => ({
+  if: { pattern: `^${prefix.replaceAll('.', '\\.')}` },
+  // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
+  then: { enum: Object.keys(checks) },
+});
+
 function faultOf(name: string, value: string, nodes: readonly string[]): Fault | undefined {
   const known = Object.keys(checks);
   if (!known.includes(name)) {

@@ -1,46 +1,76 @@
-import { readFile, writeFile } from 'node:fs/promises';
-import { relative } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { customResourceDefinition } from './custom-resource-definition.ts';
+import { jsonSchema } from './json-schema.ts';
+
+type Generated = readonly [file: string, text: string];
+
+const inRepository = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
+const notice = (source: string): string => `Generated from ${source} by \`npm run generate\`. Do not edit.`;
 
 /** Where the generated CRD lies, beside this file. */
-export const crdFile = fileURLToPath(new URL('failovergroups.understudy.dev.yaml', import.meta.url));
+export const crdFile = inRepository('crd/failovergroups.understudy.dev.yaml');
 
 /** A second copy for kustomize, which reads no files outside its own folder. */
-export const deployedCrdFile = fileURLToPath(
-  new URL('../deploy/kubernetes/base/failovergroups.understudy.dev.yaml', import.meta.url),
-);
+export const deployedCrdFile = inRepository('deploy/kubernetes/base/failovergroups.understudy.dev.yaml');
 
 /** The text of the generated CRD, as kubectl applies it. */
 export function crdYaml(): string {
-  const header = '# Generated from crd/*.ts by `npm run generate`. Do not edit.\n';
   // kubectl and Helm read YAML 1.1, in which an unquoted `on` is a boolean.
   const options = { lineWidth: 0, aliasDuplicateObjects: false, compat: 'yaml-1.1' };
-  return header + stringify(customResourceDefinition(), options);
+  return `# ${notice('crd/*.ts')}\n${stringify(customResourceDefinition(), options)}`;
 }
 
-async function main(args: readonly string[]): Promise<number> {
+/** What the chart renders. Helm reads no files outside a chart, and Flux drops symbolic links, so these are copies. */
+function chartManifests(crd: string): Generated[] {
+  const read = (path: string): string => readFileSync(inRepository(`deploy/kubernetes/${path}`), 'utf8');
+  const copy = (path: string): string => `# ${notice(`deploy/kubernetes/${path}`)}\n${read(path)}`;
+  const { resources }: { resources: string[] } = parse(read('base/kustomization.yaml'));
+  const apart = ['failovergroups.understudy.dev.yaml', 'user-roles.yaml', 'deployment.yaml'];
+  const others = resources.filter((name) => !apart.includes(name));
+  return Object.entries({
+    crd,
+    'user-roles': copy('base/user-roles.yaml'),
+    deployment: copy('base/deployment.yaml'),
+    base: others.map((name) => copy(`base/${name}`)).join('---\n'),
+    'cluster-role': copy('overlays/cluster/controller-role.yaml'),
+    'namespace-role': copy('overlays/namespace/controller-role.yaml'),
+  }).map(([name, text]) => [inRepository(`deploy/helm/understudy/generated/${name}.yaml`), text]);
+}
+
+function generatedFiles(): Generated[] {
+  const crd = crdYaml();
+  const schema = { $comment: notice('crd/*.ts'), ...jsonSchema() };
+  return [
+    [crdFile, crd],
+    [deployedCrdFile, crd],
+    [inRepository('deploy/schema/failovergroup.json'), `${JSON.stringify(schema, undefined, 2)}\n`],
+    ...chartManifests(crd),
+  ];
+}
+
+function main(args: readonly string[]): number {
   const check = args[0] === '--check';
   if (args.length > (check ? 1 : 0)) {
     process.stderr.write('usage: generate.ts [--check]\n');
     return 2;
   }
-  const wanted = crdYaml();
   let code = 0;
-  for (const file of [crdFile, deployedCrdFile]) {
-    const found = await readFile(file, 'utf8').catch(() => '');
-    if (found === wanted) continue;
+  for (const [file, wanted] of generatedFiles()) {
+    if (existsSync(file) && readFileSync(file, 'utf8') === wanted) continue;
     const name = relative(process.cwd(), file);
     if (check) {
       process.stderr.write(`${name} is stale: run npm run generate\n`);
       code = 1;
       continue;
     }
-    await writeFile(file, wanted);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, wanted);
     process.stdout.write(`${name} written\n`);
   }
   return code;
 }
 
-if (import.meta.main) process.exitCode = await main(process.argv.slice(2));
+if (import.meta.main) process.exitCode = main(process.argv.slice(2));

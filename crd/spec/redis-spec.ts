@@ -62,6 +62,7 @@ function settingFaults(config: unknown): readonly Fault[] {
 
 const config = checkAcross(z.record(z.string(), settingValue), settingFaults).meta({
   maxProperties: maxSettings,
+  propertyNames: { pattern: settingName.source, not: { enum: Object.keys(ownedSettings) } },
   'x-kubernetes-validations': [
     {
       rule: `self.all(k, k.matches('${settingName.source}'))`,
