@@ -1,0 +1,4184 @@
+# Generated from crd/*.ts by `npm run generate`. Do not edit.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: failovergroups.understudy.dev
+spec:
+  group: understudy.dev
+  names:
+    kind: FailoverGroup
+    listKind: FailoverGroupList
+    plural: failovergroups
+    singular: failovergroup
+    shortNames:
+      - fg
+    categories:
+      - understudy
+  scope: Namespaced
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Primary
+          type: string
+          jsonPath: .status.currentPrimary
+          description: Node that is primary now
+        - name: Requested
+          type: string
+          jsonPath: .spec.primary
+          description: Node that should be primary
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+          description: Whether the group is healthy
+        - name: Lag
+          type: integer
+          jsonPath: .status.replicaLagBytes
+          description: "Bytes by which the slowest replica is behind: 0 up to maxLagBytes, a power of ten above that"
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          description: A FailoverGroup keeps one Redis primary running and a standby ready to take over.
+          type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              description: Version of the schema of this object.
+              type: string
+            kind:
+              description: Kind of this object.
+              type: string
+            metadata:
+              type: object
+            spec:
+              description: The desired state. The controller never changes it.
+              type: object
+              required:
+                - primary
+                - nodes
+              properties:
+                primary:
+                  description: Name of the node that should be primary. To switch over, edit it.
+                  type: string
+                  maxLength: 63
+                  pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                nodes:
+                  description: The Redis nodes of the group, at least two.
+                  type: array
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - redis
+                    properties:
+                      name:
+                        description: Name of the node, unique in the group.
+                        type: string
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                      redis:
+                        description: Address of the Redis on this node.
+                        type: object
+                        required:
+                          - host
+                        properties:
+                          host:
+                            description: Host name or IP address of its Redis, as the controller and the other nodes reach it.
+                            type: string
+                            maxLength: 253
+                            pattern: ^([A-Za-z0-9_][A-Za-z0-9._-]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9._-]+)?)$
+                          port:
+                            description: Port of its Redis.
+                            type: integer
+                            format: int32
+                            default: 6379
+                            minimum: 1
+                            maximum: 65535
+                      ssh:
+                        description: SSH access to the node's host, used to manage its units and check its Redis process.
+                        type: object
+                        required:
+                          - host
+                          - user
+                        properties:
+                          host:
+                            description: Host name or IP address that SSH connects to.
+                            type: string
+                            maxLength: 253
+                            pattern: ^([A-Za-z0-9_][A-Za-z0-9._-]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9._-]+)?)$
+                          port:
+                            description: Port of the SSH server.
+                            type: integer
+                            format: int32
+                            default: 22
+                            minimum: 1
+                            maximum: 65535
+                          user:
+                            description: User on that host. On a node, it must be able to manage the units without a password prompt.
+                            type: string
+                            maxLength: 64
+                            pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                      local:
+                        description: Instead of ssh, when the node is on the machine of the controller.
+                        type: object
+                        required:
+                          - directory
+                        properties:
+                          directory:
+                            description: Absolute path of the folder that holds the unit files (NAME.service) which the controller itself supervises.
+                            type: string
+                            maxLength: 4096
+                            pattern: ^\/[^\x00-\x1f\x7f]*$
+                      fence:
+                        description: "Power fencing (STONITH): how another machine powers the node off when it is unreachable."
+                        type: object
+                        required:
+                          - ssh
+                          - command
+                          - confirm
+                        properties:
+                          ssh:
+                            description: The other machine (the hypervisor, say) that the command runs on.
+                            type: object
+                            required:
+                              - host
+                              - user
+                            properties:
+                              host:
+                                description: Host name or IP address that SSH connects to.
+                                type: string
+                                maxLength: 253
+                                pattern: ^([A-Za-z0-9_][A-Za-z0-9._-]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9._-]+)?)$
+                              port:
+                                description: Port of the SSH server.
+                                type: integer
+                                format: int32
+                                default: 22
+                                minimum: 1
+                                maximum: 65535
+                              user:
+                                description: User on that host. On a node, it must be able to manage the units without a password prompt.
+                                type: string
+                                maxLength: 64
+                                pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                          command:
+                            description: Command and arguments that power the node off; run without a shell, and must be idempotent.
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 4096
+                              pattern: ^[^\x00-\x1f\x7f]*$
+                            minItems: 1
+                            maxItems: 64
+                          confirm:
+                            description: How to check that the node is off. It counts as off only when this command confirms it.
+                            type: object
+                            required:
+                              - command
+                              - stdout
+                            properties:
+                              command:
+                                description: Command and arguments that report whether the node is off; run on the same machine.
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 4096
+                                  pattern: ^[^\x00-\x1f\x7f]*$
+                                minItems: 1
+                                maxItems: 64
+                              stdout:
+                                description: What it prints, without surrounding white space, when the node is off.
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                                pattern: ^[^\x00-\x1f\x7f]*$
+                          powerOn:
+                            description: Command and arguments that power the node on after a failover. Without it, you must power the node on yourself.
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 4096
+                              pattern: ^[^\x00-\x1f\x7f]*$
+                            minItems: 1
+                            maxItems: 64
+                      drain:
+                        description: "Drains the node for maintenance: the primary and the programs move away, and it never takes over. For a temporary drain, run understudy drain instead."
+                        type: boolean
+                    x-kubernetes-validations:
+                      - rule: "!(has(self.ssh) && has(self.local))"
+                        message: a node has ssh or local, not both
+                      - rule: "!has(self.ssh) || !has(self.fence) || self.ssh.host != self.fence.ssh.host || self.ssh.port != self.fence.ssh.port"
+                        message: fence must run on another machine than the node itself
+                  minItems: 2
+                  maxItems: 16
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                redis:
+                  description: Redis settings for every node.
+                  type: object
+                  default: {}
+                  properties:
+                    auth:
+                      description: Redis credentials; omit them if Redis has no password.
+                      type: object
+                      required:
+                        - passwordFrom
+                      properties:
+                        username:
+                          description: ACL user of the controller and of the replicas; without it, the default user.
+                          type: string
+                          maxLength: 255
+                          pattern: ^[^\s'"\\]+$
+                        passwordFrom:
+                          description: Source of the password, which is the same on every node. When it changes, the controller sets the new one on the nodes.
+                          type: object
+                          properties:
+                            secret:
+                              description: A key of a Kubernetes Secret.
+                              type: object
+                              required:
+                                - name
+                                - key
+                              properties:
+                                name:
+                                  description: Name of the Secret, in the namespace of the group.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                key:
+                                  description: Key in the data of the Secret.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                            file:
+                              description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                              type: string
+                              maxLength: 4096
+                              pattern: ^\/[^\x00-\x1f\x7f]*$
+                            env:
+                              description: Name of an environment variable of the controller.
+                              type: string
+                              maxLength: 255
+                              pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                          x-kubernetes-validations:
+                            - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                              message: exactly one of secret, file and env must be given
+                        formerPasswordFrom:
+                          description: The previous password, for nodes that do not accept the new one yet. Only needed while the password is being changed.
+                          type: object
+                          properties:
+                            secret:
+                              description: A key of a Kubernetes Secret.
+                              type: object
+                              required:
+                                - name
+                                - key
+                              properties:
+                                name:
+                                  description: Name of the Secret, in the namespace of the group.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                key:
+                                  description: Key in the data of the Secret.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                            file:
+                              description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                              type: string
+                              maxLength: 4096
+                              pattern: ^\/[^\x00-\x1f\x7f]*$
+                            env:
+                              description: Name of an environment variable of the controller.
+                              type: string
+                              maxLength: 255
+                              pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                          x-kubernetes-validations:
+                            - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                              message: exactly one of secret, file and env must be given
+                        keepFormerSeconds:
+                          description: After a change of the password, how long the nodes accept the previous one too, so that clients have time to change. With 0 they stop accepting it as soon as all nodes use the new one.
+                          type: integer
+                          format: int32
+                          default: 86400
+                          minimum: 0
+                          maximum: 2592000
+                    unit:
+                      description: The systemd unit of Redis itself, the same on every node.
+                      type: string
+                      default: redis-server.service
+                      maxLength: 255
+                      pattern: ^[A-Za-z0-9_]([A-Za-z0-9:_.\\@-]*[A-Za-z0-9:_.\\-])?\.service$
+                    config:
+                      description: "Redis settings that the controller keeps on every node, by name. Values are strings or integers; quote yes, no and fractions. replica-read-only is always yes, whatever is set here. repl-diskless-sync-delay is 5 unless it is set here: with less, a primary that restarts without its data can wipe its replica before that is promoted."
+                      type: object
+                      default: {}
+                      maxProperties: 64
+                      x-kubernetes-validations:
+                        - rule: self.all(k, k.matches('^[a-z][a-z0-9-]*$'))
+                          message: names of Redis settings are lower-case letters, digits and hyphens
+                        - rule: self.all(k, !(k in ['replicaof', 'slaveof', 'requirepass', 'masterauth', 'masteruser', 'min-replicas-to-write', 'min-slaves-to-write', 'min-replicas-max-lag', 'min-slaves-max-lag', 'repl-ping-replica-period', 'repl-ping-slave-period', 'dir', 'dbfilename', 'port', 'bind']))
+                          message: a setting that the controller owns (role, passwords, min-replicas, files, addresses) cannot be set
+                      additionalProperties:
+                        x-kubernetes-int-or-string: true
+                        maxLength: 4096
+                        pattern: ^[^\x00-\x1f\x7f]*$
+                    configRewrite:
+                      description: When the controller runs CONFIG REWRITE. WhenSafe (the default) skips it if an ACL user or a module may be declared outside redis.conf, because Redis 7 and later would not start again. Always confirms that none is, for nodes whose files the controller cannot read; a conflict that it can see still prevents the rewrite.
+                      type: string
+                      enum:
+                        - WhenSafe
+                        - Always
+                    tls:
+                      description: Connect to Redis over TLS.
+                      type: object
+                      properties:
+                        caFrom:
+                          description: "Source of the CA certificate (PEM). Default: the system's trusted CAs."
+                          type: object
+                          properties:
+                            secret:
+                              description: A key of a Kubernetes Secret.
+                              type: object
+                              required:
+                                - name
+                                - key
+                              properties:
+                                name:
+                                  description: Name of the Secret, in the namespace of the group.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                key:
+                                  description: Key in the data of the Secret.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                            file:
+                              description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                              type: string
+                              maxLength: 4096
+                              pattern: ^\/[^\x00-\x1f\x7f]*$
+                            env:
+                              description: Name of an environment variable of the controller.
+                              type: string
+                              maxLength: 255
+                              pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                          x-kubernetes-validations:
+                            - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                              message: exactly one of secret, file and env must be given
+                        serverName:
+                          description: Name that the certificates are issued for, when that is not the host of the node.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$
+                ssh:
+                  description: SSH credentials of the controller; required if a node has ssh or fence.
+                  type: object
+                  required:
+                    - privateKeyFrom
+                    - knownHostsFrom
+                  properties:
+                    privateKeyFrom:
+                      description: Source of the private key (OpenSSH or PEM, without a passphrase).
+                      type: object
+                      properties:
+                        secret:
+                          description: A key of a Kubernetes Secret.
+                          type: object
+                          required:
+                            - name
+                            - key
+                          properties:
+                            name:
+                              description: Name of the Secret, in the namespace of the group.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                            key:
+                              description: Key in the data of the Secret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[-._a-zA-Z0-9]+$
+                        file:
+                          description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                          type: string
+                          maxLength: 4096
+                          pattern: ^\/[^\x00-\x1f\x7f]*$
+                        env:
+                          description: Name of an environment variable of the controller.
+                          type: string
+                          maxLength: 255
+                          pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                      x-kubernetes-validations:
+                        - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                          message: exactly one of secret, file and env must be given
+                    knownHostsFrom:
+                      description: Source of the known_hosts lines. The controller refuses a host that is not listed.
+                      type: object
+                      properties:
+                        secret:
+                          description: A key of a Kubernetes Secret.
+                          type: object
+                          required:
+                            - name
+                            - key
+                          properties:
+                            name:
+                              description: Name of the Secret, in the namespace of the group.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                            key:
+                              description: Key in the data of the Secret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[-._a-zA-Z0-9]+$
+                        file:
+                          description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                          type: string
+                          maxLength: 4096
+                          pattern: ^\/[^\x00-\x1f\x7f]*$
+                        env:
+                          description: Name of an environment variable of the controller.
+                          type: string
+                          maxLength: 255
+                          pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                      x-kubernetes-validations:
+                        - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                          message: exactly one of secret, file and env must be given
+                units:
+                  description: "Units that run only on the node of the primary, never on two nodes at once. They start in this order. The controller neither stops nor starts a unit that you remove from this list: stop it first."
+                  type: array
+                  default: []
+                  items:
+                    type: object
+                    required:
+                      - name
+                    properties:
+                      name:
+                        description: Name of the systemd unit, with .service or .timer. A timer includes the service that it triggers (docs/programs.md).
+                        type: string
+                        maxLength: 255
+                        pattern: ^[A-Za-z0-9_]([A-Za-z0-9:_.\\@-]*[A-Za-z0-9:_.\\-])?\.(service|timer)$
+                      hold:
+                        description: While this is true, the unit is kept stopped on every node. To stop one for a while, run understudy hold instead.
+                        type: boolean
+                      check:
+                        description: "A Type=oneshot unit that checks whether the program could run: its packages, files and credentials. It runs on the standby; while it fails there, FailoverReady is False."
+                        type: string
+                        maxLength: 255
+                        pattern: ^[A-Za-z0-9_]([A-Za-z0-9:_.\\@-]*[A-Za-z0-9:_.\\-])?\.service$
+                      checkEverySeconds:
+                        description: Interval between runs of the check; one hour by default. It also runs after one of sameFiles has changed on the standby.
+                        type: integer
+                        format: int32
+                        minimum: 60
+                        maximum: 2592000
+                      sameFiles:
+                        description: "Files and folders that must be the same on every node: the commit that runs, a lock file. Only hashes of them leave a node."
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 4096
+                          pattern: ^\/[A-Za-z0-9_./@+-]*$
+                        maxItems: 16
+                      standby:
+                        description: "Warm: the program also runs on the standby. It loads everything there, and waits at its gate until that node is primary (docs/programs.md). Cold (the default): it is stopped there."
+                        type: string
+                        enum:
+                          - Cold
+                          - Warm
+                      heartbeat:
+                        description: Liveness check, with exactly one of postgres, redis, file and http. A hung program is restarted twice; then the group switches over once, without loss.
+                        type: object
+                        properties:
+                          postgres:
+                            description: A row that the program updates in a PostgreSQL database.
+                            type: object
+                            required:
+                              - connectionFrom
+                              - query
+                            properties:
+                              connectionFrom:
+                                description: Source of the connection string, such as postgres://reader:password@10.92.3.2/quantshift.
+                                type: object
+                                properties:
+                                  secret:
+                                    description: A key of a Kubernetes Secret.
+                                    type: object
+                                    required:
+                                      - name
+                                      - key
+                                    properties:
+                                      name:
+                                        description: Name of the Secret, in the namespace of the group.
+                                        type: string
+                                        maxLength: 253
+                                        pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                      key:
+                                        description: Key in the data of the Secret.
+                                        type: string
+                                        maxLength: 253
+                                        pattern: ^[-._a-zA-Z0-9]+$
+                                  file:
+                                    description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                    type: string
+                                    maxLength: 4096
+                                    pattern: ^\/[^\x00-\x1f\x7f]*$
+                                  env:
+                                    description: Name of an environment variable of the controller.
+                                    type: string
+                                    maxLength: 255
+                                    pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                                x-kubernetes-validations:
+                                  - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                    message: exactly one of secret, file and env must be given
+                              query:
+                                description: "Query that returns one row: how many seconds ago the program last wrote, by the database's own clock. A second column may name the node that it runs on."
+                                type: string
+                                minLength: 1
+                                maxLength: 4096
+                          redis:
+                            description: A key that the program writes in the group's Redis.
+                            type: object
+                            required:
+                              - key
+                            properties:
+                              key:
+                                description: Key with a Unix time or an ISO 8601 time; or any key that expires unless the program renews it.
+                                type: string
+                                minLength: 1
+                                maxLength: 1024
+                          file:
+                            description: A file that the program touches on its own machine.
+                            type: object
+                            required:
+                              - path
+                            properties:
+                              path:
+                                description: Absolute path of the file; its modification time is the heartbeat.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[A-Za-z0-9_./@+-]*$
+                          http:
+                            description: An HTTP health endpoint that the program serves on its own machine.
+                            type: object
+                            required:
+                              - url
+                            properties:
+                              url:
+                                description: URL on the program's machine; a response with status 200 is a heartbeat.
+                                type: string
+                                maxLength: 512
+                                pattern: ^http:\/\/(localhost|127\.0\.0\.1)(:[1-9][0-9]{0,4})?(\/[A-Za-z0-9_.,/=%+-]*)?$
+                          staleAfterSeconds:
+                            description: Without a heartbeat for this long, the program counts as hung.
+                            type: integer
+                            format: int32
+                            default: 60
+                            minimum: 15
+                            maximum: 2592000
+                          startupSeconds:
+                            description: Time allowed from the program's start to its first heartbeat.
+                            type: integer
+                            format: int32
+                            default: 120
+                            minimum: 0
+                            maximum: 2592000
+                        x-kubernetes-validations:
+                          - rule: "(has(self.postgres) ? 1 : 0) + (has(self.redis) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.http) ? 1 : 0) == 1"
+                            message: exactly one of postgres, redis, file, http must be given
+                    x-kubernetes-validations:
+                      - rule: "!self.name.endsWith('.timer') || (!has(self.heartbeat) && (!has(self.standby) || self.standby != 'Warm'))"
+                        message: "a timer can have neither standby: Warm nor a heartbeat: its job is idle between runs"
+                      - rule: "!has(self.standby) || self.standby != 'Warm' || !has(self.heartbeat) || !has(self.heartbeat.startupSeconds) || self.heartbeat.startupSeconds > 0"
+                        message: "with standby: Warm, heartbeat.startupSeconds must be above 0: the program needs time to load"
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                address:
+                  description: A virtual IP that moves with the primary, for clients on other machines (docs/clients.md). After changing it, run understudy node install for each node.
+                  type: object
+                  required:
+                    - ip
+                    - interface
+                  properties:
+                    ip:
+                      description: "The virtual IP in CIDR notation. With /32 (IPv6: /128), no route is added."
+                      type: string
+                      maxLength: 43
+                      pattern: ^[0-9A-Fa-f.:]+\/[0-9]{1,3}$
+                    also:
+                      description: Additional virtual IPs that move with it, such as an IPv6 address.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 43
+                        pattern: ^[0-9A-Fa-f.:]+\/[0-9]{1,3}$
+                      maxItems: 8
+                    interface:
+                      description: Network interface for the virtual IP, the same on every node.
+                      type: string
+                      maxLength: 15
+                      pattern: ^[A-Za-z0-9_][A-Za-z0-9_.-]*$
+                failover:
+                  description: When and how to fail over.
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      description: "Automatic: the controller fails over once it has proof that the primary is down. Manual: it reports that, and fails over only when you ask for it."
+                      type: string
+                      default: Automatic
+                      enum:
+                        - Automatic
+                        - Manual
+                    unreachableAfterSeconds:
+                      description: How long a node must fail to respond before it counts as unreachable. A timeout alone never proves that its units have stopped.
+                      type: number
+                      default: 5
+                      minimum: 0
+                      maximum: 86400
+                    blockedAfterSeconds:
+                      description: How long one command may block Redis before the controller fails over. Half of that while Redis answers BUSY (a script) or LOADING.
+                      type: number
+                      default: 30
+                      minimum: 0
+                      maximum: 86400
+                    stoppedGraceSeconds:
+                      description: How long to wait before a failover when Redis was stopped cleanly, since it may be restarting.
+                      type: number
+                      default: 3
+                      minimum: 0
+                      maximum: 86400
+                    maxLagBytes:
+                      description: A replica that is further behind than this, in bytes, is not promoted.
+                      type: integer
+                      format: int64
+                      default: 1000000
+                      minimum: 0
+                    waitForReplicaSeconds:
+                      description: "With three or more nodes: how long a failover waits for an unreachable replica, which may have writes that the others lack. Absent or 0: it does not wait. Failovers that you ask for are not delayed."
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2592000
+                    cooldownSeconds:
+                      description: For this long after a failover, or until a switchover, an unresponsive primary gets twice the usual wait, and automatic failback and scheduled drills wait. A crashed primary is replaced at once. Requests are not delayed.
+                      type: integer
+                      format: int32
+                      default: 300
+                      minimum: 0
+                      maximum: 2592000
+                    fencing:
+                      description: "Required: units start on a node only when they are proved stopped on every other one. BestEffort: a long timeout is enough, so units may run on two nodes at once."
+                      type: string
+                      default: Required
+                      enum:
+                        - Required
+                        - BestEffort
+                    leaseSeconds:
+                      description: A node that has not heard from the controller for this many seconds, and has no connected replica, stops its units and refuses writes. 0 turns this off; otherwise at least 5.
+                      type: integer
+                      format: int32
+                      default: 15
+                      x-kubernetes-validations:
+                        - rule: self == 0 || self >= 5
+                          message: leaseSeconds must be 0 (off) or at least 5
+                      minimum: 0
+                      maximum: 2592000
+                    killAfterSeconds:
+                      description: "When a lease has expired, units that have not stopped after this many seconds are killed. 2 or 3; absent: 3."
+                      type: integer
+                      format: int32
+                      minimum: 2
+                      maximum: 3
+                switchover:
+                  description: How to switch over on request.
+                  type: object
+                  default: {}
+                  properties:
+                    catchUpTimeoutSeconds:
+                      description: How long the new primary may take to catch up before the switchover is rolled back.
+                      type: integer
+                      format: int32
+                      default: 10
+                      minimum: 0
+                      maximum: 2592000
+                    trialSeconds:
+                      description: How long the programs must stay up on the new primary before a switchover is complete. If one exits sooner, the switchover is rolled back. With Type=notify, being ready is enough.
+                      type: integer
+                      format: int32
+                      default: 20
+                      minimum: 0
+                      maximum: 2592000
+                    shutdownHoldSeconds:
+                      description: Maximum time by which a shutdown of the primary's host or Redis is delayed until another node is primary. 0 disables the delay. After changing it, run understudy node install again.
+                      type: integer
+                      format: int32
+                      default: 30
+                      minimum: 0
+                      maximum: 300
+                failback:
+                  description: Whether to move back after a failover.
+                  type: object
+                  default: {}
+                  properties:
+                    policy:
+                      description: "After a failover. Manual: the new primary stays primary until you ask for a failback. Automatic: the node in spec.primary becomes primary again after stableSeconds."
+                      type: string
+                      default: Manual
+                      enum:
+                        - Manual
+                        - Automatic
+                    stableSeconds:
+                      description: How long the node in spec.primary must have been in sync before an automatic failback.
+                      type: integer
+                      format: int32
+                      default: 300
+                      minimum: 0
+                      maximum: 2592000
+                    window:
+                      description: "When an automatic failback may begin. Absent: at any time. Failovers and requests are not delayed."
+                      type: object
+                      required:
+                        - from
+                        - to
+                      properties:
+                        days:
+                          description: "Days on which the window opens. Absent: every day."
+                          type: array
+                          items:
+                            description: A day of the week.
+                            type: string
+                            enum:
+                              - Mon
+                              - Tue
+                              - Wed
+                              - Thu
+                              - Fri
+                              - Sat
+                              - Sun
+                          minItems: 1
+                          maxItems: 7
+                        from:
+                          description: Local time at which the window opens.
+                          type: string
+                          maxLength: 5
+                          pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                        to:
+                          description: Local time at which it closes. A time before from is on the next day.
+                          type: string
+                          maxLength: 5
+                          pattern: ^(([01][0-9]|2[0-3]):[0-5][0-9]|24:00)$
+                        timeZone:
+                          description: "IANA time zone of the window. Absent: UTC."
+                          type: string
+                          minLength: 1
+                          maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.from != self.to
+                          message: 'from and to must differ: for whole days, write from: "00:00" and to: "24:00"'
+                repair:
+                  description: What the controller repairs by itself. Each kind is on unless you set it to false.
+                  type: object
+                  properties:
+                    crashedRedis:
+                      description: "Start a standby's Redis that has crashed, with backoff. One that a person stopped, or on a drained node, stays stopped. Absent: true."
+                      type: boolean
+                    refusedWrites:
+                      description: "Switch over when the primary refuses all writes, and a standby would accept them. Absent: true."
+                      type: boolean
+                    pausedWrites:
+                      description: "End a leftover state that holds all writes on the primary, such as a CLIENT PAUSE. Absent: true."
+                      type: boolean
+                    failedPrograms:
+                      description: "Move the primary once when a program cannot start on the primary's host. Absent: true."
+                      type: boolean
+                    outdatedPrograms:
+                      description: "Restart a waiting warm program whose code is older than its files. Absent: true."
+                      type: boolean
+                    failedSaves:
+                      description: "Run BGSAVE where the last snapshot failed, with backoff, once the disk has room. Absent: true."
+                      type: boolean
+                    failedChecks:
+                      description: "Run a failed check on a standby again, up to four times, before its next turn. Absent: true."
+                      type: boolean
+                    failedBackups:
+                      description: "Repeat a scheduled backup that stored nothing, up to four times. Absent: true."
+                      type: boolean
+                drill:
+                  description: Scheduled drills, which verify that a standby can take over (docs/maintenance.md). A drill begins only when the group is healthy.
+                  type: object
+                  required:
+                    - schedule
+                  properties:
+                    schedule:
+                      description: "Five-field cron expression: minute, hour, day, month and weekday."
+                      type: string
+                      maxLength: 100
+                    timeZone:
+                      description: IANA time zone of the schedule.
+                      type: string
+                      default: UTC
+                      maxLength: 64
+                    kind:
+                      description: What to test. switchover moves the primary to a standby and back, without loss. kill-redis, kill-programs and power-off kill the primary's Redis, programs or machine without warning.
+                      type: string
+                      default: switchover
+                      enum:
+                        - switchover
+                        - kill-redis
+                        - kill-programs
+                        - power-off
+                    maxSeconds:
+                      description: Time limit. A drill that exceeds it fails, and stops at a safe point.
+                      type: integer
+                      format: int32
+                      default: 120
+                      minimum: 30
+                      maximum: 2592000
+                backup:
+                  description: Backups. Each is read back and verified (docs/backups.md).
+                  type: object
+                  required:
+                    - to
+                  properties:
+                    schedule:
+                      description: Five-field cron expression. Without it, backups are made only on request.
+                      type: string
+                      maxLength: 100
+                    timeZone:
+                      description: IANA time zone of the schedule.
+                      type: string
+                      default: UTC
+                      maxLength: 64
+                    keep:
+                      description: Number of verified backups to retain. One that failed verification does not count.
+                      type: integer
+                      format: int32
+                      default: 7
+                      minimum: 1
+                      maximum: 1000
+                    to:
+                      description: "Where backups are stored: exactly one of directory, ssh and s3."
+                      type: object
+                      properties:
+                        directory:
+                          description: A directory on the controller's machine, such as a mounted share.
+                          type: string
+                          maxLength: 4096
+                          pattern: ^\/[^\x00-\x1f\x7f]*$
+                        ssh:
+                          description: A directory on another machine, written over SFTP with the key in spec.ssh.
+                          type: object
+                          required:
+                            - host
+                            - user
+                            - directory
+                          properties:
+                            host:
+                              description: Host name or IP address that SSH connects to.
+                              type: string
+                              maxLength: 253
+                              pattern: ^([A-Za-z0-9_][A-Za-z0-9._-]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9._-]+)?)$
+                            port:
+                              description: Port of the SSH server.
+                              type: integer
+                              format: int32
+                              default: 22
+                              minimum: 1
+                              maximum: 65535
+                            user:
+                              description: User on that host. On a node, it must be able to manage the units without a password prompt.
+                              type: string
+                              maxLength: 64
+                              pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                            directory:
+                              description: Directory on that machine.
+                              type: string
+                              maxLength: 4096
+                              pattern: ^\/[^\x00-\x1f\x7f]*$
+                        s3:
+                          description: A bucket in any S3-compatible store.
+                          type: object
+                          required:
+                            - endpoint
+                            - accessKeyIdFrom
+                            - secretAccessKeyFrom
+                          properties:
+                            endpoint:
+                              description: URL of the store, ending with the name of the bucket.
+                              type: string
+                              maxLength: 512
+                              pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?\/[a-z0-9][a-z0-9.-]+$
+                            region:
+                              description: Region of the bucket.
+                              type: string
+                              default: auto
+                              maxLength: 64
+                              pattern: ^[a-z0-9-]+$
+                            accessKeyIdFrom:
+                              description: Source of the access key ID.
+                              type: object
+                              properties:
+                                secret:
+                                  description: A key of a Kubernetes Secret.
+                                  type: object
+                                  required:
+                                    - name
+                                    - key
+                                  properties:
+                                    name:
+                                      description: Name of the Secret, in the namespace of the group.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                    key:
+                                      description: Key in the data of the Secret.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                file:
+                                  description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                  type: string
+                                  maxLength: 4096
+                                  pattern: ^\/[^\x00-\x1f\x7f]*$
+                                env:
+                                  description: Name of an environment variable of the controller.
+                                  type: string
+                                  maxLength: 255
+                                  pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                              x-kubernetes-validations:
+                                - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                  message: exactly one of secret, file and env must be given
+                            secretAccessKeyFrom:
+                              description: Source of the secret access key.
+                              type: object
+                              properties:
+                                secret:
+                                  description: A key of a Kubernetes Secret.
+                                  type: object
+                                  required:
+                                    - name
+                                    - key
+                                  properties:
+                                    name:
+                                      description: Name of the Secret, in the namespace of the group.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                    key:
+                                      description: Key in the data of the Secret.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                file:
+                                  description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                  type: string
+                                  maxLength: 4096
+                                  pattern: ^\/[^\x00-\x1f\x7f]*$
+                                env:
+                                  description: Name of an environment variable of the controller.
+                                  type: string
+                                  maxLength: 255
+                                  pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                              x-kubernetes-validations:
+                                - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                  message: exactly one of secret, file and env must be given
+                      x-kubernetes-validations:
+                        - rule: "(has(self.directory) ? 1 : 0) + (has(self.ssh) ? 1 : 0) + (has(self.s3) ? 1 : 0) == 1"
+                          message: exactly one of directory, ssh and s3 must be given
+                notify:
+                  description: Where notifications go. Each entry is one sink, such as a chat, a mailbox or a database (docs/monitoring.md).
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        description: "Name of the sink in status. Default: its kind, such as slack."
+                        type: string
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
+                      "on":
+                        description: "Kinds of notification to send. Default: all."
+                        type: array
+                        items:
+                          type: string
+                          enum:
+                            - PrimaryChanged
+                            - ProtectionLost
+                            - ProgramTrouble
+                            - ActionNeeded
+                        minItems: 1
+                        maxItems: 4
+                      "true":
+                        description: Alias of on, because kubectl reads an unquoted on as true.
+                        type: array
+                        items:
+                          type: string
+                          enum:
+                            - PrimaryChanged
+                            - ProtectionLost
+                            - ProgramTrouble
+                            - ActionNeeded
+                        minItems: 1
+                        maxItems: 4
+                      afterSeconds:
+                        description: "How long a warning must last before it is sent. Default: 60."
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        maximum: 2592000
+                      webhook:
+                        description: A generic webhook that receives CloudEvents.
+                        type: object
+                        required:
+                          - urlFrom
+                        properties:
+                          urlFrom:
+                            description: "Source of the URL: your own program, which gets each message as JSON (docs/monitoring.md)."
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                          secretFrom:
+                            description: Source of the secret that signs each notification (Standard Webhooks).
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                      slack:
+                        description: A channel in Slack.
+                        type: object
+                        required:
+                          - urlFrom
+                        properties:
+                          urlFrom:
+                            description: "Source of the URL: a Slack or Mattermost incoming webhook."
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                      discord:
+                        description: A channel in Discord.
+                        type: object
+                        required:
+                          - urlFrom
+                        properties:
+                          urlFrom:
+                            description: "Source of the URL: a Discord webhook."
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                      telegram:
+                        description: A chat in Telegram.
+                        type: object
+                        required:
+                          - tokenFrom
+                          - chatId
+                        properties:
+                          tokenFrom:
+                            description: Source of the bot token, from @BotFather.
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                          chatId:
+                            description: The chat that the bot writes to, in quotes.
+                            type: string
+                            maxLength: 64
+                            pattern: ^(-?[0-9]+|@[A-Za-z0-9_]+)$
+                          server:
+                            description: The Bot API server.
+                            type: string
+                            default: https://api.telegram.org
+                            maxLength: 512
+                            pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?$
+                      ntfy:
+                        description: An ntfy topic, for push notifications to a phone.
+                        type: object
+                        required:
+                          - urlFrom
+                        properties:
+                          urlFrom:
+                            description: "Source of the URL: an ntfy topic, such as https://ntfy.sh/a-name-that-nobody-guesses."
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                          tokenFrom:
+                            description: Source of the access token, if the topic needs one.
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                      pagerduty:
+                        description: A service in PagerDuty. Alerts resolve automatically. A one-time event, such as a change of primary, is a change event and pages nobody.
+                        type: object
+                        required:
+                          - routingKeyFrom
+                        properties:
+                          routingKeyFrom:
+                            description: Source of the integration key (Events API v2).
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                          server:
+                            description: The Events API server. In the EU, use https://events.eu.pagerduty.com instead.
+                            type: string
+                            default: https://events.pagerduty.com
+                            maxLength: 512
+                            pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?$
+                      alertmanager:
+                        description: An Alertmanager. A problem is repeated every minute until it is resolved, and a one-time event expires after 15 minutes.
+                        type: object
+                        required:
+                          - urlFrom
+                        properties:
+                          urlFrom:
+                            description: "Source of the URL: an Alertmanager, such as http://10.92.3.2:9093."
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                      email:
+                        description: E-mail.
+                        type: object
+                        required:
+                          - smtpFrom
+                          - to
+                        properties:
+                          smtpFrom:
+                            description: "Source of the SMTP URL, such as smtps://user:password@mail.example.org, percent-encoded. For STARTTLS, use smtp: and add ?requireTLS=true."
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                          to:
+                            description: Recipients.
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 254
+                              pattern: ^[^\s<>,;:"]+@[^\s<>,;:"]+$
+                            minItems: 1
+                            maxItems: 16
+                          from:
+                            description: "Sender address. Default: the SMTP user."
+                            type: string
+                            maxLength: 254
+                            pattern: ^[^\s<>,;:"]+@[^\s<>,;:"]+$
+                      postgres:
+                        description: A table that shows where the programs run.
+                        type: object
+                        required:
+                          - connectionFrom
+                          - statement
+                        properties:
+                          connectionFrom:
+                            description: Source of the connection string, such as postgres://writer:password@10.92.3.2/quantshift.
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                          statement:
+                            description: "Run whenever a program has moved: once for each program, or for each program and node if it uses $node. $role is PRIMARY where the program runs, and STANDBY elsewhere."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                      ping:
+                        description: A URL that is called as long as the controller works.
+                        type: object
+                        required:
+                          - urlFrom
+                        properties:
+                          urlFrom:
+                            description: "Source of the URL: a dead man's switch that alerts when the pings stop, such as healthchecks.io or Uptime Kuma."
+                            type: object
+                            properties:
+                              secret:
+                                description: A key of a Kubernetes Secret.
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    description: Name of the Secret, in the namespace of the group.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                                  key:
+                                    description: Key in the data of the Secret.
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                              file:
+                                description: Absolute path of a file on the controller's machine; one trailing newline is removed.
+                                type: string
+                                maxLength: 4096
+                                pattern: ^\/[^\x00-\x1f\x7f]*$
+                              env:
+                                description: Name of an environment variable of the controller.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                            x-kubernetes-validations:
+                              - rule: "(has(self.secret) ? 1 : 0) + (has(self.file) ? 1 : 0) + (has(self.env) ? 1 : 0) == 1"
+                                message: exactly one of secret, file and env must be given
+                          everySeconds:
+                            description: How often it is called.
+                            type: integer
+                            format: int32
+                            default: 60
+                            minimum: 10
+                            maximum: 2592000
+                          onlyWhenReady:
+                            description: Also stop calling it while the group is not healthy, or a failover would not succeed.
+                            type: boolean
+                            default: false
+                    x-kubernetes-validations:
+                      - rule: "(has(self.webhook) ? 1 : 0) + (has(self.slack) ? 1 : 0) + (has(self.discord) ? 1 : 0) + (has(self.telegram) ? 1 : 0) + (has(self.ntfy) ? 1 : 0) + (has(self.pagerduty) ? 1 : 0) + (has(self.alertmanager) ? 1 : 0) + (has(self.email) ? 1 : 0) + (has(self.postgres) ? 1 : 0) + (has(self.ping) ? 1 : 0) == 1"
+                        message: exactly one of webhook, slack, discord, telegram, ntfy, pagerduty, alertmanager, email, postgres, ping must be given
+                  maxItems: 16
+                acknowledge:
+                  description: Lasting warnings that you accept. They stay listed, but send no notification and do not fail doctor. Critical findings cannot be acknowledged (docs/monitoring.md).
+                  type: array
+                  items:
+                    description: An accepted warning.
+                    type: object
+                    required:
+                      - reason
+                    properties:
+                      reason:
+                        description: Reason of the finding, as status or doctor prints it.
+                        type: string
+                        maxLength: 64
+                        pattern: ^[A-Za-z][A-Za-z0-9-]*$
+                      subject:
+                        description: Limits it to one subject. The name of a node also covers NODE/DETAIL.
+                        type: string
+                        minLength: 1
+                        maxLength: 512
+                  maxItems: 64
+                paused:
+                  description: While this is true, the controller watches the group and changes nothing. It does not fail over either.
+                  type: boolean
+                  default: false
+              x-kubernetes-validations:
+                - rule: self.nodes.exists(n, n.name == self.primary)
+                  message: primary must be the name of one of the nodes
+                  messageExpression: "'primary is ' + self.primary + ', which is none of the nodes'"
+                - rule: self.nodes.all(n, self.nodes.exists_one(m, m.name == n.name))
+                  message: node names must differ
+                - rule: self.nodes.all(n, self.nodes.exists_one(m, m.redis.host == n.redis.host && m.redis.port == n.redis.port))
+                  message: "every node has its own Redis: redis host and port must differ"
+                - rule: self.nodes.all(n, !has(n.ssh) || self.nodes.exists_one(m, has(m.ssh) && m.ssh.host == n.ssh.host && m.ssh.port == n.ssh.port))
+                  message: ssh host and port must differ from node to node
+                - rule: size(self.units) == 0 || self.nodes.all(n, has(n.ssh) || has(n.local))
+                  message: "units need a host on every node: give each node ssh or local"
+                - rule: "!has(self.address) || self.nodes.all(n, has(n.ssh))"
+                  message: "an address needs a host on every node: give each node ssh"
+                - rule: self.units.all(u, u.name != self.redis.unit)
+                  message: the unit of Redis itself cannot be a unit of the group
+                - rule: self.units.all(u, !has(u.check) || (u.check != self.redis.unit && self.units.all(v, v.name != u.check)))
+                  message: a check is a unit of its own, not one that runs beside the primary
+                - rule: "!has(self.notify) || self.notify.all(n, !has(n.name) || self.notify.exists_one(m, has(m.name) && m.name == n.name))"
+                  message: the names of sinks must differ
+                - rule: "!has(self.notify) || (self.notify.filter(n, !has(n.name) && has(n.webhook)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.slack)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.discord)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.telegram)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.ntfy)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.pagerduty)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.alertmanager)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.email)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.postgres)).size() <= 1 && self.notify.filter(n, !has(n.name) && has(n.ping)).size() <= 1)"
+                  message: of several sinks of a kind, each but one needs a name
+                - rule: has(self.ssh) || !self.nodes.exists(n, has(n.ssh) || has(n.fence))
+                  message: ssh {privateKeyFrom, knownHostsFrom} is needed when a node has ssh or fence
+            status:
+              description: The observed state. Only the controller writes it.
+              type: object
+              properties:
+                observedGeneration:
+                  description: The generation of the spec that was last acted on
+                  type: integer
+                  format: int64
+                  minimum: 0
+                epoch:
+                  description: +1 for every change of primary
+                  type: integer
+                  format: int64
+                  minimum: 0
+                currentPrimary:
+                  description: Node that is primary now
+                  type: string
+                primaryReplicationId:
+                  description: Replication ID of the current primary
+                  type: string
+                primaryLastSeen:
+                  description: Replication position of the current primary when this status was last written. Writes lost in a power cut are counted from here
+                  type: object
+                  required:
+                    - replicationId
+                    - offset
+                    - time
+                  properties:
+                    replicationId:
+                      description: Its replication ID
+                      type: string
+                    offset:
+                      description: Its replication offset
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    aofBytes:
+                      description: Size of its AOF, if it has one
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    replicaFiles:
+                      description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                      type: array
+                      items:
+                        description: The append-only file of a replica
+                        type: object
+                        required:
+                          - runId
+                          - offset
+                          - aofBytes
+                          - aofBaseBytes
+                        properties:
+                          node:
+                            description: Name of the replica
+                            type: string
+                          runId:
+                            description: run_id of the replica
+                            type: string
+                          offset:
+                            description: Its replication offset
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF, if it has one
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBaseBytes:
+                            description: Size of that file after its last rewrite
+                            type: integer
+                            format: int64
+                            minimum: 0
+                    previousReplicationId:
+                      description: Its previous replication ID
+                      type: string
+                    previousEndOffset:
+                      description: First offset that does not belong to the previous replication ID
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    keys:
+                      description: How many keys it held
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    syncedOffset:
+                      description: Its replication offset when a replica was last in sync
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    idleFrom:
+                      description: "If it was idle: the offset at which its writes had ended"
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    bytesPerSecond:
+                      description: Peak growth of its replication stream in the preceding minute
+                      type: number
+                      minimum: 0
+                    refusesAlone:
+                      description: It refuses writes without a replica that acknowledges
+                      type: boolean
+                    time:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                lineage:
+                  description: Where the latest replication IDs came from, newest first. Redis itself remembers only two
+                  type: array
+                  items:
+                    description: A replication ID, its origin and its end
+                    type: object
+                    required:
+                      - replicationId
+                      - node
+                    properties:
+                      replicationId:
+                        description: The replication ID
+                        type: string
+                      node:
+                        description: The node that was its primary or, if none was seen, that had it
+                        type: string
+                      parent:
+                        description: Where it branched off by a promotion or a restart. Its offsets continue from there
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                        properties:
+                          replicationId:
+                            description: The previous replication ID
+                            type: string
+                          offset:
+                            description: The last offset that both share
+                            type: integer
+                            format: int64
+                            minimum: 0
+                      includes:
+                        description: Data that it was proved to have, although Redis names no shared history
+                        type: array
+                        items:
+                          description: Data of another replication ID
+                          type: object
+                          required:
+                            - replicationId
+                            - offset
+                            - since
+                          properties:
+                            replicationId:
+                              description: The other replication ID
+                              type: string
+                            offset:
+                              description: Up to which offset its data is included
+                              type: integer
+                              format: int64
+                              minimum: 0
+                            since:
+                              description: From which offset of this ID on
+                              type: integer
+                              format: int64
+                              minimum: 0
+                      restart:
+                        description: The restart that began this ID, if Redis does not name the previous one. It proves nothing
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                          - lostBytes
+                        properties:
+                          replicationId:
+                            description: The replication ID that the node had before
+                            type: string
+                          offset:
+                            description: Its offset at the last probe
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          lostBytes:
+                            description: An estimate of how much of that data it lacked when it was back
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF when it was back
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          keys:
+                            description: Number of its keys when it was back
+                            type: integer
+                            format: int64
+                            minimum: 0
+                      endedBy:
+                        description: How its primary stopped extending it
+                        type: string
+                        enum:
+                          - Restart
+                          - Demotion
+                      last:
+                        description: The last probe of its primary, once it has ended
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                          - time
+                        properties:
+                          replicationId:
+                            description: Its replication ID
+                            type: string
+                          offset:
+                            description: Its replication offset
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF, if it has one
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          replicaFiles:
+                            description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                            type: array
+                            items:
+                              description: The append-only file of a replica
+                              type: object
+                              required:
+                                - runId
+                                - offset
+                                - aofBytes
+                                - aofBaseBytes
+                              properties:
+                                node:
+                                  description: Name of the replica
+                                  type: string
+                                runId:
+                                  description: run_id of the replica
+                                  type: string
+                                offset:
+                                  description: Its replication offset
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBytes:
+                                  description: Size of its AOF, if it has one
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBaseBytes:
+                                  description: Size of that file after its last rewrite
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                          previousReplicationId:
+                            description: Its previous replication ID
+                            type: string
+                          previousEndOffset:
+                            description: First offset that does not belong to the previous replication ID
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          keys:
+                            description: How many keys it held
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          syncedOffset:
+                            description: Its replication offset when a replica was last in sync
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          idleFrom:
+                            description: "If it was idle: the offset at which its writes had ended"
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          bytesPerSecond:
+                            description: Peak growth of its replication stream in the preceding minute
+                            type: number
+                            minimum: 0
+                          refusesAlone:
+                            description: It refuses writes without a replica that acknowledges
+                            type: boolean
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                      lastOnReplica:
+                        description: The last probe of a replica that had it when its primary did not
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                          - time
+                        properties:
+                          replicationId:
+                            description: Its replication ID
+                            type: string
+                          offset:
+                            description: Its replication offset
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          previousReplicationId:
+                            description: Its previous replication ID
+                            type: string
+                          previousEndOffset:
+                            description: First offset that does not belong to the previous replication ID
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          keys:
+                            description: How many keys it held
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF, if it has one
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          idleFrom:
+                            description: "If it was idle: the offset at which its writes had ended"
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                keyCollapse:
+                  description: The primary has lost most of its keys without a restart or a change of primary
+                  type: object
+                  required:
+                    - time
+                    - keys
+                  properties:
+                    time:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    keys:
+                      description: How many keys the primary had before
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    backup:
+                      description: The newest known backup or preserved snapshot from before
+                      type: string
+                lastRequestedPrimary:
+                  description: The last value of spec.primary that was carried out, or overruled by a failover. A different value in spec.primary asks for a switchover
+                  type: string
+                handledPrimary:
+                  description: Former name of lastRequestedPrimary, for older controllers
+                  type: string
+                replicaLagBytes:
+                  description: "Bytes by which the slowest replica is behind: 0 up to maxLagBytes, a power of ten above that. The metrics have the exact number"
+                  type: integer
+                  format: int64
+                  minimum: 0
+                transition:
+                  description: A change of primary under way; recorded before its first irreversible step
+                  type: object
+                  required:
+                    - kind
+                    - to
+                    - epoch
+                    - fromEpoch
+                    - step
+                    - cause
+                    - startTime
+                  properties:
+                    kind:
+                      description: "Switchover and Failback: planned. Failover: the primary was lost. Adoption: it happened without the controller, such as a promotion by hand"
+                      type: string
+                      enum:
+                        - Switchover
+                        - Failover
+                        - Failback
+                        - Adoption
+                    from:
+                      description: Node that was primary before, when one was
+                      type: string
+                    to:
+                      description: Node that becomes primary
+                      type: string
+                    epoch:
+                      description: The epoch that begins with it
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    fromEpoch:
+                      description: "The epoch before it: annotations that name it still hold"
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    step:
+                      description: The next step to do
+                      type: string
+                      enum:
+                        - StopUnits
+                        - Fence
+                        - HandOver
+                        - Promote
+                        - StartUnits
+                        - Repoint
+                    cause:
+                      description: The reason that led to it
+                      type: string
+                    startTime:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    lastSeen:
+                      description: Last observation of the old primary; lost bytes are counted from it
+                      type: object
+                      required:
+                        - replicationId
+                        - offset
+                        - time
+                      properties:
+                        replicationId:
+                          description: Its replication ID
+                          type: string
+                        offset:
+                          description: Its replication offset
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        aofBytes:
+                          description: Size of its AOF, if it has one
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        replicaFiles:
+                          description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                          type: array
+                          items:
+                            description: The append-only file of a replica
+                            type: object
+                            required:
+                              - runId
+                              - offset
+                              - aofBytes
+                              - aofBaseBytes
+                            properties:
+                              node:
+                                description: Name of the replica
+                                type: string
+                              runId:
+                                description: run_id of the replica
+                                type: string
+                              offset:
+                                description: Its replication offset
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBytes:
+                                description: Size of its AOF, if it has one
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBaseBytes:
+                                description: Size of that file after its last rewrite
+                                type: integer
+                                format: int64
+                                minimum: 0
+                        previousReplicationId:
+                          description: Its previous replication ID
+                          type: string
+                        previousEndOffset:
+                          description: First offset that does not belong to the previous replication ID
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        keys:
+                          description: How many keys it held
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        syncedOffset:
+                          description: Its replication offset when a replica was last in sync
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        idleFrom:
+                          description: "If it was idle: the offset at which its writes had ended"
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        bytesPerSecond:
+                          description: Peak growth of its replication stream in the preceding minute
+                          type: number
+                          minimum: 0
+                        refusesAlone:
+                          description: It refuses writes without a replica that acknowledges
+                          type: boolean
+                        time:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                    unreplicatedSeconds:
+                      description: How long the old primary may have accepted writes that the new one did not receive
+                      type: number
+                      minimum: 0
+                    unheardSeconds:
+                      description: Former name of unreplicatedSeconds, for older controllers
+                      type: number
+                      minimum: 0
+                    lostBytes:
+                      description: Bytes that only the old primary has, counted when it came back during the change
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    lostBytesExact:
+                      description: "false: lostBytes is an estimate"
+                      type: boolean
+                failedAttempt:
+                  description: The last switchover that failed and was rolled back
+                  type: object
+                  required:
+                    - to
+                    - count
+                    - reason
+                    - message
+                    - time
+                    - retryTime
+                  properties:
+                    to:
+                      description: Node that becomes primary
+                      type: string
+                    back:
+                      description: The old primary, until it is primary again
+                      type: string
+                    count:
+                      description: How often it was tried
+                      type: integer
+                      format: int64
+                      minimum: 1
+                    reason:
+                      description: Why it failed, in one word
+                      type: string
+                    message:
+                      description: Why it failed, and what to do
+                      type: string
+                    remedies:
+                      description: The commands that the message names, in its order
+                      type: array
+                      items:
+                        description: A command that helps
+                        type: object
+                        required:
+                          - "on"
+                          - args
+                        properties:
+                          "on":
+                            description: 'Where to run it: the name of a node, or "the controller"'
+                            type: string
+                          args:
+                            description: The command as an argument list, without shell quoting
+                            type: array
+                            items:
+                              description: The program, or one argument
+                              type: string
+                          andThen:
+                            description: A second command, to run if the first one succeeds
+                            type: array
+                            items:
+                              description: The program, or one argument
+                              type: string
+                    unitResult:
+                      description: How the program ended that did not stay up, if that was seen
+                      type: string
+                    time:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    fromEpoch:
+                      description: "The epoch that the attempt began in: a failback asked for it is still asked for"
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    retryTime:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                demoting:
+                  description: Former primaries whose demotion may not be complete yet
+                  type: array
+                  items:
+                    description: Name of a node
+                    type: string
+                configNotSaved:
+                  description: Nodes whose config file may lack the latest settings
+                  type: array
+                  items:
+                    description: Name of a node
+                    type: string
+                unsaved:
+                  description: Former name of configNotSaved, for older controllers
+                  type: array
+                  items:
+                    description: Name of a node
+                    type: string
+                stoppedRedis:
+                  description: Nodes whose Redis the controller stopped to fence it. The controller starts it again
+                  type: array
+                  items:
+                    description: Name of a node
+                    type: string
+                passwordRotation:
+                  description: The password was changed, and the nodes accept both the new and the previous one
+                  type: object
+                  required:
+                    - startTime
+                  properties:
+                    startTime:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    formerUntil:
+                      description: Set when every node uses the new password. Until this time the previous one works too
+                      type: string
+                preserved:
+                  description: Preserved snapshots of diverged data, newest first; at most 50 for each node
+                  type: array
+                  items:
+                    description: A preserved snapshot of diverged data
+                    type: object
+                    required:
+                      - node
+                      - path
+                      - bytes
+                      - epoch
+                    properties:
+                      node:
+                        description: Name of a node
+                        type: string
+                      path:
+                        description: Path of the snapshot on the node's host, or on the controller's machine
+                        type: string
+                      onController:
+                        description: The node had no host, so the snapshot is in the controller's state directory
+                        type: boolean
+                      bytes:
+                        description: Size of the preserved snapshot
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      epoch:
+                        description: The epoch in which the snapshot was preserved
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      pruning:
+                        description: The disk is short, so the host deletes this snapshot once it has preserved a new one
+                        type: boolean
+                      comparison:
+                        description: How the snapshot differed from the primary when the controller compared them
+                        type: object
+                        required:
+                          - time
+                          - result
+                          - missingKeys
+                          - changedKeys
+                        properties:
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          result:
+                            description: "PrimaryHasMore: no key differs, but the primary may have lost deletions. Incomplete: some data cannot be compared. Redundant: the controller deletes the snapshot"
+                            type: string
+                            enum:
+                              - KeysDiffer
+                              - FunctionsDiffer
+                              - PrimaryHasMore
+                              - Incomplete
+                              - Redundant
+                          missingKeys:
+                            description: Keys of the snapshot that the primary lacked
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          changedKeys:
+                            description: Keys that had another value or TTL on the primary
+                            type: integer
+                            format: int64
+                            minimum: 0
+                      pendingUntil:
+                        description: The snapshot is not reported before its comparison has ended, or before this time
+                        type: string
+                expiredOverrides:
+                  description: Annotations that have had their effect and are ignored from now on
+                  type: array
+                  items:
+                    description: annotation=value
+                    type: string
+                lapsedAnswers:
+                  description: Former name of expiredOverrides, for older controllers
+                  type: array
+                  items:
+                    description: annotation=value
+                    type: string
+                hungUnits:
+                  description: Units that hung or could not run recently, and the actions taken
+                  type: array
+                  items:
+                    description: A unit whose heartbeat went stale, or that could not run. Kept for a while after it recovers
+                    type: object
+                    required:
+                      - name
+                      - since
+                      - restarts
+                    properties:
+                      name:
+                        description: Name of the unit
+                        type: string
+                      node:
+                        description: Name of a node
+                        type: string
+                      since:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      restarts:
+                        description: How often it was restarted because of that
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      moved:
+                        description: The primary was moved because of that. It is not moved again
+                        type: boolean
+                      lastStep:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                loadedCode:
+                  description: What the waiting warm programs have loaded
+                  type: array
+                  items:
+                    description: The version of a warm program on a standby
+                    type: object
+                    required:
+                      - node
+                      - name
+                      - files
+                      - since
+                    properties:
+                      node:
+                        description: Name of a node
+                        type: string
+                      name:
+                        description: Name of the unit
+                        type: string
+                      files:
+                        description: Short hashes of its sameFiles when it started
+                        type: string
+                      since:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                unitExits:
+                  description: The last notified exit of each unit that has a heartbeat, or that systemd's watchdog killed
+                  type: array
+                  items:
+                    description: An unexpected exit on the primary
+                    type: object
+                    required:
+                      - name
+                      - node
+                      - time
+                    properties:
+                      name:
+                        description: Name of the unit
+                        type: string
+                      node:
+                        description: Name of a node
+                        type: string
+                      time:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      result:
+                        description: systemd's Result, such as watchdog
+                        type: string
+                heartbeats:
+                  description: Heartbeats that have been seen since they were configured. The others never make the controller act
+                  type: array
+                  items:
+                    description: A heartbeat that works
+                    type: object
+                    required:
+                      - name
+                      - source
+                    properties:
+                      name:
+                        description: Name of the unit
+                        type: string
+                      source:
+                        description: Short fingerprint of its source
+                        type: string
+                      writer:
+                        description: Boot ID and PID of the last process that finished starting up
+                        type: string
+                heldUnits:
+                  description: Units that an operator keeps stopped. They run nowhere until they are released
+                  type: array
+                  items:
+                    description: A unit that is kept stopped
+                    type: object
+                    required:
+                      - name
+                    properties:
+                      name:
+                        description: Name of the unit
+                        type: string
+                      until:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      bySpec:
+                        description: "Held by hold: true in the spec"
+                        type: boolean
+                drainedNodes:
+                  description: Nodes drained for maintenance
+                  type: array
+                  items:
+                    description: A node that may be switched off once it has neither the primary nor programs
+                    type: object
+                    required:
+                      - name
+                    properties:
+                      name:
+                        description: Name of a node
+                        type: string
+                      until:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      bySpec:
+                        description: "By drain: true in the spec"
+                        type: boolean
+                repairs:
+                  description: The latest repairs
+                  type: array
+                  items:
+                    description: A repair by the controller
+                    type: object
+                    required:
+                      - kind
+                      - node
+                      - since
+                      - time
+                      - attempts
+                    properties:
+                      kind:
+                        description: The field of spec.repair that allows it
+                        type: string
+                      node:
+                        description: Name of a node
+                        type: string
+                      name:
+                        description: Name of the unit, if it concerns one
+                        type: string
+                      since:
+                        description: The first attempt, which was announced
+                        type: string
+                      time:
+                        description: The last attempt
+                        type: string
+                      attempts:
+                        description: Attempts in a row that did not last. The backoff grows with them
+                        type: integer
+                        format: int64
+                        minimum: 1
+                drills:
+                  description: "Drills: deliberate failures and switchovers"
+                  type: object
+                  properties:
+                    schedule:
+                      description: The schedule that is in force
+                      type: string
+                    since:
+                      description: When this schedule took effect
+                      type: string
+                    open:
+                      description: A drill under way
+                      type: object
+                      required:
+                        - kind
+                        - from
+                        - startTime
+                        - steps
+                        - to
+                        - step
+                        - stepTime
+                        - maxSeconds
+                      properties:
+                        kind:
+                          description: Kind of drill
+                          type: string
+                          enum:
+                            - switchover
+                            - kill-redis
+                            - kill-programs
+                            - power-off
+                        request:
+                          description: The annotation that requested it; absent for a scheduled drill
+                          type: string
+                        from:
+                          description: Node that was primary
+                          type: string
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        steps:
+                          description: "Completed steps. Watch: a test client began to write. Strike: the fault was injected. TakeOver: another node became primary. Restore: the group recovered. Return: the original node became primary again"
+                          type: array
+                          items:
+                            description: A step that is done
+                            type: object
+                            required:
+                              - step
+                              - seconds
+                            properties:
+                              step:
+                                description: What was done
+                                type: string
+                                enum:
+                                  - Watch
+                                  - Strike
+                                  - TakeOver
+                                  - Restore
+                                  - Return
+                              seconds:
+                                description: How long it took
+                                type: number
+                                minimum: 0
+                        to:
+                          description: Standby that is to take over
+                          type: string
+                        step:
+                          description: The step that is under way
+                          type: string
+                          enum:
+                            - Watch
+                            - Strike
+                            - TakeOver
+                            - Restore
+                            - Return
+                        stepTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        maxSeconds:
+                          description: How long it may take
+                          type: number
+                          minimum: 0
+                    last:
+                      description: The last drill
+                      type: object
+                      required:
+                        - kind
+                        - from
+                        - startTime
+                        - steps
+                        - completionTime
+                        - outcome
+                        - message
+                      properties:
+                        kind:
+                          description: Kind of drill
+                          type: string
+                          enum:
+                            - switchover
+                            - kill-redis
+                            - kill-programs
+                            - power-off
+                        request:
+                          description: The annotation that requested it; absent for a scheduled drill
+                          type: string
+                        from:
+                          description: Node that was primary
+                          type: string
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        steps:
+                          description: "Completed steps. Watch: a test client began to write. Strike: the fault was injected. TakeOver: another node became primary. Restore: the group recovered. Return: the original node became primary again"
+                          type: array
+                          items:
+                            description: A step that is done
+                            type: object
+                            required:
+                              - step
+                              - seconds
+                            properties:
+                              step:
+                                description: What was done
+                                type: string
+                                enum:
+                                  - Watch
+                                  - Strike
+                                  - TakeOver
+                                  - Restore
+                                  - Return
+                              seconds:
+                                description: How long it took
+                                type: number
+                                minimum: 0
+                        writes:
+                          description: Acknowledged writes of the test client
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        lostWrites:
+                          description: Acknowledged writes that were lost
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        clientGapSeconds:
+                          description: Longest write downtime of the test client
+                          type: number
+                          minimum: 0
+                        clientProblem:
+                          description: Why the test client could not write
+                          type: string
+                        completionTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        outcome:
+                          description: "Result. Stopped: another request interrupted the drill"
+                          type: string
+                          enum:
+                            - Passed
+                            - Failed
+                            - Stopped
+                        message:
+                          description: What was wrong, or how long it took
+                          type: string
+                    refused:
+                      description: The latest request, if it was refused
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
+                          type: string
+                    lastPassTime:
+                      description: When a drill last passed
+                      type: string
+                rollouts:
+                  description: "Rollouts: restarts of warm programs on one node after the other"
+                  type: object
+                  properties:
+                    open:
+                      description: The rollout in progress, and its current step
+                      type: object
+                      required:
+                        - request
+                        - startTime
+                        - steps
+                        - step
+                        - node
+                        - stepTime
+                        - next
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        steps:
+                          description: Completed steps
+                          type: array
+                          items:
+                            description: A completed step
+                            type: object
+                            required:
+                              - step
+                              - node
+                              - seconds
+                            properties:
+                              step:
+                                description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                                type: string
+                                enum:
+                                  - Stop
+                                  - Load
+                                  - Check
+                                  - Switchover
+                              node:
+                                description: Node that the step concerns
+                                type: string
+                              seconds:
+                                description: How long it took
+                                type: number
+                                minimum: 0
+                        step:
+                          description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                          type: string
+                          enum:
+                            - Stop
+                            - Load
+                            - Check
+                            - Switchover
+                        node:
+                          description: Node that the step concerns
+                          type: string
+                        stepTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        next:
+                          description: Steps after the current one
+                          type: array
+                          items:
+                            description: A planned step
+                            type: object
+                            required:
+                              - step
+                              - node
+                            properties:
+                              step:
+                                description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                                type: string
+                                enum:
+                                  - Stop
+                                  - Load
+                                  - Check
+                                  - Switchover
+                              node:
+                                description: Node that the step concerns
+                                type: string
+                    last:
+                      description: The last rollout, and the step at which it ended
+                      type: object
+                      required:
+                        - request
+                        - startTime
+                        - steps
+                        - step
+                        - node
+                        - completionTime
+                        - outcome
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        steps:
+                          description: Completed steps
+                          type: array
+                          items:
+                            description: A completed step
+                            type: object
+                            required:
+                              - step
+                              - node
+                              - seconds
+                            properties:
+                              step:
+                                description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                                type: string
+                                enum:
+                                  - Stop
+                                  - Load
+                                  - Check
+                                  - Switchover
+                              node:
+                                description: Node that the step concerns
+                                type: string
+                              seconds:
+                                description: How long it took
+                                type: number
+                                minimum: 0
+                        step:
+                          description: "Stop: the waiting programs exit. Load: they start and reach their gates. Check: their checks run. Switchover: the node becomes primary, and its programs pass their trial"
+                          type: string
+                          enum:
+                            - Stop
+                            - Load
+                            - Check
+                            - Switchover
+                        node:
+                          description: Node that the step concerns
+                          type: string
+                        completionTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        outcome:
+                          description: "Result. Stopped: another request or change of primary interrupted the rollout"
+                          type: string
+                          enum:
+                            - Completed
+                            - Failed
+                            - Stopped
+                        message:
+                          description: What went wrong, or how long it took
+                          type: string
+                    refused:
+                      description: The latest request, if it was refused
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
+                          type: string
+                backups:
+                  description: Scheduled backups
+                  type: object
+                  properties:
+                    schedule:
+                      description: The schedule that is in force
+                      type: string
+                    since:
+                      description: When this schedule took effect
+                      type: string
+                    open:
+                      description: The backup that is running
+                      type: object
+                      required:
+                        - startTime
+                      properties:
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                    last:
+                      description: The last backup that the controller made
+                      type: object
+                      required:
+                        - time
+                      properties:
+                        time:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        id:
+                          description: ID for understudy restore; absent if no backup was written
+                          type: string
+                        bytes:
+                          description: Size of the file
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        keys:
+                          description: Number of keys found during verification
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        problem:
+                          description: Why the backup or its verification failed
+                          type: string
+                    lastGoodTime:
+                      description: When the last verified backup was made
+                      type: string
+                restores:
+                  description: Full restores
+                  type: object
+                  properties:
+                    open:
+                      description: The running restore
+                      type: object
+                      required:
+                        - request
+                        - startTime
+                        - step
+                        - stepTime
+                        - fromEpoch
+                        - bytes
+                        - to
+                        - members
+                        - original
+                      properties:
+                        request:
+                          description: The time in the request
+                          type: string
+                        backup:
+                          description: The backup to restore. Absent until an undo has found its own
+                          type: string
+                        before:
+                          description: The backup of the replaced data
+                          type: string
+                        failure:
+                          description: Why the group keeps the data that it had before the restore
+                          type: object
+                          required:
+                            - kind
+                            - message
+                          properties:
+                            kind:
+                              description: "Refused and Unsupported: nothing was stopped"
+                              type: string
+                              enum:
+                                - Refused
+                                - Unsupported
+                                - Cancelled
+                                - Failed
+                            message:
+                              description: What happened
+                              type: string
+                            inStore:
+                              description: The backup store could not be used, and nothing was stopped
+                              type: boolean
+                        directory:
+                          description: Used instead of spec.backup.to
+                          type: string
+                        supplied:
+                          description: The command reads and writes the backups, not the controller
+                          type: boolean
+                        startTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        step:
+                          description: The current step
+                          type: string
+                          enum:
+                            - Prepare
+                            - StopPrograms
+                            - SaveCurrent
+                            - Load
+                            - Replicate
+                        stepTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        fromEpoch:
+                          description: The epoch before the restore
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        bytes:
+                          description: Size of the data in memory, which extends the time limits
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        to:
+                          description: The node that loads the backup
+                          type: string
+                        members:
+                          description: The primary and its replicas in sync. Only their data is overwritten
+                          type: array
+                          items:
+                            description: Name of a node
+                            type: string
+                        original:
+                          description: The primary before the restore
+                          type: object
+                          required:
+                            - node
+                            - runId
+                            - replicationId
+                          properties:
+                            node:
+                              description: Name of a node
+                              type: string
+                            runId:
+                              description: run_id of the Redis process
+                              type: string
+                            replicationId:
+                              description: Replication ID of the data
+                              type: string
+                        loaded:
+                          description: The server that has loaded the data
+                          type: object
+                          required:
+                            - node
+                            - runId
+                            - replicationId
+                          properties:
+                            node:
+                              description: Name of a node
+                              type: string
+                            runId:
+                              description: run_id of the Redis process
+                              type: string
+                            replicationId:
+                              description: Replication ID of the data
+                              type: string
+                    last:
+                      description: The result of the last request
+                      type: object
+                      required:
+                        - request
+                        - completionTime
+                      properties:
+                        request:
+                          description: The time in the request
+                          type: string
+                        backup:
+                          description: The backup to restore. Absent until an undo has found its own
+                          type: string
+                        before:
+                          description: The backup of the replaced data
+                          type: string
+                        failure:
+                          description: Why the group keeps the data that it had before the restore
+                          type: object
+                          required:
+                            - kind
+                            - message
+                          properties:
+                            kind:
+                              description: "Refused and Unsupported: nothing was stopped"
+                              type: string
+                              enum:
+                                - Refused
+                                - Unsupported
+                                - Cancelled
+                                - Failed
+                            message:
+                              description: What happened
+                              type: string
+                            inStore:
+                              description: The backup store could not be used, and nothing was stopped
+                              type: boolean
+                        completionTime:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        primary:
+                          description: The primary at its end
+                          type: string
+                    refused:
+                      description: A request that arrived during another restore
+                      type: object
+                      required:
+                        - request
+                        - reason
+                        - message
+                      properties:
+                        request:
+                          description: The annotation that requested it
+                          type: string
+                        reason:
+                          description: Why it was refused, in one word
+                          type: string
+                        message:
+                          description: Why it was refused, and what to do
+                          type: string
+                    undo:
+                      description: What undoes the last successful restore
+                      type: object
+                      required:
+                        - backup
+                      properties:
+                        backup:
+                          description: The backup of the replaced data
+                          type: string
+                        directory:
+                          description: Where it is, if not in spec.backup.to
+                          type: string
+                newPassword:
+                  description: The request to accept a new password, which precedes the change of the secret
+                  type: object
+                  required:
+                    - hash
+                    - step
+                    - stepTime
+                  properties:
+                    hash:
+                      description: SHA-256 of the password
+                      type: string
+                    step:
+                      description: "Added: every node accepts it. InUse: the secret has changed. Removed: the request failed or was cancelled"
+                      type: string
+                      enum:
+                        - Adding
+                        - Added
+                        - InUse
+                        - Removing
+                        - Removed
+                    stepTime:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    message:
+                      description: Why it is removed
+                      type: string
+                lastValidSpec:
+                  description: "In Kubernetes: the last valid spec as JSON, which stays in force while the spec is invalid"
+                  type: string
+                tasks:
+                  description: Work that the controller does for a waiting backup, dismiss, doctor or notify test command
+                  type: array
+                  items:
+                    description: A task that the controller has accepted
+                    type: object
+                    required:
+                      - id
+                      - kind
+                    properties:
+                      id:
+                        description: ID of the request in the annotation task.understudy.dev/ID
+                        type: string
+                      kind:
+                        description: backup, dismiss, doctor or notifyTest
+                        type: string
+                      progress:
+                        description: The current step
+                        type: string
+                      endTime:
+                        description: When it ended; absent while it runs
+                        type: string
+                      result:
+                        description: The result, encrypted for the command that asked
+                        type: string
+                notices:
+                  description: Delivery state of notifications (spec.notify)
+                  type: object
+                  required:
+                    - last
+                  properties:
+                    last:
+                      description: ID of the newest notification
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    outbox:
+                      description: Notifications not yet delivered to every sink
+                      type: array
+                      items:
+                        description: A notification
+                        type: object
+                        required:
+                          - id
+                          - kind
+                          - state
+                          - subject
+                          - severity
+                          - title
+                          - text
+                          - time
+                          - to
+                        properties:
+                          id:
+                            description: Sequence number; a sink receives notifications in this order
+                            type: integer
+                            format: int64
+                            minimum: 1
+                          kind:
+                            description: Kind of notification
+                            type: string
+                            enum:
+                              - PrimaryChanged
+                              - ProtectionLost
+                              - ProgramTrouble
+                              - ActionNeeded
+                          state:
+                            description: "news: a one-time event. firing: a problem is active. resolved: it is over"
+                            type: string
+                            enum:
+                              - news
+                              - firing
+                              - resolved
+                          subject:
+                            description: Identifies the problem; the same in its firing and resolved notifications
+                            type: string
+                          severity:
+                            description: Severity of the notification
+                            type: string
+                            enum:
+                              - info
+                              - warning
+                              - critical
+                          title:
+                            description: What happened
+                            type: string
+                          text:
+                            description: What that means, and what to do
+                            type: string
+                          alert:
+                            description: Identifies the firing notification at sinks that keep alerts open
+                            type: object
+                            required:
+                              - time
+                              - revision
+                            properties:
+                              time:
+                                description: Timestamp (RFC 3339, UTC)
+                                type: string
+                              revision:
+                                description: How often the problem was notified before
+                                type: integer
+                                format: int64
+                                minimum: 0
+                          replaces:
+                            description: The notification that it updates
+                            type: object
+                            required:
+                              - kind
+                              - severity
+                            properties:
+                              kind:
+                                description: Kind of notification
+                                type: string
+                                enum:
+                                  - PrimaryChanged
+                                  - ProtectionLost
+                                  - ProgramTrouble
+                                  - ActionNeeded
+                              severity:
+                                description: Severity of the notification
+                                type: string
+                                enum:
+                                  - info
+                                  - warning
+                                  - critical
+                              alert:
+                                description: Identifies the firing notification at sinks that keep alerts open
+                                type: object
+                                required:
+                                  - time
+                                  - revision
+                                properties:
+                                  time:
+                                    description: Timestamp (RFC 3339, UTC)
+                                    type: string
+                                  revision:
+                                    description: How often the problem was notified before
+                                    type: integer
+                                    format: int64
+                                    minimum: 0
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          to:
+                            description: Sinks that have not accepted it yet
+                            type: array
+                            items:
+                              description: "Name of a sink: an entry of spec.notify"
+                              type: string
+                    troubles:
+                      description: Active problems
+                      type: array
+                      items:
+                        description: An active problem. Sinks are notified if it persists
+                        type: object
+                        required:
+                          - subject
+                          - reason
+                          - since
+                          - reasonSince
+                        properties:
+                          subject:
+                            description: Identifies the problem
+                            type: string
+                          reason:
+                            description: Reason of the finding that is its cause. Empty once that is gone
+                            type: string
+                          since:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          reasonSince:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          wellSince:
+                            description: When it was resolved. If it recurs soon, the durations add up
+                            type: string
+                          toldReason:
+                            description: The findings in the last notification, the cause first
+                            type: string
+                          told:
+                            description: Sinks that were notified
+                            type: array
+                            items:
+                              description: "Name of a sink: an entry of spec.notify"
+                              type: string
+                          as:
+                            description: The notification that they received
+                            type: object
+                            required:
+                              - kind
+                              - severity
+                              - title
+                              - text
+                            properties:
+                              kind:
+                                description: Kind of notification
+                                type: string
+                                enum:
+                                  - PrimaryChanged
+                                  - ProtectionLost
+                                  - ProgramTrouble
+                                  - ActionNeeded
+                              severity:
+                                description: Severity of the notification
+                                type: string
+                                enum:
+                                  - info
+                                  - warning
+                                  - critical
+                              title:
+                                description: What happened
+                                type: string
+                              text:
+                                description: What that means, and what to do
+                                type: string
+                              alert:
+                                description: Identifies the firing notification at sinks that keep alerts open
+                                type: object
+                                required:
+                                  - time
+                                  - revision
+                                properties:
+                                  time:
+                                    description: Timestamp (RFC 3339, UTC)
+                                    type: string
+                                  revision:
+                                    description: How often the problem was notified before
+                                    type: integer
+                                    format: int64
+                                    minimum: 0
+                    failing:
+                      description: Sinks whose deliveries fail
+                      type: array
+                      items:
+                        description: A sink whose deliveries fail
+                        type: object
+                        required:
+                          - name
+                          - since
+                          - problem
+                        properties:
+                          name:
+                            description: "Name of a sink: an entry of spec.notify"
+                            type: string
+                          since:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          problem:
+                            description: The last delivery error
+                            type: string
+                          dropped:
+                            description: Notifications dropped after a day of failures, or because the queue was full
+                            type: integer
+                            format: int64
+                            minimum: 1
+                findings:
+                  description: Every current finding, most severe first
+                  type: array
+                  items:
+                    description: A finding. Reason and subject identify it
+                    type: object
+                    required:
+                      - reason
+                      - severity
+                      - subject
+                      - message
+                    properties:
+                      reason:
+                        description: One CamelCase word
+                        type: string
+                      severity:
+                        description: "critical: writes or programs are affected now. warning: a risk. info: expected state"
+                        type: string
+                        enum:
+                          - critical
+                          - warning
+                          - info
+                      subject:
+                        description: "What it is about: group, a node, a unit, a sink, or NODE/DETAIL"
+                        type: string
+                      message:
+                        description: The fact, the reason, and what to do next
+                        type: string
+                      remedies:
+                        description: The commands that the message names, in its order
+                        type: array
+                        items:
+                          description: A command that helps
+                          type: object
+                          required:
+                            - "on"
+                            - args
+                          properties:
+                            "on":
+                              description: 'Where to run it: the name of a node, or "the controller"'
+                              type: string
+                            args:
+                              description: The command as an argument list, without shell quoting
+                              type: array
+                              items:
+                                description: The program, or one argument
+                                type: string
+                            andThen:
+                              description: A second command, to run if the first one succeeds
+                              type: array
+                              items:
+                                description: The program, or one argument
+                                type: string
+                      condition:
+                        description: The condition that it keeps from being True
+                        type: string
+                      until:
+                        description: "For a past event: ignore it after this time"
+                        type: string
+                      acknowledged:
+                        description: It matches an entry of spec.acknowledge
+                        type: boolean
+                fences:
+                  description: Fenced nodes, each with its proof
+                  type: array
+                  items:
+                    description: A node that was proved to be off
+                    type: object
+                    required:
+                      - node
+                      - proof
+                      - epoch
+                      - time
+                    properties:
+                      node:
+                        description: Name of a node
+                        type: string
+                      proof:
+                        description: What proves that it is off
+                        type: string
+                        enum:
+                          - Stopped
+                          - PoweredOff
+                          - LeaseExpired
+                          - OperatorConfirmed
+                      epoch:
+                        description: The epoch in which it was proved
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      time:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                conditions:
+                  description: The state of the group, each part with its reason; Ready sums them up
+                  type: array
+                  items:
+                    description: One part of the state
+                    type: object
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - observedGeneration
+                      - lastTransitionTime
+                    properties:
+                      type:
+                        description: What the condition is about
+                        type: string
+                      status:
+                        description: Whether the condition is met
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        description: One CamelCase word; the same in events, logs and metrics
+                        type: string
+                      message:
+                        description: The fact, the reason, and what to do next
+                        type: string
+                      observedGeneration:
+                        description: The generation of the spec that the condition is based on
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      lastTransitionTime:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                nodes:
+                  description: The nodes as last seen
+                  type: array
+                  items:
+                    description: A node as last seen
+                    type: object
+                    required:
+                      - name
+                      - role
+                      - reachable
+                    properties:
+                      name:
+                        description: Name of a node
+                        type: string
+                      role:
+                        description: The role that its Redis reports
+                        type: string
+                        enum:
+                          - primary
+                          - replica
+                          - unknown
+                      reachable:
+                        description: Whether its Redis responds
+                        type: boolean
+                      inSync:
+                        description: Was in sync with the primary of this epoch at the last probe
+                        type: boolean
+                      linkStatus:
+                        description: Its replication link to the primary
+                        type: string
+                        enum:
+                          - up
+                          - down
+                          - syncing
+                      lagBytes:
+                        description: Bytes by which it was behind the primary when this status was last written
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      lastIoSecondsAgo:
+                        description: How long ago it had heard from the primary when this status was last written
+                        type: number
+                        minimum: 0
+                      usedMemoryBytes:
+                        description: Memory that its Redis used when this status was last written
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      reason:
+                        description: What is wrong with it
+                        type: string
+                      failedChecks:
+                        description: Checks whose last run on this node failed. They block a switchover to it
+                        type: array
+                        items:
+                          description: Name of the check unit
+                          type: string
+                      failedLoads:
+                        description: Warm programs that keep exiting on this node, and have not reached their gate since
+                        type: array
+                        items:
+                          description: Name of the unit
+                          type: string
+                      outsideReplica:
+                        description: It is a primary with a replica that is not in spec.nodes, or was when last seen
+                        type: boolean
+                      redisOutsideUnit:
+                        description: Its Redis is not run by spec.redis.unit, or was not when last seen
+                        type: boolean
+                      integrity:
+                        description: Whether the node applied every write. Absent when nothing suggests otherwise
+                        type: object
+                        required:
+                          - runId
+                          - errorReplies
+                        properties:
+                          fault:
+                            description: Why the replica lacks data despite its offset. A full resync clears it
+                            type: string
+                            enum:
+                              - RejectedWrites
+                              - MissingKeys
+                          runId:
+                            description: run_id of the Redis process
+                            type: string
+                          errorReplies:
+                            description: Its unexpected_error_replies that are accounted for
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          evictedKeys:
+                            description: Its evicted_keys that are accounted for
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          evictedAs:
+                            description: The role in which it evicted keys. Only the evictions of a replica are a fault
+                            type: string
+                            enum:
+                              - primary
+                              - replica
+                          link:
+                            description: Its last replication link, used to detect a full resync
+                            type: object
+                            required:
+                              - runId
+                              - primaryRunId
+                              - fullResyncs
+                            properties:
+                              runId:
+                                description: run_id of the Redis process
+                                type: string
+                              primaryRunId:
+                                description: run_id of its primary
+                                type: string
+                              fullResyncs:
+                                description: sync_full of its primary
+                                type: integer
+                                format: int64
+                                minimum: 0
+                      lease:
+                        description: The node's lease as last observed. Its watchdog stops the units in a network partition
+                        type: object
+                        required:
+                          - state
+                          - seconds
+                        properties:
+                          state:
+                            description: "armed: the controller renews it. carryingOn: it has run out, but a replica is connected, so the node goes on. expired: the node has stopped its units and refuses writes"
+                            type: string
+                            enum:
+                              - armed
+                              - carryingOn
+                              - expired
+                              - absent
+                          seconds:
+                            description: How long it lasts after a renewal
+                            type: number
+                            minimum: 0
+                          refusesAll:
+                            description: Once the lease has expired, Redis refuses writes even if a replica outside the group acknowledges them
+                            type: boolean
+                          killAfterSeconds:
+                            description: "How long after the lease has expired the units are killed. Absent: an older node script, which may take longer"
+                            type: number
+                            minimum: 0
+                      units:
+                        description: The units of the group on this node
+                        type: array
+                        items:
+                          description: A unit on the node
+                          type: object
+                          required:
+                            - name
+                            - state
+                          properties:
+                            name:
+                              description: Name of the unit
+                              type: string
+                            state:
+                              description: State of the unit, as last seen
+                              type: string
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - name
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                outage:
+                  description: The current or last time in which writes or programs were down
+                  type: object
+                  required:
+                    - cause
+                    - startTime
+                  properties:
+                    cause:
+                      description: The reason with which it began
+                      type: string
+                    node:
+                      description: Node that was primary when it began
+                      type: string
+                    startTime:
+                      description: When writes or the first program stopped
+                      type: string
+                    detectionTime:
+                      description: When the controller noticed it
+                      type: string
+                    writesStopTime:
+                      description: When writes stopped, other than for a handover
+                      type: string
+                    writesResumeTime:
+                      description: When a primary accepted writes again
+                      type: string
+                    earlierStopSeconds:
+                      description: Total length of its stops of writes before that one
+                      type: number
+                      minimum: 0
+                    unitsStartTime:
+                      description: When the last program was started. It may still be loading then
+                      type: string
+                    heartbeatTime:
+                      description: When every affected program with a heartbeat had written one again
+                      type: string
+                    relapsed:
+                      description: A program exited again soon after its start, and is not proven to work
+                      type: boolean
+                    endTime:
+                      description: Absent while the outage lasts
+                      type: string
+                lastTransition:
+                  description: The last change of primary that was completed
+                  type: object
+                  required:
+                    - kind
+                    - to
+                    - epoch
+                    - cause
+                    - startTime
+                    - completionTime
+                  properties:
+                    kind:
+                      description: "Switchover and Failback: planned. Failover: the primary was lost. Adoption: it happened without the controller, such as a promotion by hand"
+                      type: string
+                      enum:
+                        - Switchover
+                        - Failover
+                        - Failback
+                        - Adoption
+                    from:
+                      description: Node that was primary before, when one was
+                      type: string
+                    to:
+                      description: Node that became primary
+                      type: string
+                    epoch:
+                      description: The epoch that began with it
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    cause:
+                      description: The reason that led to it
+                      type: string
+                    startTime:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    completionTime:
+                      description: Timestamp (RFC 3339, UTC)
+                      type: string
+                    detectSeconds:
+                      description: Time from the last successful probe to the decision
+                      type: number
+                      minimum: 0
+                    fenceSeconds:
+                      description: Time taken to fence the old primary
+                      type: number
+                      minimum: 0
+                    promoteSeconds:
+                      description: From the decision to the new primary
+                      type: number
+                      minimum: 0
+                    unitsSeconds:
+                      description: From the first unit stopped to the last one started. A cold program may still be loading then
+                      type: number
+                      minimum: 0
+                    writeGapSeconds:
+                      description: Write downtime
+                      type: number
+                      minimum: 0
+                    outage:
+                      description: The whole outage of which this change was a part
+                      type: object
+                      required:
+                        - cause
+                        - startTime
+                      properties:
+                        cause:
+                          description: The reason with which it began
+                          type: string
+                        node:
+                          description: Node that was primary when it began
+                          type: string
+                        startTime:
+                          description: When writes or the first program stopped
+                          type: string
+                        detectionTime:
+                          description: When the controller noticed it
+                          type: string
+                        writesStopTime:
+                          description: When writes stopped, other than for a handover
+                          type: string
+                        writesResumeTime:
+                          description: When a primary accepted writes again
+                          type: string
+                        earlierStopSeconds:
+                          description: Total length of its stops of writes before that one
+                          type: number
+                          minimum: 0
+                        unitsStartTime:
+                          description: When the last program was started. It may still be loading then
+                          type: string
+                        heartbeatTime:
+                          description: When every affected program with a heartbeat had written one again
+                          type: string
+                        relapsed:
+                          description: A program exited again soon after its start, and is not proven to work
+                          type: boolean
+                        endTime:
+                          description: Absent while the outage lasts
+                          type: string
+                    lastSeen:
+                      description: Last observation of the old primary; lost bytes are counted from it
+                      type: object
+                      required:
+                        - replicationId
+                        - offset
+                        - time
+                      properties:
+                        replicationId:
+                          description: Its replication ID
+                          type: string
+                        offset:
+                          description: Its replication offset
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        aofBytes:
+                          description: Size of its AOF, if it has one
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        replicaFiles:
+                          description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                          type: array
+                          items:
+                            description: The append-only file of a replica
+                            type: object
+                            required:
+                              - runId
+                              - offset
+                              - aofBytes
+                              - aofBaseBytes
+                            properties:
+                              node:
+                                description: Name of the replica
+                                type: string
+                              runId:
+                                description: run_id of the replica
+                                type: string
+                              offset:
+                                description: Its replication offset
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBytes:
+                                description: Size of its AOF, if it has one
+                                type: integer
+                                format: int64
+                                minimum: 0
+                              aofBaseBytes:
+                                description: Size of that file after its last rewrite
+                                type: integer
+                                format: int64
+                                minimum: 0
+                        previousReplicationId:
+                          description: Its previous replication ID
+                          type: string
+                        previousEndOffset:
+                          description: First offset that does not belong to the previous replication ID
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        keys:
+                          description: How many keys it held
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        syncedOffset:
+                          description: Its replication offset when a replica was last in sync
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        idleFrom:
+                          description: "If it was idle: the offset at which its writes had ended"
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        bytesPerSecond:
+                          description: Peak growth of its replication stream in the preceding minute
+                          type: number
+                          minimum: 0
+                        refusesAlone:
+                          description: It refuses writes without a replica that acknowledges
+                          type: boolean
+                        time:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                    unreplicatedSeconds:
+                      description: How long the old primary may have accepted writes that the new one did not receive
+                      type: number
+                      minimum: 0
+                    unheardSeconds:
+                      description: Former name of unreplicatedSeconds, for older controllers
+                      type: number
+                      minimum: 0
+                    lostBytes:
+                      description: Bytes of the replication stream that the new primary never had
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    lostBytesExact:
+                      description: "false: lostBytes is an estimate from how fast the old primary was writing"
+                      type: boolean
+                    lostKeys:
+                      description: Keys lost when the primary restarted without most of its data
+                      type: integer
+                      format: int64
+                      minimum: 1
+                    preservedBytes:
+                      description: Size of the preserved snapshot
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    preserved:
+                      description: Preserved snapshot of the data that only the old primary had, as node:path
+                      type: string
+                history:
+                  description: The last 20 changes, newest first
+                  type: array
+                  items:
+                    description: A change of primary
+                    type: object
+                    required:
+                      - kind
+                      - to
+                      - epoch
+                      - cause
+                      - startTime
+                      - completionTime
+                    properties:
+                      kind:
+                        description: "Switchover and Failback: planned. Failover: the primary was lost. Adoption: it happened without the controller, such as a promotion by hand"
+                        type: string
+                        enum:
+                          - Switchover
+                          - Failover
+                          - Failback
+                          - Adoption
+                      from:
+                        description: Node that was primary before, when one was
+                        type: string
+                      to:
+                        description: Node that became primary
+                        type: string
+                      epoch:
+                        description: The epoch that began with it
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      cause:
+                        description: The reason that led to it
+                        type: string
+                      startTime:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      completionTime:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      detectSeconds:
+                        description: Time from the last successful probe to the decision
+                        type: number
+                        minimum: 0
+                      fenceSeconds:
+                        description: Time taken to fence the old primary
+                        type: number
+                        minimum: 0
+                      promoteSeconds:
+                        description: From the decision to the new primary
+                        type: number
+                        minimum: 0
+                      unitsSeconds:
+                        description: From the first unit stopped to the last one started. A cold program may still be loading then
+                        type: number
+                        minimum: 0
+                      writeGapSeconds:
+                        description: Write downtime
+                        type: number
+                        minimum: 0
+                      outage:
+                        description: The whole outage of which this change was a part
+                        type: object
+                        required:
+                          - cause
+                          - startTime
+                        properties:
+                          cause:
+                            description: The reason with which it began
+                            type: string
+                          node:
+                            description: Node that was primary when it began
+                            type: string
+                          startTime:
+                            description: When writes or the first program stopped
+                            type: string
+                          detectionTime:
+                            description: When the controller noticed it
+                            type: string
+                          writesStopTime:
+                            description: When writes stopped, other than for a handover
+                            type: string
+                          writesResumeTime:
+                            description: When a primary accepted writes again
+                            type: string
+                          earlierStopSeconds:
+                            description: Total length of its stops of writes before that one
+                            type: number
+                            minimum: 0
+                          unitsStartTime:
+                            description: When the last program was started. It may still be loading then
+                            type: string
+                          heartbeatTime:
+                            description: When every affected program with a heartbeat had written one again
+                            type: string
+                          relapsed:
+                            description: A program exited again soon after its start, and is not proven to work
+                            type: boolean
+                          endTime:
+                            description: Absent while the outage lasts
+                            type: string
+                      lastSeen:
+                        description: Last observation of the old primary; lost bytes are counted from it
+                        type: object
+                        required:
+                          - replicationId
+                          - offset
+                          - time
+                        properties:
+                          replicationId:
+                            description: Its replication ID
+                            type: string
+                          offset:
+                            description: Its replication offset
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          aofBytes:
+                            description: Size of its AOF, if it has one
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          replicaFiles:
+                            description: The replicas' append-only files then. Their growth shows whether the primary's lost its tail
+                            type: array
+                            items:
+                              description: The append-only file of a replica
+                              type: object
+                              required:
+                                - runId
+                                - offset
+                                - aofBytes
+                                - aofBaseBytes
+                              properties:
+                                node:
+                                  description: Name of the replica
+                                  type: string
+                                runId:
+                                  description: run_id of the replica
+                                  type: string
+                                offset:
+                                  description: Its replication offset
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBytes:
+                                  description: Size of its AOF, if it has one
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                                aofBaseBytes:
+                                  description: Size of that file after its last rewrite
+                                  type: integer
+                                  format: int64
+                                  minimum: 0
+                          previousReplicationId:
+                            description: Its previous replication ID
+                            type: string
+                          previousEndOffset:
+                            description: First offset that does not belong to the previous replication ID
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          keys:
+                            description: How many keys it held
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          syncedOffset:
+                            description: Its replication offset when a replica was last in sync
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          idleFrom:
+                            description: "If it was idle: the offset at which its writes had ended"
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          bytesPerSecond:
+                            description: Peak growth of its replication stream in the preceding minute
+                            type: number
+                            minimum: 0
+                          refusesAlone:
+                            description: It refuses writes without a replica that acknowledges
+                            type: boolean
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                      unreplicatedSeconds:
+                        description: How long the old primary may have accepted writes that the new one did not receive
+                        type: number
+                        minimum: 0
+                      unheardSeconds:
+                        description: Former name of unreplicatedSeconds, for older controllers
+                        type: number
+                        minimum: 0
+                      lostBytes:
+                        description: Bytes of the replication stream that the new primary never had
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      lostBytesExact:
+                        description: "false: lostBytes is an estimate from how fast the old primary was writing"
+                        type: boolean
+                      lostKeys:
+                        description: Keys lost when the primary restarted without most of its data
+                        type: integer
+                        format: int64
+                        minimum: 1
+                      preservedBytes:
+                        description: Size of the preserved snapshot
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      preserved:
+                        description: Preserved snapshot of the data that only the old primary had, as node:path
+                        type: string
+                events:
+                  description: What was observed, decided and done, oldest first. Bounded in count and size
+                  type: array
+                  items:
+                    description: An event
+                    type: object
+                    required:
+                      - id
+                      - time
+                      - kind
+                      - severity
+                      - reason
+                      - message
+                    properties:
+                      id:
+                        description: Sequence number. An event that repeats gets a new one
+                        type: integer
+                        format: int64
+                        minimum: 1
+                      time:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+                      kind:
+                        description: "observed: a change in the group. decided: what the controller will do. done: the outcome"
+                        type: string
+                        enum:
+                          - observed
+                          - decided
+                          - done
+                      severity:
+                        description: How serious it is
+                        type: string
+                        enum:
+                          - critical
+                          - warning
+                          - info
+                      reason:
+                        description: One CamelCase word
+                        type: string
+                      subject:
+                        description: "What it is about, as in findings. Absent: the group"
+                        type: string
+                      message:
+                        description: What happened, and why
+                        type: string
+                      count:
+                        description: "How often it has happened since firstTime. Absent: once"
+                        type: integer
+                        format: int64
+                        minimum: 2
+                      firstTime:
+                        description: Timestamp (RFC 3339, UTC)
+                        type: string
+              x-kubernetes-map-type: atomic
