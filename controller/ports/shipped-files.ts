@@ -1,4 +1,5 @@
 import { extname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 const isBundled = extname(import.meta.filename) === '.js';
 /** The bundle, deploy/dist, is as deep as this folder. No other module may derive a path from its own location. */
@@ -14,6 +15,11 @@ const entryPoints = {
 /** The absolute path of a file that `files` in package.json ships, given its path in the repository. */
 export function shippedFile(...path: readonly string[]): string {
   return join(root, ...path);
+}
+
+/** The JSON Schema of a group's file. A URL, because an editor's modeline ends at the first space of a path. */
+export function groupSchemaUrl(): URL {
+  return pathToFileURL(shippedFile('deploy/schema/failovergroup.json'));
 }
 
 /** The absolute path to pass to Node to start that program. */

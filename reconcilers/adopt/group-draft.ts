@@ -30,10 +30,16 @@ const flow = (fields: Readonly<Record<string, string | number>>): string =>
     .join(', ')}}`;
 
 /** The group's file for machines that are at work already, with what a reader should know beside each line. */
-export function groupDraft(name: string, hosts: readonly SurveyedHost[], namespace?: string): string {
+export function groupDraft(
+  name: string,
+  hosts: readonly SurveyedHost[],
+  schema: URL,
+  namespace?: string,
+): string {
   const target = namespace === undefined ? targets.service : targets.cluster;
   const primary = primaryAmong(hosts) ?? hosts[0];
   return [
+    `# yaml-language-server: $schema=${schema.href}`,
     `# Generated from the running hosts. See ${target.guide}.`,
     'apiVersion: understudy.dev/v1alpha1',
     'kind: FailoverGroup',

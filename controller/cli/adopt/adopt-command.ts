@@ -11,6 +11,7 @@ import { commandLine, optionsOf } from '../../../reconcilers/facts/shell-word.ts
 import { listDocuments } from '../../access/open-group.ts';
 import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
 import { writeFailure } from '../../ports/error-code.ts';
+import { groupSchemaUrl } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';
@@ -59,7 +60,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   const name = groupName(options.name, hosts);
   const written = file(name);
   await checkFree(dirname(written), hosts);
-  const draft = groupDraft(name, hosts, namespace);
+  const draft = groupDraft(name, hosts, groupSchemaUrl(), namespace);
   checkNew(written);
   await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
   const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;

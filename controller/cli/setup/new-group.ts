@@ -5,6 +5,7 @@ import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obsta
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
 import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
+import { groupSchemaUrl } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
 import { serviceFolder } from '../../stores/file/options-for-file.ts';
@@ -72,7 +73,7 @@ export async function newGroup(
   await checkFree(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
   // With a controller on each node, the lease has to outlast an election.
-  const text = groupDraft(name, hosts) + (databaseOf(flags) === undefined ? lanLines : '');
+  const text = groupDraft(name, hosts, groupSchemaUrl()) + (databaseOf(flags) === undefined ? lanLines : '');
   return drafted(name, text, terms, await serviceGroups(flags));
 }
 

@@ -103,6 +103,7 @@ test('the tarball is below 5 MB and has the CRD and the unit file, but no source
   );
   for (const path of [
     'crd/failovergroups.understudy.dev.yaml',
+    'deploy/schema/failovergroup.json',
     'deploy/systemd/understudy.service',
     'deploy/understudy-survey',
   ])

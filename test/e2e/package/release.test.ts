@@ -63,6 +63,11 @@ test('every dependency loads from the Debian package, on its own Node', () => {
   assert.ok(existsSync(join(out, 'usr/bin/kubectl-understudy')));
 });
 
+test('the Debian package has the JSON Schema', () => {
+  const path = 'deploy/schema/failovergroup.json';
+  assert.equal(readFileSync(join(home, path), 'utf8'), source(path));
+});
+
 test('the SBOM lists exactly the libraries in the package, each with a license', () => {
   const components: { type: string; name: string; version: string; licenses: unknown[] }[] = JSON.parse(
     readFileSync(join(out, `understudy-${version}.sbom.cdx.json`), 'utf8'),

@@ -130,9 +130,19 @@ for (const [what, subject, hosts] of [
     );
   });
 
+const schema = new URL('file:///opt/my tools/failovergroup.json');
+
+test('a file and a manifest both begin with the modeline that names the schema', () => {
+  for (const namespace of [undefined, 'shop'])
+    assert.equal(
+      groupDraft('bots', [a, b], schema, namespace).split('\n')[0],
+      '# yaml-language-server: $schema=file:///opt/my%20tools/failovergroup.json',
+    );
+});
+
 test('the draft is a valid group with the program, whatever the settings hold', () => {
   const odd = onA({ settings: { maxmemory: '512mb', save: '', 'maxmemory-policy': 'noeviction' } });
-  const parsed = parseFailoverGroup(groupDraft('bots', odd), 'bots.yaml');
+  const parsed = parseFailoverGroup(groupDraft('bots', odd, schema), 'bots.yaml');
   assert.ok(parsed.ok, JSON.stringify(parsed));
   const { primary, paused, units, nodes, redis: settings } = parsed.group.spec;
   assert.deepEqual([primary, paused, units.map(({ name }) => name)], ['a', true, [bot]]);
@@ -144,7 +154,7 @@ test('the draft is a valid group with the program, whatever the settings hold', 
 });
 
 test('a program that runs on both machines stands in the draft as a comment', () => {
-  const text = groupDraft('bots', onB({ programs: [program], units: a.units }));
+  const text = groupDraft('bots', onB({ programs: [program], units: a.units }), schema);
   assert.match(text, /^ {4}# - \{name: bot\.service\} {3}# runs on a and b at once$/m);
 });
 
@@ -155,5 +165,5 @@ test('the draft lists the timer of a job that uses Redis, not the job', () => {
     { ...b, units: { [timer]: installed } },
   ];
   assert.deepEqual(obstaclesOf(hosts, again), []);
-  assert.match(groupDraft('shop', hosts), /units:\n {4}- \{name: nightly\.timer\}\n$/);
+  assert.match(groupDraft('shop', hosts, schema), /units:\n {4}- \{name: nightly\.timer\}\n$/);
 });
