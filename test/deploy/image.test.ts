@@ -62,8 +62,11 @@ describe('the image', needs, () => {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   /** Starts it, tells it to end when it says so, and gives its exit code and what it said. */
-  async function startedAndTold(args: readonly string[]): Promise<{ code: number | null; said: string }> {
-    const child = startContainer(image, { args, mounts });
+  async function startedAndTold(
+    args: readonly string[],
+    user = image.config.User,
+  ): Promise<{ code: number | null; said: string }> {
+    const child = startContainer(image, { args, mounts, user });
     const closed = once(child, 'close');
     const said: string[] = [];
     let deaf: NodeJS.Timeout | undefined;
@@ -100,6 +103,13 @@ describe('the image', needs, () => {
     assert.match(said, /"stopped"/);
   });
 
+  test('runs under an arbitrary uid in group 0, as OpenShift starts it', async () => {
+    const words = ['run', '--kubernetes', '--kubeconfig', '/srv/kubeconfig', '--http', '0.0.0.0:0'];
+    const { code, said } = await startedAndTold(words, '1000640000:0');
+    assert.equal(code, 0, said);
+    assert.match(said, /"stopped"/);
+  });
+
   test('has redis-server for backups, and the command for kubectl exec', async () => {
     const shell = { ...image, config: { ...image.config, Entrypoint: ['sh', '-c'] } };
     const { stdout, stderr } = await endOf(
@@ -127,6 +137,7 @@ describe('the image', needs, () => {
     ]);
     assert.deepEqual(readdirSync(join(home, 'deploy')).sort(), [
       'node',
+      'schema',
       'understudy',
       'understudy-node',
       'understudy-node-install',
@@ -159,11 +170,11 @@ describe('the image', needs, () => {
     assert.deepEqual(there.sort(), wanted.map(([path]) => path).sort());
   });
 
-  test('belongs to root and runs as a numbered user', () => {
+  test('belongs to root, is readable by any user and runs as a numbered user', () => {
     assert.match(image.config.User, /^[1-9]\d*:[1-9]\d*$/);
     for (const path of filesOf(home, '.')) {
       const { uid, mode } = statSync(join(home, path));
-      assert.deepEqual([uid, mode & 0o022], [0, 0], path);
+      assert.deepEqual([uid, mode & 0o026], [0, 0o004], path);
     }
   });
 
