@@ -25,7 +25,6 @@ export function helmChart({ out, scratch, image }: Build): string {
   const chart = 'deploy/helm/understudy';
   const file = join(out, `understudy-${manifest.version}.tgz`);
   run('cp', ['-R', chart, scratch]);
-  run('cp', ['-R', 'deploy/kubernetes', join(scratch, 'understudy/manifests')]);
   write(
     join(scratch, 'understudy/values.yaml'),
     source(`${chart}/values.yaml`).replace(placeholderImage, image),

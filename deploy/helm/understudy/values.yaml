@@ -3,6 +3,8 @@ image:
   repository: registry.invalid/understudy
   # Defaults to the chart's appVersion.
   tag: ""
+  # Pins the image: sha256:…
+  digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
@@ -55,11 +57,52 @@ serviceMonitor:
   interval: 15s
   labels: {}
 
-# More options of `understudy run`.
-extraArgs: []
-extraVolumes: []
-extraVolumeMounts: []
+serviceAccount:
+  create: true
+  # Defaults to understudy-controller.
+  name: ""
+  annotations: {}
+rbac:
+  # Turn this off if an administrator creates the roles and their bindings.
+  create: true
+podDisruptionBudget:
+  enabled: true
+
+# For every object, and for the pods.
+commonLabels: {}
+commonAnnotations: {}
+deploymentAnnotations: {}
+podLabels: {}
 podAnnotations: {}
+
+# Leaves runAsUser, runAsGroup and fsGroup to the platform, as OpenShift requires.
+omitUserIds: false
+
+# Each field that you give replaces that field of generated/deployment.yaml. The others stay.
+podSecurityContext: {}
+securityContext: {}
+startupProbe: {}
+livenessProbe: {}
+readinessProbe: {}
+affinity: {}
 nodeSelector: {}
+
+# Replaces the default, which prefers different zones. labelSelector defaults to the controller's pods.
+topologySpreadConstraints: []
 tolerations: []
 priorityClassName: ""
+runtimeClassName: ""
+
+# For Redis hosts whose names the cluster's DNS does not know.
+hostAliases: []
+dnsPolicy: ""
+dnsConfig: {}
+
+# More options of `understudy run`.
+extraArgs: []
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+extraContainers: []
+initContainers: []

@@ -1,7 +1,13 @@
-{{/* A file of deploy/kubernetes, moved to the release's namespace. The chart and the overlays share one source. */}}
+{{/*
+`helm upgrade --reuse-values` takes the defaults of the installed chart instead of values.yaml, so the templates must
+work without any value that an earlier release lacks.
+*/}}
+
+{{/* Arguments: root, name. A copy of deploy/kubernetes, moved to the release's namespace. */}}
 {{- define "understudy.manifest" -}}
 {{- $root := first . -}}
-{{- $text := $root.Files.Get (print "manifests/" (last .)) | required (print "the chart lacks manifests/" (last .) ". Build it with: npm run release -- --only chart") -}}
+{{- $file := printf "generated/%s.yaml" (last .) -}}
+{{- $text := $root.Files.Get $file | required (print "the chart lacks " $file ". Run: npm run generate") -}}
 {{- with $root.Values.selector -}}
   {{- /* A shard has its own Lease and Secret, named as in controller/stores/kubernetes/shards/shard.ts. */ -}}
   {{- $hash := sha256sum . | trunc 10 -}}
@@ -12,7 +18,7 @@
 
 {{/* Releases cannot share cluster-wide objects, so a shard's ClusterRole and binding are named after its namespace. */}}
 {{- define "understudy.controllerRole" -}}
-{{- $text := include "understudy.manifest" (list . (printf "overlays/%s/controller-role.yaml" .Values.scope)) -}}
+{{- $text := include "understudy.manifest" (list . (print .Values.scope "-role")) -}}
 {{- if and .Values.selector (eq .Values.scope "cluster") -}}
   {{- $text = regexReplaceAll "(?m)(^  |ClusterRole, )name: understudy-controller" $text (print "${0}-" .Release.Namespace) -}}
 {{- end -}}
@@ -21,4 +27,37 @@
 
 {{- define "understudy.labels" -}}
 { app.kubernetes.io/name: understudy, app.kubernetes.io/component: controller }
+{{- end -}}
+
+{{- define "understudy.serviceAccountName" -}}
+{{ (.Values.serviceAccount).name | default "understudy-controller" }}
+{{- end -}}
+
+{{/* Arguments: map, changes. Replaces each field of the map that the changes have, and removes it for a null. */}}
+{{- define "understudy.override" -}}
+{{- range $key, $value := last . -}}
+  {{- $_ := set (first $) $key $value -}}
+  {{- if kindIs "invalid" $value }}{{ $_ := unset (first $) $key }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Arguments: root, metadata, labels, annotations. Adds these and the common ones to the metadata; the most specific wins. */}}
+{{- define "understudy.addMetadata" -}}
+{{- $values := (first .).Values -}}
+{{- $metadata := index . 1 -}}
+{{- $labels := list $values.commonLabels $metadata.labels (index . 2) -}}
+{{- $annotations := list $values.commonAnnotations $metadata.annotations (index . 3) -}}
+{{- range $field, $layers := dict "labels" $labels "annotations" $annotations -}}
+  {{- $merged := dict -}}
+  {{- range $layers }}{{ include "understudy.override" (list $merged .) }}{{ end -}}
+  {{- with $merged }}{{ $_ := set $metadata $field . }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Arguments: root, name, labels, annotations. The metadata of an object that only the chart has. */}}
+{{- define "understudy.metadata" -}}
+{{- $root := first . -}}
+{{- $metadata := dict "name" (index . 1) "namespace" $root.Release.Namespace "labels" (include "understudy.labels" $root | fromYaml) -}}
+{{- include "understudy.addMetadata" (list $root $metadata (index . 2) (index . 3)) -}}
+{{- toJson $metadata -}}
 {{- end -}}

@@ -1,11 +1,7 @@
 {{- if and .Values.backups.enabled (not .Values.backups.existingClaim) }}
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata:
-  name: understudy-backups
-  namespace: {{ quote .Release.Namespace }}
-  labels: {{ include "understudy.labels" . }}
-  annotations: { helm.sh/resource-policy: keep }
+metadata: {{ include "understudy.metadata" (list . "understudy-backups" nil (dict "helm.sh/resource-policy" "keep")) }}
 spec:
   accessModes: [{{ .Values.backups.accessMode }}]
   {{- with .Values.backups.storageClass }}

@@ -1,11 +1,7 @@
 {{- if .Values.sentinel.enabled }}
 apiVersion: v1
 kind: Service
-metadata:
-  name: understudy-sentinel
-  namespace: {{ quote .Release.Namespace }}
-  labels: {{ include "understudy.labels" . }}
-  annotations: {{ toJson .Values.sentinel.service.annotations }}
+metadata: {{ include "understudy.metadata" (list . "understudy-sentinel" nil .Values.sentinel.service.annotations) }}
 spec:
   type: {{ .Values.sentinel.service.type }}
   selector: {{ include "understudy.labels" . }}

@@ -1,10 +1,7 @@
 {{- if .Values.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata:
-  name: understudy
-  namespace: {{ quote .Release.Namespace }}
-  labels: {{ include "understudy.labels" . | fromYaml | merge (dict) .Values.serviceMonitor.labels | toJson }}
+metadata: {{ include "understudy.metadata" (list . "understudy" .Values.serviceMonitor.labels nil) }}
 spec:
   jobLabel: app.kubernetes.io/name
   selector:
