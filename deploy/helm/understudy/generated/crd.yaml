@@ -3094,8 +3094,48 @@ spec:
                 lastValidSpec:
                   description: "In Kubernetes: the last valid spec as JSON, which stays in force while the spec is invalid"
                   type: string
+                source:
+                  description: The Git repository that the controller follows, and the commit that the spec comes from
+                  type: object
+                  required:
+                    - url
+                  properties:
+                    url:
+                      description: URL of the repository
+                      type: string
+                    branch:
+                      description: "The branch. Absent: the default one"
+                      type: string
+                    path:
+                      description: "The folder or file in the repository. Absent: its top level"
+                      type: string
+                    commit:
+                      description: ID of the commit in force
+                      type: string
+                    subject:
+                      description: Its subject, as plain text
+                      type: string
+                    author:
+                      description: Its author, as plain text
+                      type: string
+                    file:
+                      description: The group's file in the repository
+                      type: string
+                    blob:
+                      description: Git's ID of that file's content
+                      type: string
+                    overrides:
+                      description: What commands have changed since, and Git lacks
+                      type: object
+                      properties:
+                        primary:
+                          description: spec.primary, as switchover has set it
+                          type: string
+                        paused:
+                          description: spec.paused, as pause or resume has set it
+                          type: boolean
                 tasks:
-                  description: Work that the controller does for a waiting backup, dismiss, doctor or notify test command
+                  description: Work that the controller does for a waiting backup, dismiss, doctor, notify test or sync command
                   type: array
                   items:
                     description: A task that the controller has accepted
@@ -3108,7 +3148,7 @@ spec:
                         description: ID of the request in the annotation task.understudy.dev/ID
                         type: string
                       kind:
-                        description: backup, dismiss, doctor or notifyTest
+                        description: backup, dismiss, doctor, notifyTest or sync
                         type: string
                       progress:
                         description: The current step
