@@ -40,7 +40,7 @@ function shown(path: Path, subject: Subject): string {
   if (typeof value === 'object') return 'a map';
   const what =
     typeof value === 'string' ? 'the text' : typeof value === 'number' ? 'the number' : 'the value';
-  if (isForSecret(path, subject)) return `${what} that stands there (not shown)`;
+  if (isForSecret(path, subject)) return `${what.replace('the', 'a')} that may be a secret (not shown)`;
   const text = typeof value === 'string' ? JSON.stringify(maskValue(value)) : String(value);
   return `${what} ${text.length > 60 ? `${text.slice(0, 57)}…` : text}`;
 }

@@ -402,7 +402,7 @@ const rows: readonly Row[] = [
     'passwordFrom: hunter2',
     20,
     'spec.redis.auth.passwordFrom',
-    /must be a map, but is the text that stands there \(not shown\)/,
+    /must be a map, but is a text that may be a secret \(not shown\)/,
   ],
   [
     'a password instead of its source',
