@@ -26,8 +26,8 @@ import { knownStateDirs } from '../../stores/file/state-dir.ts';
 import { withFullDisk } from '../../stores/file/state-disk.ts';
 import { statusFileOf } from '../../stores/file/status-file.ts';
 import { withFreezeCheck } from '../frozen-controller.ts';
-import { editedSpec, editGroupFile } from './edit-group-file.ts';
 import { optionsHere, readDocuments, readGroup } from './group-document.ts';
+import { editReversibly } from './reversible-edit.ts';
 import { writableFile } from './writable-file.ts';
 
 /** A group in a YAML file. Throws UnderstudyError. */
@@ -42,7 +42,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
     read: async () => (await readGroup({ ...choice, file, group: group.metadata.name })).group,
     record: () => readRecordedStatus(file, choice.stateDir, group),
     watch: (onChange) => watchFolder(dirname(file), onChange),
-    editSpec: (edit) => editGroupFile(file, (text) => editedSpec(text, specIn(text, file), edit)),
+    editSpec: (edit) => editReversibly(file, edit, choice.stateDir),
     request: async (annotation, edit) => {
       await changeRequest(file, annotation, edit, choice.stateDir);
     },
@@ -78,11 +78,6 @@ async function stored(
     isControllerRunning: () => isLookedAfter(file),
     isUnresponsive: () => onFileOrFolder(file, isControllerSilent),
   };
-}
-
-function specIn(text: string, file: string): SpecEdit {
-  const parsed = parseFailoverGroup(text, file);
-  return parsed.ok ? parsed.group.spec : {};
 }
 
 /** Polling interval (ms), for changes that inotify misses. */
