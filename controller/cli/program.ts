@@ -18,6 +18,7 @@ import { addNodeCommands } from './node/node-flags.ts';
 import { addNotifyCommands } from './notify/notify-commands.ts';
 import { ownVersion } from './own-version.ts';
 import { addPauseCommands } from './pause/pause-flags.ts';
+import { addPreviewCommand } from './preview/preview-flags.ts';
 import type { Frame } from './program-frame.ts';
 import { addRehearseCommand } from './rehearse/rehearse-flags.ts';
 import { addRestoreCommand } from './restore/restore-flags.ts';
@@ -41,6 +42,7 @@ const commands: readonly ((program: Command, frame: Frame) => void)[] = [
   addRehearseCommand,
   addRolloutCommand,
   addValidateCommand,
+  addPreviewCommand,
   addApplyCommands,
   addSyncCommand,
   addMoveCommands,

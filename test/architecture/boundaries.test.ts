@@ -58,6 +58,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'note-outcome.ts',
     'reconcile.ts',
     'rest',
+    'preview',
   ],
   controller: [
     'ports',

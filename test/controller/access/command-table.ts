@@ -8,6 +8,7 @@ import { withGroup } from '../../../controller/access/open-group.ts';
 import { readRedisSecrets } from '../../../controller/secrets/redis-secrets.ts';
 import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { groupManifest } from '../../support/redis/group-manifest.ts';
 import { adoptRow, nodeRow } from './host-rows.ts';
 import { jsonOf, type SyncedGroup } from './synced-group.ts';
 
@@ -88,6 +89,22 @@ export const commandTable: Readonly<Record<string, Row>> = {
     await run(group, 'hold bot');
     await group.sync();
     await botsOn(group);
+  },
+  preview: async (group) => {
+    await ready(group);
+    const file = join(group.folder, 'proposed.json');
+    await writeFile(
+      file,
+      JSON.stringify(groupManifest('pair', { ...group.access.group.spec, primary: 'b' })),
+    );
+    const [found] = (await run(group, `preview ${file}`)).groups as [{ fields: unknown }];
+    // The hold stays in force, so it is no change, and nothing is left to stop.
+    assert.deepEqual(found.fields, [{ field: 'spec.primary', from: 'a', to: 'b' }]);
+    assert.partialDeepStrictEqual(found, {
+      movesPrimary: true,
+      stopsPrograms: false,
+      actions: [{ kind: 'handOver' }],
+    });
   },
   pause: pauseRow('pause', true),
   resume: pauseRow('resume', false),

@@ -8,7 +8,7 @@ const exitCodes: Readonly<Record<ExitCode, string>> = {
   [ExitCode.failed]: 'Failed or rolled back. For `status`: the group is not ready.',
   [ExitCode.badInput]: 'Bad usage or input: a flag, the file, or a secret that cannot be read.',
   [ExitCode.refused]:
-    'Refused; the primary has not changed. For `doctor`, `rehearse` and `adopt`: a problem was found.',
+    'Refused; the primary has not changed. For `doctor`, `rehearse` and `adopt`: a problem was found. For `preview --fail-on-disruption`: the change is disruptive.',
   [ExitCode.timeout]:
     'Still in progress when `--timeout` expired or you pressed Ctrl-C. The controller continues with the request.',
 };

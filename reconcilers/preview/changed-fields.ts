@@ -1,0 +1,48 @@
+import type { FailoverGroup } from '../../crd/failover-group.ts';
+import { mapStrings, maskValue, redacted } from '../../crd/mask.ts';
+import { isRecord } from '../../crd/partial-check.ts';
+
+/** `from` is absent for an added field, `to` for a removed one. */
+export interface FieldChange {
+  readonly field: string;
+  readonly from?: unknown;
+  readonly to?: unknown;
+}
+
+/** The differences in what the controller reads, with defaults applied and secrets masked. */
+export const changedFields = (live: FailoverGroup, next: FailoverGroup): FieldChange[] => [
+  ...differences('metadata.annotations', requestsOf(live), requestsOf(next)),
+  ...differences('spec', live.spec, next.spec),
+];
+
+const requestsOf = ({ metadata: { annotations = {} } }: FailoverGroup): object =>
+  Object.fromEntries(Object.entries(annotations).filter(([name]) => name.startsWith('understudy.dev/')));
+
+const isNamedList = (value: unknown): value is { name: string }[] =>
+  Array.isArray(value) && value.every((item) => isRecord(item) && typeof item.name === 'string');
+
+function partsOf(value: unknown): Map<string, unknown> | undefined {
+  if (isNamedList(value)) return new Map(value.map((item) => [`[${item.name}]`, item]));
+  return isRecord(value) ? new Map(Object.entries(value).map(([key, item]) => [`.${key}`, item])) : undefined;
+}
+
+function differences(field: string, from: unknown, to: unknown): FieldChange[] {
+  if (JSON.stringify(from) === JSON.stringify(to)) return [];
+  const [before, after] = [partsOf(from), partsOf(to)];
+  if (before === undefined || after === undefined)
+    return [{ field, from: masked(field, from), to: masked(field, to) }];
+  const changes = [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
+    differences(field + key, before.get(key), after.get(key)),
+  );
+  if (changes.length > 0 || !isNamedList(from) || !isNamedList(to)) return changes;
+  // Only the order differs.
+  return [{ field, from: from.map(({ name }) => name), to: to.map(({ name }) => name) }];
+}
+
+/** Fields whose secrets no form gives away: a Redis setting, a password's hash, and the arguments of a fence. */
+const opaque = /^spec\.redis\.config\..*(pass|auth$|secret|token|key$)|new-password$|\b(command|powerOn)$/;
+
+function masked(field: string, value: unknown): unknown {
+  if (value !== undefined && opaque.test(field)) return redacted;
+  return mapStrings(value, (text, name) => (opaque.test(name) ? redacted : maskValue(text)));
+}

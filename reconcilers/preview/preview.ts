@@ -1,0 +1,145 @@
+import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
+import { derive } from '../facts/derive.ts';
+import { isSame } from '../facts/is-same.ts';
+import type { NodeObservation, UnitView } from '../facts/observation.ts';
+import type { Situation } from '../facts/situation.ts';
+import { type Decision, reconcile } from '../reconcile.ts';
+import { type Disruption, movesAndStops, primaryIn, runningOn } from './disruptions.ts';
+
+type Proposal = Pick<Situation, 'spec' | 'overrides'>;
+
+export interface Preview {
+  /** The controller's first pass after the change. Absent unless every node was probed. */
+  readonly decision?: Decision;
+  readonly disruptions: readonly Disruption[];
+  readonly notes: readonly string[];
+}
+
+/** What a proposal would do to a running group. If `live` has observed no node, the answer comes from its status. */
+export function preview(live: Situation, proposal: Proposal): Preview {
+  const { spec } = proposal;
+  const unprobed = spec.nodes.filter((node) => !live.spec.nodes.some((known) => isSameNode(known, node)));
+  // The planner would take a node that was not probed for one that has failed.
+  const nodes = unprobed.length > 0 ? [] : live.observation.nodes.flatMap((node) => seenWith(spec, node));
+  const { problem: _replaced, ...valid } = live;
+  const next = {
+    ...valid,
+    ...proposal,
+    generation: live.generation + 1,
+    observation: { ...live.observation, nodes },
+  };
+  const waiting = movesAndStops(live).filter(({ when }) => when === 'later');
+  const isOld = (one: Disruption): boolean => waiting.some((other) => isSame(one, other));
+  const found = movesAndStops(next);
+  return {
+    ...(nodes.length > 0 && { decision: reconcile(next) }),
+    disruptions: [
+      ...found.filter((one) => !isOld(one)),
+      ...lostNodes(live, spec),
+      ...unmanagedPrograms(live, spec),
+      ...lostAddress(live.spec, spec),
+      ...newRequests(live, proposal),
+    ],
+    notes: [
+      ...found.filter(isOld).map(({ message }) => `Pending even without this change. ${message}`),
+      ...unprobed.map(
+        ({ name }) => `${name} was not probed, because only the proposed file has its address.`,
+      ),
+      ...cautions(live.spec, spec),
+    ],
+  };
+}
+
+const isSameNode = (one: NodeSpec, other: NodeSpec): boolean =>
+  (['name', 'redis', 'ssh', 'local'] as const).every((field) => isSame(one[field], other[field]));
+
+const hasUnit = ({ units }: FailoverGroupSpec, unit: string): boolean =>
+  units.some(({ name }) => name === unit);
+
+const stopped: Omit<UnitView, 'name'> = {
+  state: 'stopped',
+  result: 'success',
+  restarts: 0,
+  enabledAtBoot: false,
+  restartsItself: false,
+};
+
+/** The observation that a controller with this spec would make. */
+function seenWith(spec: FailoverGroupSpec, node: NodeObservation): NodeObservation[] {
+  const { host } = node;
+  if (!spec.nodes.some(({ name }) => name === node.name)) return [];
+  // A setting that the probe has not read counts as different.
+  const unread = Object.fromEntries(Object.keys(spec.redis.config).map((name) => [name, '?']));
+  const redis =
+    node.redis.state === 'answers'
+      ? { ...node.redis, config: { ...unread, ...node.redis.config } }
+      : node.redis;
+  if (host.state !== 'answers') return [{ ...node, redis }];
+  const units = spec.units.map(
+    ({ name }) => host.units.find((unit) => unit.name === name) ?? { ...stopped, name },
+  );
+  return [{ ...node, redis, host: { ...host, units } }];
+}
+
+function lostNodes(live: Situation, spec: FailoverGroupSpec): Disruption[] {
+  return live.spec.nodes.flatMap((node): Disruption[] => {
+    const kept = spec.nodes.find(({ name }) => name === node.name);
+    if (kept !== undefined && isSameNode(node, kept)) return [];
+    const what = kept === undefined ? 'leave the group' : 'get another address or login';
+    const kind = node.name === primaryIn(live) ? 'primary' : 'standby';
+    const message =
+      kind === 'primary'
+        ? `The primary ${node.name} would ${what}, so the group may lose its primary. Switch over first.`
+        : `The standby ${node.name} would ${what}.`;
+    return [{ kind, when: 'now', message }];
+  });
+}
+
+function unmanagedPrograms(live: Situation, spec: FailoverGroupSpec): Disruption[] {
+  const group = derive(live);
+  return group.nodes.flatMap((node): Disruption[] => {
+    const isKept = spec.nodes.some(({ name }) => name === node.name);
+    const programs = runningOn(group, node).filter((unit) => !isKept || !hasUnit(spec, unit));
+    const message = `${programs.join(', ')} would be left running on ${node.name}, unmanaged. Hold a program before you remove it.`;
+    return programs.length === 0 ? [] : [{ kind: 'unmanaged', when: 'now', message, programs }];
+  });
+}
+
+const lostAddress = (live: FailoverGroupSpec, next: FailoverGroupSpec): Disruption[] =>
+  live.address === undefined || isSame(live.address, next.address)
+    ? []
+    : [
+        {
+          kind: 'address',
+          when: 'now',
+          message: 'The virtual IP that clients use would change or be removed.',
+        },
+      ];
+
+/** These take several passes, and whether they count depends on the time and the epoch of the merge. */
+const requests = [
+  ['drill', 'requests a drill, which may move the primary and stop programs'],
+  ['rollout', 'requests a rollout, which moves the primary and restarts programs'],
+  ['restore', 'requests a restore, which stops programs and replaces all data'],
+  ['acceptDataOf', 'chooses whose data to keep, which may move the primary'],
+  ['confirmedFenced', 'confirms that a node is off, which may allow a failover'],
+] as const;
+
+const newRequests = (live: Proposal, { overrides }: Proposal): Disruption[] =>
+  requests
+    .filter(([name]) => overrides[name] !== undefined && !isSame(overrides[name], live.overrides[name]))
+    .map(([, what]) => ({ kind: 'request', when: 'later', message: `An annotation ${what}.` }));
+
+function cautions(live: FailoverGroupSpec, next: FailoverGroupSpec): string[] {
+  const credentials = ({ redis, ssh }: FailoverGroupSpec) => [redis.auth, redis.tls, ssh];
+  return [
+    next.paused && 'The group would be paused, so it would not fail over.',
+    !isSame(credentials(live), credentials(next)) && 'The changed credentials were neither read nor tried.',
+    next.drill !== undefined &&
+      !isSame(live.drill, next.drill) &&
+      'Scheduled drills may move the primary and stop programs.',
+    ...next.units.map(
+      ({ name }) => !hasUnit(live, name) && `${name} is assumed to be set up and stopped on every node.`,
+    ),
+  ].filter((note) => note !== false);
+}

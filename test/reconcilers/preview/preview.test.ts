@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Overrides } from '../../../reconcilers/facts/situation.ts';
+import { preview } from '../../../reconcilers/preview/preview.ts';
+import { healthyNodes, type LookTerms, lookAt, settledStatus } from '../../controller/cli/look-fixture.ts';
+
+interface Case {
+  readonly live?: LookTerms;
+  readonly spec?: Partial<FailoverGroupSpec>;
+  readonly overrides?: Overrides;
+}
+
+function previewOf({ live, spec, overrides = {} }: Case) {
+  const { situation } = lookAt(live);
+  return preview(situation, { spec: { ...situation.spec, ...spec }, overrides });
+}
+
+const kindsOf = (one: Case): string =>
+  previewOf(one)
+    .disruptions.map(({ kind, when }) => `${kind} ${when}`)
+    .join(', ');
+
+const { nodes, units, failback, redis } = lookAt().situation.spec;
+const renamed = (name: string) =>
+  nodes.map((node) => (node.name === name ? { ...node, name: 'other' } : node));
+const pending = { spec: { primary: 'ct101', paused: true } };
+const failedOver = {
+  spec: { primary: 'ct101' },
+  status: { ...settledStatus, lastRequestedPrimary: 'ct101' },
+};
+const moves = 'move now, stop now';
+
+const cases: Readonly<Record<string, readonly [Case, string]>> = {
+  'another primary': [{ spec: { primary: 'ct101' } }, moves],
+  'a drained primary': [{ overrides: { drains: [{ node: 'ct100' }] } }, moves],
+  'a drained standby': [{ overrides: { drains: [{ node: 'ct101' }] } }, ''],
+  'a hold': [{ overrides: { holds: [{ unit: 'equity.service' }] } }, 'stop now'],
+  'an expired hold': [{ overrides: { holds: [{ unit: 'equity.service', until: 1 }] } }, ''],
+  'a removed program': [{ spec: { units: units.slice(1) } }, 'unmanaged now'],
+  'an added program': [{ spec: { units: [...units, { name: 'new.service' }] } }, ''],
+  'a removed standby': [{ spec: { nodes: renamed('ct101') } }, 'standby now'],
+  'a removed primary': [
+    { spec: { nodes: renamed('ct100'), primary: 'ct101' } },
+    'move now, primary now, unmanaged now',
+  ],
+  'a move in a paused group': [pending, 'move later, stop later'],
+  'resuming with a pending move': [{ live: pending, spec: { paused: false } }, moves],
+  'leaving a pending move paused': [{ live: pending }, ''],
+  'the old primary in the spec after a failover': [{ live: failedOver }, ''],
+  'naming the new primary after a failover': [{ live: failedOver, spec: { primary: 'ct100' } }, ''],
+  'a requested failback': [{ live: failedOver, overrides: { failbackEpoch: 7 } }, moves],
+  'an automatic failback': [
+    { live: failedOver, spec: { failback: { ...failback, policy: 'Automatic' } } },
+    'move later',
+  ],
+  'a requested rollout': [{ overrides: { rollout: { request: 'r', at: 1 } } }, 'request later'],
+};
+
+for (const [name, [one, expected]] of Object.entries(cases))
+  test(`${name} gives ${expected || 'no disruption'}, from a probe and from the record`, () => {
+    assert.equal(kindsOf(one), expected);
+    assert.equal(kindsOf({ ...one, live: { ...one.live, nodes: [] } }), expected);
+  });
+
+test('a move to a standby that is down is refused, and stops nothing', () => {
+  const down = healthyNodes.map((node, at) =>
+    at === 1 ? { ...node, redis: { state: 'refused' as const } } : node,
+  );
+  const one = { live: { nodes: down }, spec: { primary: 'ct101' } };
+  assert.equal(kindsOf(one), 'move later');
+  assert.ok(previewOf(one).disruptions[0]?.reason);
+});
+
+test('the plan has the programs and settings that the probe did not know', () => {
+  const spec = { units: [...units, { name: 'new.service' }], redis: { ...redis, config: { hz: '20' } } };
+  for (const action of [
+    { kind: 'startUnits', units: ['new.service'] },
+    { kind: 'applyConfig', settings: { hz: '20' } },
+  ])
+    assert.partialDeepStrictEqual(previewOf({ spec }).decision?.actions, [action]);
+});
