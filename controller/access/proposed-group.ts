@@ -78,18 +78,25 @@ export async function onceStored(
   if (choice.namespace !== undefined)
     return onceApplied(await withManagedFields(choice, access.group), proposed);
   const { source } = (await access.record()).status;
-  const spec = { ...proposed.group.spec, ...(source && keptEdits(access.group, proposed.group)) };
-  if (!spec.nodes.some(({ name }) => name === spec.primary))
-    throw invalid(
-      `${proposed.file} removes ${spec.primary}, which a switchover has made primary. Switch over first.`,
-    );
-  const group = { ...proposed.group, spec };
+  const group = source === undefined ? proposed.group : withKeptEdits(access.group, proposed);
   const database = databaseOf(choice);
   if (database === undefined) return withRequests(access.location, group, choice.stateDir);
   const { DatabaseView } = await import('./database/database-view.ts');
   const view = await DatabaseView.open(database, choice.stateDir);
   view.close();
   return applyOverlay(view.group(group.metadata.name)?.spec.requests ?? {}, group);
+}
+
+/** Throws UnderstudyError if the file removes the primary, which its author would take for a standby. */
+export function withKeptEdits(
+  live: FailoverGroup,
+  { file, group }: Omit<ProposedGroup, 'written'>,
+): FailoverGroup {
+  const spec = { ...group.spec, ...keptEdits(live, group) };
+  if (spec.nodes.some(({ name }) => name === spec.primary)) return { ...group, spec };
+  throw invalid(
+    `${file} removes ${spec.primary}, which a switchover has made primary. Switch over to ${group.spec.primary} first.`,
+  );
 }
 
 async function withManagedFields(choice: GroupChoice, group: FailoverGroup): Promise<FailoverGroup> {

@@ -5,6 +5,7 @@ import { gitOriginOf, keptEdits } from '../../crd/git-source.ts';
 import { parseFailoverGroup } from '../../crd/parse.ts';
 import { secretSourcesIn } from '../../crd/spec/secret-source.ts';
 import { checkServersFree } from '../access/database/document-checks.ts';
+import { withKeptEdits } from '../access/proposed-group.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { resolveSecret } from '../secrets/resolve-secret.ts';
@@ -47,8 +48,8 @@ export async function applyCommit(
   for (const committed of due) {
     const { group, origin } = committed;
     const live = inForce.get(group.metadata.name)?.group;
-    destination.check?.(group, origin.file);
-    checkKeptPrimary(committed, live);
+    const next = live === undefined ? group : withKeptEdits(live, { file: origin.file, group });
+    destination.check?.(next, origin.file);
     validGroup(storedCopy(committed, live), `the stored copy of ${origin.file}`);
     await checkNewSecrets(committed, live);
     await turn();
@@ -64,16 +65,6 @@ const isStored = ({ group, origin }: CommittedGroup, stored: StoredGroup | undef
   stored.problem === undefined &&
   isDeepStrictEqual(gitOriginOf(stored.group), origin) &&
   isDeepStrictEqual(stored.group.spec, { ...group.spec, ...keptEdits(stored.group, group) });
-
-/** By the file alone, the author would take that node for a standby. */
-function checkKeptPrimary({ group, origin }: CommittedGroup, live: FailoverGroup | undefined): void {
-  const primary = live && keptEdits(live, group).primary;
-  if (primary !== undefined && !group.spec.nodes.some(({ name }) => name === primary))
-    throw new UnderstudyError(
-      'GroupInvalid',
-      `${origin.file} removes ${primary}, which a switchover has made primary. Switch over to ${group.spec.primary} first.`,
-    );
-}
 
 /** With a secret that cannot be read, a restarted controller could not connect. */
 async function checkNewSecrets(

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
@@ -50,6 +50,7 @@ export class Origin {
   }
 
   remove(): void {
+    if (existsSync(join(this.root, 'pubring.kbx'))) this.run('gpgconf', '--kill', 'gpg-agent');
     rmSync(this.root, { recursive: true, force: true, maxRetries: 5 });
   }
 }
