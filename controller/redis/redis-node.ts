@@ -39,6 +39,7 @@ export class RedisNode implements RedisNodePort {
   readonly #guard: ResyncGuard;
   readonly #login: ReplicationLogin | undefined;
   readonly #password: NodePassword | undefined;
+  #ip: string | undefined;
 
   constructor(options: RedisNodeOptions) {
     this.#held = new HeldConnection(options);
@@ -65,7 +66,8 @@ export class RedisNode implements RedisNodePort {
 
   /** Looks in one round trip over the lasting connection. If that ends meanwhile, it connects and asks again. */
   async observe(mayRecall = false): Promise<RedisView> {
-    const view = await this.#observe(mayRecall);
+    const seen = await this.#observe(mayRecall);
+    const view = seen.state === 'answers' && this.#ip !== undefined ? { ...seen, ip: this.#ip } : seen;
     if (view.state === 'answers') this.#demotion.note(view);
     return this.#writes?.notedIn(view) ?? view;
   }
@@ -80,6 +82,7 @@ export class RedisNode implements RedisNodePort {
       if (timeoutMs <= 0) return { state: 'silent' };
       const { connection } = opened;
       const { changes } = this.#look;
+      this.#ip = connection.resolvedIp;
       const commands = this.#look.commands(connection, mayRecall);
       const reply = await connection.run(commands, timeoutMs);
       if (reply.kind === 'answered') {

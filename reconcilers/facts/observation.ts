@@ -29,6 +29,8 @@ export interface Validity {
 /** The data of a Redis that answers. Offsets compare only within one replication id. */
 export interface RedisData {
   readonly runId: string;
+  /** The address at which the probe reached it, if the spec has a host name. */
+  readonly ip?: string;
   /** The server and its version, such as 'Redis 7.0.15'. */
   readonly version?: string;
   readonly replicationId: string;

@@ -112,6 +112,12 @@ export class Connection implements Wire {
     return this.#identity;
   }
 
+  /** The address that the host name has led to; undefined if the host is an address. */
+  get resolvedIp(): string | undefined {
+    const { remoteAddress } = this.#tcp;
+    return remoteAddress === this.#options.host ? undefined : remoteAddress;
+  }
+
   /** The validity of the server's certificate; undefined without TLS. */
   get certificate(): Validity | undefined {
     const { host, port, secure } = this.#options;

@@ -110,6 +110,8 @@ function fromStored(stored: unknown): { status: unknown; lastValidSpec: string |
   if (typeof stored !== 'object' || stored === null || Array.isArray(stored))
     return { status: stored, lastValidSpec: undefined };
   const { lastValidSpec, ...status } = stored as Record<string, unknown>;
+  // The CRD's default.
+  if (status.observedGeneration === 0) delete status.observedGeneration;
   if (Array.isArray(status.conditions))
     status.conditions = status.conditions.filter((condition) => condition?.type !== stalledType);
   return { status, lastValidSpec: typeof lastValidSpec === 'string' ? lastValidSpec : undefined };

@@ -56,6 +56,8 @@ export type NoteCall = (call: {
 }) => void;
 
 interface AccessOptions {
+  /** Absent: the kubeconfig's current one. */
+  readonly context?: string | undefined;
   /** How long (ms) a request may take. */
   readonly timeoutMs?: number;
   readonly note?: NoteCall;
@@ -64,6 +66,7 @@ interface AccessOptions {
 const defaultTimeoutMs = 5_000;
 /** The library aborts a watch that was silent for 30 s. The server ends each watch sooner, so only a dead one is aborted. */
 const watchSeconds = 25;
+const watchSlackMs = 3_000;
 
 /** Access to the API server. Every request has a timeout, and all share the same connections. */
 export class KubeAccess {
@@ -110,6 +113,14 @@ export class KubeAccess {
         },
       );
     }
+    const { context } = options;
+    const names = config.getContexts().map(({ name }) => name);
+    if (context !== undefined && !names.includes(context))
+      throw new UnderstudyError(
+        'BadUsage',
+        `The kubeconfig has no context ${context}, only: ${names.join(', ')}.`,
+      );
+    if (context !== undefined) config.setCurrentContext(context);
     return new KubeAccess(config, options);
   }
 
@@ -140,12 +151,14 @@ export class KubeAccess {
   /**
    * Resolves when the server ends the watch or `signal` is aborted; rejects with ApiFault when the watch fails. The server
    * is asked for bookmarks. A dead connection is noticed within 30 s, or as soon as another request on it gets no answer.
+   * `cut`: it did not end at the requested time, because the server has shut down or this process was frozen.
    */
   async watch(
     path: string,
     query: Readonly<Record<string, string>>,
     { onEvent, signal }: { onEvent: (event: WatchEvent) => void; signal: AbortSignal },
-  ): Promise<void> {
+  ): Promise<'complete' | 'cut'> {
+    const dueAt = Date.now() + watchSeconds * 1000;
     const what = `WATCH ${path}`;
     const { givenUp } = this.#connections;
     const over = AbortSignal.any([signal, givenUp]);
@@ -181,6 +194,7 @@ export class KubeAccess {
     try {
       // Not `begun`: the watch may have to end before the server has even answered.
       await promise;
+      return signal.aborted || Math.abs(Date.now() - dueAt) < watchSlackMs ? 'complete' : 'cut';
     } finally {
       over.removeEventListener('abort', stop);
       begun.then(

@@ -29,8 +29,9 @@ function keyOf({ metadata: { namespace, name } }: KubeObject): string {
 }
 
 /**
- * A mirror of an API collection: it lists, watches with bookmarks, and lists again when the server no longer has the
- * history (410). The mirror outlasts every fault; `staleMs` says how old it may be.
+ * A mirror of an API collection: it lists, watches with bookmarks, and lists again after every fault or lost
+ * connection: etcd may have been restored meanwhile, and a watch from a future version is silent.
+ * The mirror outlasts every fault; `staleMs` says how old it may be.
  * Source: https://kubernetes.io/docs/reference/using-api/api-concepts/#efficient-detection-of-changes
  */
 export class Reflector {
@@ -44,6 +45,8 @@ export class Reflector {
   #heardAt: number | undefined;
   #restarts = 0;
   #replacing = false;
+  /** After a restore, a known version may have other content, so the next list reports every object. */
+  #mayBeRestored = false;
   #running: Promise<void> | undefined;
   /** Callers that wait for the next list to begin and finish. */
   #awaitingList: PromiseWithResolvers<void>[] = [];
@@ -105,14 +108,17 @@ export class Reflector {
     while (!this.#stopping.signal.aborted) {
       try {
         if (this.#version === undefined) await this.#list();
-        await this.#watch();
-        // The server ended the watch after the requested time: nothing was missed.
-        this.#heardAt = performance.now();
+        const end = await this.#watch();
         failures = 0;
+        if (end === 'cut') {
+          [this.#version, this.#mayBeRestored] = [undefined, true];
+          await this.#pause(1);
+        } else this.#heardAt = performance.now();
       } catch (cause) {
         if (this.#stopping.signal.aborted) return;
         const fault = cause instanceof ApiFault ? cause : unexpected(cause);
-        if (fault.code === 'Expired') this.#version = undefined;
+        this.#version = undefined;
+        this.#mayBeRestored ||= fault.code !== 'Expired';
         this.#restarts += 1;
         this.#terms.onFault?.(fault);
         failures += 1;
@@ -147,6 +153,7 @@ export class Reflector {
       this.#replacing = true;
       this.#replace(found);
       this.#replacing = false;
+      this.#mayBeRestored = false;
       this.#heardAt = performance.now();
       // Somebody may have asked for a newer list meanwhile.
       if (this.#awaitingList.length === 0) this.#version = version;
@@ -160,14 +167,14 @@ export class Reflector {
   #replace(found: ReadonlyMap<string, KubeObject>): void {
     for (const key of this.keys()) if (!found.has(key)) this.#take(key, undefined);
     for (const [key, object] of found) {
-      const known = this.#objects.get(key);
+      const known = this.#mayBeRestored ? undefined : this.#objects.get(key);
       if (known?.metadata.resourceVersion !== object.metadata.resourceVersion) this.#take(key, object);
     }
   }
 
-  async #watch(): Promise<void> {
+  async #watch(): ReturnType<KubeAccess['watch']> {
     const version = this.#version;
-    if (version === undefined || this.#stopping.signal.aborted) return;
+    if (version === undefined || this.#stopping.signal.aborted) return 'complete';
     this.#watching = new AbortController();
     const { signal } = this.#watching;
     const { path, query = {} } = this.#terms;
@@ -175,7 +182,7 @@ export class Reflector {
       // Late events of an aborted watch are older than the list that replaces it.
       if (!signal.aborted) this.#note(event);
     };
-    await this.#access.watch(path, { ...query, resourceVersion: version }, { onEvent, signal });
+    return this.#access.watch(path, { ...query, resourceVersion: version }, { onEvent, signal });
   }
 
   #note({ type, object }: WatchEvent): void {

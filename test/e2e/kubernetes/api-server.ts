@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import { freePort } from '../../support/redis/free-port.ts';
@@ -206,6 +207,26 @@ export class ApiServer {
     await end(this.#etcd, 'SIGTERM');
     await this.startEtcd();
     await this.ready();
+  }
+
+  /** Saves a snapshot. The returned function restores it while etcd and the API server are stopped. */
+  async snapshotEtcd(): Promise<() => Promise<void>> {
+    const [file, data] = [join(this.folder, 'snapshot.db'), join(this.folder, 'etcd')];
+    const snapshot = (program: string, ...args: string[]) =>
+      promisify(execFile)(program, ['snapshot', ...args], {
+        env: { PATH: `${this.#assets}:${process.env.PATH}` },
+      });
+    await snapshot('etcdctl', 'save', file, `--endpoints=127.0.0.1:${this.#ports.etcd}`);
+    return async () => {
+      await this.killApiServer();
+      await end(this.#etcd, 'SIGKILL');
+      rmSync(data, { recursive: true });
+      // etcd 3.6 has moved this command.
+      const program = existsSync(join(this.#assets, 'etcdutl')) ? 'etcdutl' : 'etcdctl';
+      await snapshot(program, 'restore', file, `--data-dir=${data}`);
+      await this.startEtcd();
+      await this.startApiServer();
+    };
   }
 
   async stop(): Promise<void> {

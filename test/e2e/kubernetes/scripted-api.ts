@@ -17,7 +17,7 @@ export class ScriptedApi {
   /** Answers what is no list. */
   answer: (call: ApiCall) => Promise<KubeObject> = async () => this.object('unasked');
   readonly #news = new EventEmitter();
-  #watch: { say: (event: WatchEvent) => void; end: (fault?: ApiFault) => void } | undefined;
+  #watch: { say: (event: WatchEvent) => void; end: (fault?: ApiFault | 'cut') => void } | undefined;
 
   get access(): KubeAccess {
     return {
@@ -37,7 +37,7 @@ export class ScriptedApi {
   }
 
   /** Ends the open watch, as the server does after a while, or with a fault. */
-  end(fault?: ApiFault): void {
+  end(fault?: ApiFault | 'cut'): void {
     this.#watch?.end(fault);
   }
 
@@ -64,11 +64,12 @@ export class ScriptedApi {
     return { metadata: { resourceVersion: String(this.version) }, items: this.objects };
   }
 
-  #open({ resourceVersion }: Record<string, string>, { onEvent, signal }: WatchTerms): Promise<void> {
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const end = (fault?: ApiFault) => (fault === undefined ? resolve() : reject(fault));
+  #open({ resourceVersion }: Record<string, string>, { onEvent, signal }: WatchTerms): Promise<unknown> {
+    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
+    const end = (fault?: ApiFault | 'cut') =>
+      typeof fault === 'object' ? reject(fault) : resolve(fault ?? 'complete');
     this.#watch = { say: onEvent, end };
-    signal.addEventListener('abort', () => resolve(), { once: true });
+    signal.addEventListener('abort', () => resolve('complete'), { once: true });
     const fault = this.faults.shift();
     if (fault !== undefined) reject(fault);
     this.#note(`watch ${resourceVersion}`);

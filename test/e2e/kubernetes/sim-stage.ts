@@ -30,6 +30,8 @@ export class SimStage {
   readonly writes: (Write & { readonly at: number })[] = [];
   /** What the controller said, with its time. */
   readonly events: { readonly event: ControllerEvent; readonly at: number }[] = [];
+  /** The IP address at which a probe reaches a node. */
+  readonly reached: Record<string, string> = {};
   leftMs = 15_000;
   readonly store: KubernetesStore;
   readonly publisher: EndpointPublisher;
@@ -63,7 +65,15 @@ export class SimStage {
     });
     this.#controller = new Controller({
       store: this.store,
-      connect: async () => [...simNodes(this.world, calm(), []).values()],
+      connect: async () =>
+        [...simNodes(this.world, calm(), []).values()].map((node) => {
+          const observe = node.redis.observe.bind(node.redis);
+          node.redis.observe = async () => {
+            const [view, ip] = [await observe(), this.reached[node.name]];
+            return ip === undefined ? view : { ...view, ip };
+          };
+          return node;
+        }),
       clock: simClock(this.world),
       commandTimeoutMs: 500,
       probeMs: 50,

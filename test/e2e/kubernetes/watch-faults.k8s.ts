@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import type { LogLine } from '../../support/controller/controller-log.ts';
 import type { FaultProxy } from '../../support/network/fault-proxy.ts';
 import { ApiServer } from './api-server.ts';
 import type { ClusterController } from './cluster-controller.ts';
@@ -62,10 +61,7 @@ describe('The connections to the API server', { concurrency: 2 }, () => {
     }));
 });
 
-const expired = ({ msg, reason, detail = '' }: LogLine): boolean =>
-  msg === 'API server fault' && reason === 'Expired' && detail.startsWith('failovergroups');
-
-test('What a watch would go on from is gone (410): the groups are listed anew, and the newest spec is acted on', () =>
+test('What a watch would go on from is gone: the groups are listed anew, and the newest spec is acted on', () =>
   on(async ({ stage, controller, proxy }) => {
     const { mark } = controller;
     proxy.let('cut');
@@ -76,9 +72,6 @@ test('What a watch would go on from is gone (410): the groups are listed anew, a
     const { metadata } = await stage.patchSpec({ primary: 'b' });
     await compact(Number(metadata.resourceVersion));
     proxy.let('open');
-    // Where the API server was away for longer than a lease lasts, the controller leads again, and lists the groups for that.
-    const listsAgain = (line: LogLine) => expired(line) || line.msg === 'leading';
-    await controller.line('that the history is gone', listsAgain, { mark });
     await stage.untilLed('b');
     assert.deepEqual(await stage.roles(), { a: 'slave', b: 'master' });
   }));

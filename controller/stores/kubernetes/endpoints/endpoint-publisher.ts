@@ -1,15 +1,11 @@
 import PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../../crd/annotations.ts';
 import type { Status } from '../../../../crd/status.ts';
+import type { Situation } from '../../../../reconcilers/facts/situation.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { ControllerEvent } from '../../../loop/controller.ts';
 import type { StoredGroup } from '../../../ports/store.ts';
-import {
-  areSameEndpoints,
-  type Endpoints,
-  endpointsOf,
-  promotedEndpoints,
-} from '../../../serve/clients/group-endpoints.ts';
+import { areSameEndpoints, endpointsOf, promotedEndpoints } from '../../../serve/clients/group-endpoints.ts';
 import type { ApiFault } from '../api-fault.ts';
 import type { KubeEvent } from '../events/event-object.ts';
 import type { KubeAccess } from '../kube-access.ts';
@@ -87,6 +83,8 @@ export class EndpointPublisher {
   lead(leadership: Leadership): void {
     this.resign();
     this.#leadership = leadership;
+    // Nothing waits for it, since every write is conditional.
+    this.#mirror.relist();
   }
 
   /** Stops writing and forgets the groups. */
@@ -99,7 +97,7 @@ export class EndpointPublisher {
   note(event: ControllerEvent): void {
     switch (event.kind) {
       case 'decided':
-        this.#decided(event.key, event.situation.spec, event.decision.status);
+        this.#decided(event.key, event.situation, event.decision.status);
         break;
       case 'acted':
         if (event.outcome.kind !== 'done') break;
@@ -115,7 +113,7 @@ export class EndpointPublisher {
     }
   }
 
-  #decided(key: string, spec: Endpoints['spec'], status: Status): void {
+  #decided(key: string, { spec, observation }: Situation, status: Status): void {
     const stored = this.#terms.store.get(key);
     const uid = stored?.group.metadata.uid;
     // A group that was deleted and created again is another group.
@@ -128,13 +126,14 @@ export class EndpointPublisher {
       const same = known.on === on && areSameEndpoints(known.endpoints, endpoints);
       known.endpoints = endpoints;
       known.on = on;
-      if (!same) this.#publish(key, known, false);
+      if (known.noteReached(observation) || !same) this.#publish(key, known, false);
       return;
     }
     const [namespace = '', name = ''] = key.split('/');
     const identity = { namespace, name, uid };
     const group = new PublishedGroup(identity, { endpoints, on }, this.#rightTo(key, uid), this.#context);
     this.#groups.set(key, group);
+    group.noteReached(observation);
     this.#publish(key, group, false);
   }
 

@@ -46,6 +46,10 @@ export class OwnedMirror {
     await Promise.all([this.#reflect('Service'), this.#reflect('EndpointSlice')]);
   }
 
+  relist(): void {
+    for (const reflector of this.#reflectors) void reflector.relist();
+  }
+
   async stop(): Promise<void> {
     this.#stopping.abort();
     await Promise.all(this.#reflectors.map((reflector) => reflector.stop()));

@@ -1,5 +1,7 @@
+import { isIP } from 'node:net';
 import type PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../../crd/annotations.ts';
+import type { Observation } from '../../../../reconcilers/facts/observation.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { Endpoints } from '../../../serve/clients/group-endpoints.ts';
@@ -48,6 +50,8 @@ export class PublishedGroup {
   readonly #kept = new Map<string, KeptObject>();
   /** The news that was already reported, by subject. */
   readonly #reported = new Map<string, string>();
+  /** By node: the address at which a probe last reached its host name. */
+  readonly #reached = new Map<string, { readonly host: string; readonly ip: string }>();
 
   constructor(
     identity: ObjectRef,
@@ -73,6 +77,18 @@ export class PublishedGroup {
     for (const [id, object] of wanted) this.#keeper(id).want({ uid, object }, urgent);
     for (const id of new Set([...this.#kept.keys(), ...mirror.ownedBy(uid)]))
       if (!wanted.has(id)) this.#keeper(id).want({ uid, object: undefined }, urgent);
+  }
+
+  /** Returns whether a node has answered at another address than before. */
+  noteReached({ nodes }: Observation): boolean {
+    let isChanged = false;
+    for (const { name, redis } of nodes) {
+      if (redis.state !== 'answers' || redis.ip === undefined) continue;
+      const host = this.endpoints.spec.nodes.find((node) => node.name === name)?.redis.host ?? '';
+      isChanged ||= this.#reached.get(name)?.ip !== redis.ip;
+      this.#reached.set(name, { host, ip: redis.ip });
+    }
+    return isChanged;
   }
 
   /** One of the group's objects changed, or was deleted (undefined). */
@@ -109,7 +125,8 @@ export class PublishedGroup {
     const node = this.endpoints.spec.nodes.find((one) => one.name === name);
     if (node === undefined) return [];
     const { host, port } = node.redis;
-    const ips = hosts.of(host) ?? [];
+    const [reached, resolved = []] = [this.#reached.get(name), hosts.of(host)];
+    const ips = reached?.host === host ? withOtherFamily(reached.ip, resolved) : resolved;
     const usable = ips.filter(isPublishable);
     this.#tell(`host ${host}`, hostNews(host, { failed: hosts.hasFailed(host), ips, usable }));
     return usable.map((ip) => ({ ip, port }));
@@ -151,6 +168,10 @@ export class PublishedGroup {
     return `${this.#identity.namespace}/${this.#identity.name}`;
   }
 }
+
+/** A probe uses only one address of a dual-stack host. The other counts while DNS agrees with the probe. */
+const withOtherFamily = (ip: string, resolved: readonly string[]): readonly string[] =>
+  resolved.includes(ip) ? resolved.filter((one) => one === ip || isIP(one) !== isIP(ip)) : [ip];
 
 /** The problem with the addresses of a host, or nothing. `usable`: the ones that an endpoint may have. */
 function hostNews(

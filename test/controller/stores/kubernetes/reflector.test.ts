@@ -71,7 +71,7 @@ test('it outlasts lists and watches that fail, and what it knows stays', async (
   assert.deepEqual(faults, ['Unavailable', 'Unknown']);
   api.faults.push(new ApiFault('Unknown', 'reset'));
   api.end(new ApiFault('Unknown', 'reset'));
-  await api.until('watch 2', 3);
+  await api.until('watch 2', 2);
   assert.deepEqual(reflector.keys(), ['ns/one']);
 });
 
@@ -106,3 +106,19 @@ test('it opens no watch when it is stopped during a list', async (context) => {
   await stopped;
   assert.deepEqual(api.asked, ['list {}']);
 });
+
+for (const [how, fault] of [
+  ['breaks', new ApiFault('Unknown', 'reset')],
+  ['is closed early', 'cut'],
+] as const)
+  test(`after a watch that ${how}, a restored object is reported even under a known version`, async (context) => {
+    const { api, told, reflector } = stage(context);
+    const object = api.object('one', 'newer');
+    api.objects = [object];
+    await reflector.start();
+    await api.until('watch 2');
+    api.objects = [{ ...object, value: 'restored' }];
+    api.end(fault);
+    await api.until('watch 2', 2);
+    assert.deepEqual(told, ['ns/one newer', 'ns/one restored']);
+  });
