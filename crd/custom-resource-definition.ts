@@ -97,6 +97,15 @@ function schemaOf(schema: z.ZodType, name: string): unknown {
   return ordered(structural(json as Node, [name]));
 }
 
+/** Shown with `-o wide`. */
+const wideColumn = (name: string, condition: string, field: 'status' | 'reason'): object => ({
+  name,
+  type: 'string',
+  priority: 1,
+  jsonPath: `.status.conditions[?(@.type=="${condition}")].${field}`,
+  description: `The ${field} of the condition ${condition}`,
+});
+
 const printerColumns = [
   {
     name: 'Primary',
@@ -124,6 +133,9 @@ const printerColumns = [
       'Bytes by which the slowest replica is behind: 0 up to maxLagBytes, a power of ten above that',
   },
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+  wideColumn('Reason', 'Ready', 'reason'),
+  wideColumn('FailoverReady', 'FailoverReady', 'status'),
+  wideColumn('Paused', 'Paused', 'status'),
 ];
 
 /** The CustomResourceDefinition, generated from the schema that also parses: for Kubernetes 1.20 and newer. */
@@ -146,7 +158,11 @@ export function customResourceDefinition(): unknown {
           kind: { description: described(shape.kind), type: 'string' },
           metadata: { type: 'object' },
           spec: schemaOf(specSchema.describe(described(shape.spec)), 'spec'),
-          status: schemaOf(statusSchema.describe(described(shape.status)), 'status'),
+          status: {
+            // Helm and Flux take an object without status for healthy.
+            default: { observedGeneration: 0 },
+            ...(schemaOf(statusSchema.describe(described(shape.status)), 'status') as object),
+          },
         },
       },
     },

@@ -1,4 +1,4 @@
-import type { GroupAccess, GroupChoice, Listing } from '../ports/group-access.ts';
+import type { GroupAccess, GroupChoice, KubeChoice, ListedDocument, Listing } from '../ports/group-access.ts';
 import { databaseFileOf } from './database/choose-database.ts';
 import { listFiles, openFileGroup } from './file/file-access.ts';
 import { withFreezeCheck } from './frozen-controller.ts';
@@ -42,3 +42,10 @@ export async function listDocuments(choice: GroupChoice): Promise<Listing> {
   const { listCluster } = await import('./cluster/cluster-access.ts');
   return listCluster({ ...choice, namespace });
 }
+
+export const listAllNamespaces = async (choice: GroupChoice): Promise<Omit<ListedDocument, 'parsed'>[]> =>
+  (await import('./cluster/cluster-access.ts')).listWholeCluster(choice);
+
+/** The namespace that kubectl would use. Throws UnderstudyError. */
+export const namespaceOf = async (choice: KubeChoice): Promise<string> =>
+  (await import('./cluster/cluster-access.ts')).apiFor(choice).namespace ?? 'default';

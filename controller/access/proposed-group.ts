@@ -100,9 +100,9 @@ export function withKeptEdits(
 }
 
 async function withManagedFields(choice: GroupChoice, group: FailoverGroup): Promise<FailoverGroup> {
-  const { KubeAccess } = await import('../stores/kubernetes/kube-access.ts');
+  const { apiFor } = await import('./cluster/cluster-access.ts');
   const path = `${groupsPath(choice.namespace)}/${group.metadata.name}`;
-  const { metadata } = await KubeAccess.from(choice.kubeconfig)
+  const { metadata } = await apiFor(choice)
     .call<FailoverGroup>({ method: 'GET', path })
     .catch((cause: Error) => {
       throw new UnderstudyError('StoreUnavailable', `${cause.message}.`, { cause });

@@ -19,6 +19,7 @@ export interface Frame {
 export interface GroupFlags {
   readonly namespace?: string;
   readonly kubeconfig?: string;
+  readonly context?: string;
   readonly json?: boolean;
 }
 
@@ -31,7 +32,14 @@ export const onGroup = (command: Command): Command =>
   command
     .option('-n, --namespace <name>', 'Kubernetes namespace of the group')
     .option('--kubeconfig <file>', 'with --namespace: kubeconfig file (default: same as kubectl)')
-    .option('--json', 'print one JSON document as the last line; progress goes to stderr');
+    .option('--context <name>', 'kubeconfig context; without --namespace, its own namespace is used')
+    .option('--json', 'print one JSON document as the last line; progress goes to stderr')
+    .hook('preAction', async () => {
+      const flags = command.opts<GroupFlags>();
+      if (flags.context === undefined || flags.namespace !== undefined) return;
+      const { namespaceOf } = await import('../access/open-group.ts');
+      command.setOptionValue('namespace', await namespaceOf(flags));
+    });
 
 export interface WaitFlags extends TimeoutFlags {
   readonly wait?: boolean;

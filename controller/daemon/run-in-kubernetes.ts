@@ -34,6 +34,7 @@ export interface ClusterRunOptions
     Pick<RunOptions, 'probeMs' | 'logLevel' | 'logFormat'> {
   /** Absent: the one that kubectl would use, or the pod's service account. */
   readonly kubeconfig?: string;
+  readonly context?: string;
   /** Absent: the whole cluster. */
   readonly namespace?: string;
   /** A label selector. Absent: all groups. */
@@ -53,7 +54,10 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   exitOnFault(log);
   allowForManyGroups();
   const metrics = new Metrics();
-  const access = KubeAccess.from(options.kubeconfig, { note: (call) => metrics.call(call) });
+  const access = KubeAccess.from(options.kubeconfig, {
+    context: options.context,
+    note: (call) => metrics.call(call),
+  });
   const identity = `${options.identity ?? hostname()}_${randomBytes(8).toString('hex')}`;
   const served: { side?: HttpSide; directory?: Directory } = {};
   const note = (event: ControllerEvent): void => {

@@ -5,8 +5,14 @@ import type { Advice } from '../../reconcilers/reasons.ts';
 import type { Masker } from './secret.ts';
 import type { SecretsPort } from './secrets.ts';
 
+/** The options that select a cluster. */
+export interface KubeChoice {
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+}
+
 /** The options that select a group. Only controller/access interprets them. */
-export interface GroupChoice {
+export interface GroupChoice extends KubeChoice {
   /** --file: a file or a folder. */
   readonly file: string;
   /** --group: required when there are several. */
@@ -15,7 +21,6 @@ export interface GroupChoice {
   /** --database-from: a file with a PostgreSQL connection string. */
   readonly databaseFrom?: string | undefined;
   readonly namespace?: string | undefined;
-  readonly kubeconfig?: string | undefined;
   /** Learns of the secrets that the command reads. */
   readonly masker?: Masker | undefined;
 }

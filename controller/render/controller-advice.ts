@@ -1,6 +1,7 @@
 import { runOn, say, theController } from '../../reconcilers/facts/advice.ts';
 import { understudy } from '../../reconcilers/facts/operator-command.ts';
-import type { ControllerAdvice } from '../ports/group-access.ts';
+import { optionsOf } from '../../reconcilers/facts/shell-word.ts';
+import type { ControllerAdvice, KubeChoice } from '../ports/group-access.ts';
 import { optionsForFile } from '../stores/file/options-for-file.ts';
 
 const restartService = say`To restart it, run: ${runOn(theController, 'systemctl', 'restart', 'understudy')}`;
@@ -14,8 +15,8 @@ export const fileAdvice = (path: string): ControllerAdvice => ({
 
 const listPods = ['get', 'pods', '--all-namespaces', '--selector', 'app.kubernetes.io/name=understudy'];
 
-export function clusterAdvice(kubeconfig?: string): ControllerAdvice {
-  const config = kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig];
+export function clusterAdvice({ kubeconfig, context }: KubeChoice = {}): ControllerAdvice {
+  const config = optionsOf({ kubeconfig, context });
   const pods = say`To see the controllers, run: ${runOn(theController, 'kubectl', ...config, ...listPods)}`;
   return {
     absent: 'No controller in this cluster manages this group',

@@ -111,8 +111,16 @@ const sectionLines = (sections: readonly Section[], { columns, paint }: Page): s
 
 /** A row for every node, as just seen. */
 function nodeTable(look: Look, paint: Paint): string[] {
-  const head = cellNames.map((name): Cell => ({ text: name.toUpperCase() }));
   const rows = look.situation.observation.nodes.map((node) => nodeCells(look, node));
+  return table(cellNames, rows, paint);
+}
+
+export function table(
+  columns: readonly string[],
+  rows: readonly (readonly Cell[])[],
+  paint: Paint,
+): string[] {
+  const head = columns.map((name): Cell => ({ text: name.toUpperCase() }));
   const widths = head.map((_, at) => Math.max(...[head, ...rows].map((row) => row[at]?.text.length ?? 0)));
   const line = (row: readonly Cell[], shown: (cell: Cell) => string): string =>
     row.map((cell, at) => shown(cell) + ' '.repeat((widths[at] ?? 0) - cell.text.length)).join('  ');

@@ -6,6 +6,7 @@ import type { SeenLease } from '../../leadership/lease-port.ts';
 import type {
   GroupAccess,
   GroupChoice,
+  KubeChoice,
   ListedDocument,
   Listing,
   SpecEdit,
@@ -14,20 +15,23 @@ import type {
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { clusterAdvice } from '../../render/controller-advice.ts';
 import { ApiFault, retryOnConflict } from '../../stores/kubernetes/api-fault.ts';
-import { readGroupObject, withSpec } from '../../stores/kubernetes/group-object.ts';
+import { groupsPath, readGroupObject, withSpec } from '../../stores/kubernetes/group-object.ts';
 import { type ApiCall, KubeAccess, type KubeObject, PatchType } from '../../stores/kubernetes/kube-access.ts';
 import { SecretReader } from '../../stores/kubernetes/kubernetes-secrets.ts';
 import { seen } from '../../stores/kubernetes/leader-election.ts';
 import { claimOn } from '../../stores/kubernetes/shards/claim.ts';
 import { leaseName } from '../../stores/kubernetes/shards/shard.ts';
-import { revertingTool } from './gitops-tools.ts';
+import { revertingTool, secretOwner } from './gitops-tools.ts';
 
 type ClusterChoice = Omit<GroupChoice, 'file'> & { readonly namespace: string };
+
+export const apiFor = ({ kubeconfig, context }: KubeChoice): KubeAccess =>
+  KubeAccess.from(kubeconfig, { context });
 
 /** A group in a cluster, reached with the rights of the kubeconfig. Throws UnderstudyError. */
 export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {
   const { namespace } = choice;
-  const api = KubeAccess.from(choice.kubeconfig);
+  const api = apiFor(choice);
   const collection = collectionOf(namespace);
   const found = onlyOne(await chosen(api, choice), namespace);
   const { name } = found.metadata;
@@ -68,7 +72,7 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
 
 export async function listCluster(choice: ClusterChoice): Promise<Listing> {
   const { namespace } = choice;
-  const api = KubeAccess.from(choice.kubeconfig);
+  const api = apiFor(choice);
   const documents = (await chosen(api, choice)).map((object): ListedDocument => {
     const { apiVersion, kind, spec } = object;
     const { name } = object.metadata;
@@ -81,6 +85,34 @@ export async function listCluster(choice: ClusterChoice): Promise<Listing> {
   return { location: `namespace ${namespace}`, documents, whenEmpty: noGroup(namespace) };
 }
 
+/** The groups of all namespaces, with their records at the moment of the listing. */
+export async function listWholeCluster(choice: GroupChoice): Promise<Omit<ListedDocument, 'parsed'>[]> {
+  const api = apiFor(choice);
+  const { items } = await called<{ items: readonly KubeObject[] }>(api, {
+    method: 'GET',
+    path: groupsPath(undefined),
+  });
+  const named = items.filter(({ metadata: { name } }) => name === (choice.group ?? name));
+  if (named.length === 0)
+    throw new UnderstudyError(
+      'GroupInvalid',
+      `The cluster has no failovergroup${choice.group === undefined ? '' : ` ${choice.group}`}.`,
+    );
+  // The Lease is read once for each shard.
+  const leaders = new Map<string, Promise<boolean>>();
+  return named.map((object) => {
+    const [{ namespace = '', name: group }, { holder, challenge }] = [object.metadata, claimOn(object)];
+    const shard = `${holder} ${challenge}`;
+    const hasLeader = leaders.get(shard) ?? mayHaveLeader(api, object);
+    leaders.set(shard, hasLeader);
+    return {
+      ...stored(api, { ...choice, namespace, group }, object),
+      record: async () => readGroupObject(object),
+      isControllerRunning: () => hasLeader,
+    };
+  });
+}
+
 const collectionOf = (namespace: string): string =>
   `/apis/${apiGroup}/v1alpha1/namespaces/${encodeURIComponent(namespace)}/failovergroups`;
 
@@ -89,7 +121,7 @@ const noGroup = (namespace: string): string => `The namespace ${namespace} has n
 /** The part of the interface that needs no valid spec. */
 function stored(
   api: KubeAccess,
-  { namespace, group, kubeconfig }: ClusterChoice,
+  { namespace, group, kubeconfig, context }: ClusterChoice,
   found: KubeObject,
 ): Omit<ListedDocument, 'parsed'> {
   const { name } = found.metadata;
@@ -97,8 +129,8 @@ function stored(
   const path = `${collectionOf(namespace)}/${name}`;
   return {
     location: `${namespace}/${name}`,
-    commandOptions: optionsOf({ namespace, group, kubeconfig }),
-    controllerAdvice: clusterAdvice(kubeconfig),
+    commandOptions: optionsOf({ namespace, group, kubeconfig, context }),
+    controllerAdvice: clusterAdvice({ kubeconfig, context }),
     record: async () => {
       latest = await called(api, { method: 'GET', path });
       const { generation, status } = readGroupObject(latest);
@@ -171,8 +203,25 @@ function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSourc
   if (secret === undefined)
     throw new UnderstudyError('NotSupported', 'In a cluster, secrets must come from {secret: {name, key}}.');
   const path = `/api/v1/namespaces/${namespace}/secrets/${secret.name}`;
+  const location = `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`;
   return {
-    location: `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`,
+    location,
+    check: async () => {
+      // A dry run returns the Secret, and needs only the right that the write needs.
+      const object = await called(api, {
+        method: 'PATCH',
+        path,
+        query: { dryRun: 'All' },
+        body: {},
+        patch: PatchType.Merge,
+      });
+      const found = secretOwner(object);
+      if (found !== undefined)
+        throw new UnderstudyError(
+          'EditFailed',
+          `${found.owner} manages ${location}, and would bring the old password back, so nothing was changed. Change the password ${found.place}: the controller then rotates it on the nodes.`,
+        );
+    },
     write: (value) => patch(api, path, { data: { [secret.key]: Buffer.from(value).toString('base64') } }),
   };
 }

@@ -5,6 +5,11 @@ import type { KubeObject } from '../../stores/kubernetes/kube-access.ts';
 interface Metadata {
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
+  readonly ownerReferences?: readonly {
+    readonly kind: string;
+    readonly name: string;
+    readonly controller?: boolean;
+  }[];
   readonly managedFields?: readonly {
     readonly manager?: string;
     readonly fieldsV1?: { readonly 'f:spec'?: object };
@@ -29,7 +34,7 @@ const tools = [
 export function revertingTool(object: KubeObject, edit: SpecEdit): string | undefined {
   const { labels, annotations, managedFields = [] } = object.metadata as Metadata;
   const marked = { ...labels, ...annotations };
-  if (marked['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled') return undefined;
+  if (isLeftAlone(marked)) return undefined;
   const applied = lastApplied(annotations?.['kubectl.kubernetes.io/last-applied-configuration']);
   const live = object.spec as SpecEdit;
   return tools.find(({ marks, managers }) => {
@@ -43,6 +48,29 @@ export function revertingTool(object: KubeObject, edit: SpecEdit): string | unde
     });
   })?.name;
 }
+
+/** Who would write a Secret's old value back, and where its value is changed instead. */
+export function secretOwner(
+  secret: KubeObject,
+): { readonly owner: string; readonly place: string } | undefined {
+  const { labels, annotations, managedFields = [], ownerReferences = [] } = secret.metadata as Metadata;
+  const parent = ownerReferences.find(({ controller }) => controller);
+  if (parent !== undefined)
+    return { owner: `The ${parent.kind} ${parent.name}`, place: `at the source of that ${parent.kind}` };
+  const marked = { ...labels, ...annotations };
+  if (isLeftAlone(marked)) return undefined;
+  for (const { name, marks, managers } of tools) {
+    const application = marks.map((mark) => marked[mark]?.split(':')[0]).find(Boolean);
+    if (application !== undefined || managedFields.some(({ manager = '' }) => managers.test(manager)))
+      return { owner: application === undefined ? name : `${name} (${application})`, place: 'in Git' };
+  }
+  return undefined;
+}
+
+/** Flux's switches for an object that it does not apply again. */
+const isLeftAlone = (marked: Readonly<Record<string, string>>): boolean =>
+  marked['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' ||
+  /^(IfNotPresent|Ignore)$/i.test(marked['kustomize.toolkit.fluxcd.io/ssa'] ?? '');
 
 /** The spec of the last client-side apply. */
 function lastApplied(json: string | undefined): SpecEdit | undefined {

@@ -28,6 +28,7 @@ export interface AdoptOptions extends OutputOptions {
   /** Write a manifest for this namespace. */
   readonly namespace?: string | undefined;
   readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
   readonly as: string;
   readonly identity?: string | undefined;
   readonly port?: number | undefined;
@@ -76,10 +77,10 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   return printOutcome(terminal, options, done(text, { group: name, file: written, obstacles }));
 }
 
-function nextStep({ namespace, kubeconfig }: AdoptOptions, file: string): string {
+function nextStep({ namespace, kubeconfig, context }: AdoptOptions, file: string): string {
   if (namespace === undefined)
     return 'Next: review the file, put it into /var/lib/understudy-controller, and run: understudy setup';
-  const apply = commandLine(['kubectl', ...optionsOf({ kubeconfig }), 'apply', '-f', file]);
+  const apply = commandLine(['kubectl', ...optionsOf({ kubeconfig, context }), 'apply', '-f', file]);
   return `Next: read the file and create its Secrets (step 3 of docs/kubernetes.md). Then run: ${apply}`;
 }
 

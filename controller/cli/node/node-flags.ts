@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { Frame } from '../program-frame.ts';
+import { type Frame, onGroup } from '../program-frame.ts';
 import type { NodeOptions } from './node-command.ts';
 
 export function addNodeCommands(program: Command, { terminal, runOnGroup }: Frame): void {
@@ -12,8 +12,7 @@ export function addNodeCommands(program: Command, { terminal, runOnGroup }: Fram
     ],
     ['uninstall', 'remove', 'remove what node install set up'],
   ] as const)
-    nodes
-      .command(name)
+    onGroup(nodes.command(name))
       .description(description)
       .requiredOption('--node <name>', 'name of the node')
       .option('--as <login>', 'SSH user: root, or a user with passwordless sudo', 'root')
@@ -23,10 +22,7 @@ export function addNodeCommands(program: Command, { terminal, runOnGroup }: Fram
       )
       .option('--user <login>', 'user to create for the controller', 'understudy')
       .option('--data <folder>', 'Redis data directory on the node (default: the current one)')
-      .option('-n, --namespace <name>', 'Kubernetes namespace of the group and its Secrets')
-      .option('--kubeconfig <file>', 'with --namespace: kubeconfig file (default: same as kubectl)')
       .option('--accept-new-host-key', 'trust the SSH host key on first use; a changed key is still rejected')
-      .option('--json', 'print one JSON document')
       .action(async ({ data, ...flags }: NodeOptions & { data?: string }) => {
         const { nodeCommand } = await import('./node-command.ts');
         await runOnGroup(flags, (access) =>

@@ -16,6 +16,7 @@ interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions>, GitOp
   readonly namespace?: string;
   readonly selector?: string;
   readonly kubeconfig?: string;
+  readonly context?: string;
   readonly leaseNamespace?: string;
   readonly identity?: string;
 }
@@ -35,6 +36,7 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
       '--kubeconfig <file>',
       'with --kubernetes: kubeconfig file (default: same as kubectl, or the in-cluster service account)',
     )
+    .option('--context <name>', 'with --kubernetes: kubeconfig context')
     .option('--lease-namespace <name>', 'with --kubernetes: namespace of the leader election Lease')
     .option(
       '--identity <name>',

@@ -125,7 +125,7 @@ async function invalidDocuments(choice: GroupChoice): Promise<readonly ListedDoc
   return documents.filter(({ parsed }) => !parsed.ok);
 }
 
-async function lastRecord(source: Omit<ListedDocument, 'parsed'>): Promise<LastRecord> {
+export async function lastRecord(source: Omit<ListedDocument, 'parsed'>): Promise<LastRecord> {
   const [controllerRunning, { status }] = await Promise.all([source.isControllerRunning(), source.record()]);
   const { location, commandOptions, controllerAdvice } = source;
   return { location, commandOptions, controllerAdvice, controllerRunning, status };

@@ -5,7 +5,17 @@ export function addStatusCommands(program: Command, { terminal, ended, choice }:
   onGroup(program.command('status'))
     .description('show the state of the group and what to do next')
     .addOption(new Option('-w, --watch', 'refresh every second; press q to quit').conflicts('json'))
-    .action(async (flags: GroupFlags & { watch?: boolean }) => {
+    .addOption(
+      new Option('-A, --all-namespaces', 'list every group of the Kubernetes cluster, as recorded').conflicts(
+        ['watch', 'namespace'],
+      ),
+    )
+    .action(async (flags: GroupFlags & { watch?: boolean; allNamespaces?: boolean }) => {
+      if (flags.allNamespaces === true) {
+        const { statusOfAll } = await import('./all-namespaces.ts');
+        ended(await statusOfAll(terminal, { ...choice(), ...flags }));
+        return;
+      }
       if (flags.watch === true) {
         const { watchStatus } = await import('./watch-status.ts');
         ended(await watchStatus(terminal, { ...choice(), ...flags }));

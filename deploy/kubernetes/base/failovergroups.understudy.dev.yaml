@@ -41,6 +41,21 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          priority: 1
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          description: The reason of the condition Ready
+        - name: FailoverReady
+          type: string
+          priority: 1
+          jsonPath: .status.conditions[?(@.type=="FailoverReady")].status
+          description: The status of the condition FailoverReady
+        - name: Paused
+          type: string
+          priority: 1
+          jsonPath: .status.conditions[?(@.type=="Paused")].status
+          description: The status of the condition Paused
       schema:
         openAPIV3Schema:
           description: A FailoverGroup keeps one Redis primary running and a standby ready to take over.
@@ -1611,6 +1626,8 @@ spec:
                 - rule: has(self.ssh) || !self.nodes.exists(n, has(n.ssh) || has(n.fence))
                   message: ssh {privateKeyFrom, knownHostsFrom} is needed when a node has ssh or fence
             status:
+              default:
+                observedGeneration: 0
               description: The observed state. Only the controller writes it.
               type: object
               properties:

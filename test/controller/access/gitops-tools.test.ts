@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { revertingTool } from '../../../controller/access/cluster/gitops-tools.ts';
+import { revertingTool, secretOwner } from '../../../controller/access/cluster/gitops-tools.ts';
 import type { SpecEdit } from '../../../controller/ports/group-access.ts';
 
 const applied = (spec: SpecEdit) => ({
@@ -38,3 +38,19 @@ for (const [name, metadata, edit, tool] of cases)
     const object = { metadata: { name: 'pair', ...metadata }, spec: { primary: 'a', paused: false } };
     assert.equal(revertingTool(object, edit), tool);
   });
+
+test('a Secret belongs to the tool or operator that would write it back', () => {
+  const owners = [
+    [argo({}), 'Argo CD (app)'],
+    [{ managedFields: [{ manager: 'argocd-controller' }] }, 'Argo CD'],
+    [flux, 'Flux (apps)'],
+    [
+      { ...flux, ownerReferences: [{ kind: 'ExternalSecret', name: 'x', controller: true }] },
+      'The ExternalSecret x',
+    ],
+    [{ ...flux, annotations: { 'kustomize.toolkit.fluxcd.io/ssa': 'IfNotPresent' } }, undefined],
+    [{ managedFields: [{ manager: 'kubectl-create' }] }, undefined],
+  ] as const;
+  for (const [metadata, owner] of owners)
+    assert.equal(secretOwner({ metadata: { name: 'auth', ...metadata } })?.owner, owner);
+});

@@ -124,7 +124,7 @@ describe('people', () => {
     await server.kubectl([...as, 'patch', 'fg', own.name, '--type=merge', '-p', JSON.stringify(body)]);
     const after = await own.access.call({ method: 'GET', path: own.path });
     assert.equal((after.spec as { readonly primary: string }).primary, 'b');
-    assert.equal(after.status, undefined);
+    assert.deepEqual(after.status, { observedGeneration: 0 });
     const put = ['replace', '--raw', `${own.path}/status`, '-f', '-'];
     await assert.rejects(
       server.kubectl([...as, ...put], JSON.stringify({ ...after, ...body })),
