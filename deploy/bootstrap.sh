@@ -60,11 +60,11 @@ redis_server() {
 
 # Programs that only tests need: openssl for certificates, which Node's own crypto cannot make; busybox as a second shell
 # for our scripts; Lua 5.1, in which Argo CD judges health; and a browser for the page.
-program() {
+program() { # NAME [PACKAGE]
   command -v "$1" >/dev/null 2>&1 && return 0
   command -v apt-get >/dev/null 2>&1 || die "$1 is missing and there is no apt-get here: install it, then run this again"
   say "installing $1 with apt-get …"
-  apt_install "$1" || die "could not install $1: run 'apt-get install $1' as root, then run this again"
+  apt_install "${2:-$1}" || die "could not install $1: run 'apt-get install ${2:-$1}' as root, then run this again"
 }
 
 # Installs kubectl, whose Debian package has another name. The function cannot be called kubectl: command -v would find it.
@@ -132,6 +132,15 @@ apiserver() {
   [ -x "$KUBEBUILDER_ASSETS/kubectl" ] || kubernetes_client
 }
 
+# What test/e2e/kubelet needs beside the kubelet, which comes with the API server.
+cluster_node() {
+  (unset KUBEBUILDER_ASSETS && apiserver)
+  unpacked usr/bin/containerd containerd runc containernetworking-plugins
+  conda_forge coredns coredns 'put CoreDNS at .cache/conda/coredns/bin/coredns' coredns
+  program ip iproute2
+  program nft nftables
+}
+
 # Starts the controller once and ends it at once, which fills the compile cache: see deploy/understudy.
 compiled() {
   [ -d .cache/node-compile ] || deploy/understudy run --file /dev/null >/dev/null 2>&1 || :
@@ -148,6 +157,7 @@ for need in "$@"; do
     pgbouncer) unpacked usr/sbin/pgbouncer pgbouncer libc-ares2 libevent-2.1-7 ;;
     prometheus) unpacked usr/bin/promtool prometheus ;;
     alertmanager) unpacked usr/bin/prometheus-alertmanager prometheus-alertmanager ;;
+    git-clients) program git && program ssh openssh-client && program gpg && program gpg-agent ;;
     kubectl) kubernetes_client ;;
     postgresql) postgresql ;;
     seaweedfs) command -v weed >/dev/null 2>&1 || conda_forge seaweedfs weed 'put weed on PATH' seaweedfs ;;
@@ -157,6 +167,7 @@ for need in "$@"; do
       conda_forge "$need" redis-server "put that server at .cache/conda/$need/bin/redis-server" "${need%-*}-server=${need#*-}"
       ;;
     apiserver) apiserver ;;
+    kubelet) cluster_node ;;
     *) die "bootstrap: unknown need '$need'" ;;
   esac
 done

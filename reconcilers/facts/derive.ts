@@ -130,7 +130,10 @@ function looked(
     host,
     pulled,
     runsOutsideUnit: false,
-    isLeaving: host.state === 'answers' && host.leaving !== undefined,
+    isLeaving:
+      host.state === 'none'
+        ? redis.state === 'answers' && redis.isStopping === true
+        : host.state === 'answers' && host.leaving !== undefined,
     hasController: spec?.local !== undefined || hasController === true,
     data,
     primary: data?.role === 'primary' ? data : undefined,

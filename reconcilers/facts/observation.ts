@@ -31,6 +31,8 @@ export interface RedisData {
   readonly runId: string;
   /** The address at which the probe reached it, if the spec has a host name. */
   readonly ip?: string;
+  /** A hook has announced that it is about to stop. Where there is a host, that one says so. */
+  readonly isStopping?: boolean;
   /** The server and its version, such as 'Redis 7.0.15'. */
   readonly version?: string;
   readonly replicationId: string;

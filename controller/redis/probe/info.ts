@@ -84,6 +84,7 @@ export type BesideInfo = Pick<
   | 'users'
   | 'modules'
   | 'otherAgent'
+  | 'isStopping'
   | 'priority'
   | 'evictsAsReplica'
   | 'replicationLogin'

@@ -53,6 +53,8 @@ function digested(line: string): readonly [string, string] {
 
 /** Sentinels that watch a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
 const sentinelChannel = '__sentinel__:hello';
+/** A hook subscribes to this one before it lets Redis stop (docs/statefulset.md). */
+const stoppingChannel = '__understudy__:stopping';
 
 /** The sections of INFO that `viewOfInfo` reads from. */
 const sections = [
@@ -122,7 +124,7 @@ export class Look {
     this.#settings = [...new Set([...ownSettings, ...managedSettings])];
     this.#managed = new Set(managedSettings);
     this.#isRotating = password?.isRotating === true;
-    const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel];
+    const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel, stoppingChannel];
     const asked = password?.question === undefined ? [] : [password.question];
     const one = this.#settings.map((name): Command => ['config', 'GET', name]);
     this.#plain = [['info'], subscribers, ...one, ...asked];
@@ -193,6 +195,7 @@ export class Look {
     const replicationLogin = login?.verdict(shown.get('masterauth'), shown.get('masteruser'));
     const beside: BesideInfo = {
       otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
+      ...(Number(list(subscribers)[3] ?? 0) > 0 && { isStopping: true }),
       priority: Number(shown.get('replica-priority') ?? 0),
       ...(shown.get('replica-ignore-maxmemory') === 'no' && { evictsAsReplica: true }),
       config,

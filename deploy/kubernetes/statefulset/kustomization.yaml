@@ -1,0 +1,10 @@
+# Redis in a StatefulSet: see docs/statefulset.md. The host names in group.yaml repeat the namespace.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: redis
+resources:
+  - redis.yaml
+  - group.yaml
+configMapGenerator:
+  - name: redis-hooks
+    files: [hooks.sh]
