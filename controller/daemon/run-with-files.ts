@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { formatProblem } from '../../crd/parse.ts';
@@ -109,7 +110,9 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   await controller.start();
   state.isReady = true;
   ports.setLeading(true);
-  log.write('info', 'started', { detail: `${path}: ${store.keys().join(', ')}; state in ${dirs.current}` });
+  log.write('info', 'started', {
+    detail: `${path}: ${store.keys().join(', ') || 'no group yet'}; state in ${dirs.current}`,
+  });
   void follower?.run();
   await ended;
   await follower?.stop();
@@ -125,6 +128,11 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
 
 /** Creates the folder that the groups of each good commit are written to. Throws UnderstudyError. */
 async function folderForGit({ file, stateDir }: RunOptions): Promise<string> {
+  if (file === localFile && stateDir === undefined && existsSync(file))
+    throw new UnderstudyError(
+      'BadUsage',
+      `Commands in this folder use ${file}, whose holds and history a new store would lack. To have Git take it over, add: --file .`,
+    );
   const folder = file === localFile ? gitFolder(stateDir) : resolve(file);
   if (/\.ya?ml$/.test(folder))
     throw new UnderstudyError(

@@ -31,6 +31,8 @@ type SyncRequest = Pick<Task, 'commit' | 'force'>;
 
 /** After a failure, the next fetch comes at least this soon (s). */
 const retrySeconds = 60;
+/** The same while there is no group, which `sync` would need for its request. */
+const firstCommitSeconds = 5;
 
 /** Keeps a store at the newest good commit of a branch. It works beside the loop, which never waits for it. */
 export class GitFollower implements SpecSource {
@@ -60,7 +62,9 @@ export class GitFollower implements SpecSource {
       else if (performance.now() >= dueAt) {
         const begun = performance.now();
         const { kind } = await this.sync({});
-        dueAt = begun + 1000 * (kind === 'failed' ? Math.min(gitInterval, retrySeconds) : gitInterval);
+        const hasGroup = this.#options.destination.store.keys().length > 0;
+        const retry = kind === 'failed' ? retrySeconds : gitInterval;
+        dueAt = begun + 1000 * Math.min(gitInterval, hasGroup ? retry : firstCommitSeconds);
       }
     }
   }
@@ -146,7 +150,7 @@ export class GitFollower implements SpecSource {
   #log(result: SyncResult): void {
     const detail =
       result.kind === 'applied'
-        ? `Commit ${commitText(result.head)} has ${result.groups.join(', ') || 'no group. Check --git-path'}.`
+        ? `Commit ${commitText(result.head)} is accepted. Its groups: ${result.groups.join(', ') || 'none. Check --git-path'}.`
         : syncFinding(result, {}).message;
     const isGood = result.kind === 'applied' && result.groups.length > 0;
     if (detail !== this.#logged) this.#options.log.write(isGood ? 'info' : 'warn', 'git', { detail });

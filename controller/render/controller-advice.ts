@@ -13,6 +13,12 @@ export const fileAdvice = (path: string): ControllerAdvice => ({
   restart: restartService,
 });
 
+/** A bare `run` would stop following the repository. */
+export const gitAdvice = (path: string): ControllerAdvice => ({
+  ...fileAdvice(path),
+  start: say`Start it again with its --git options. For the service, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}`,
+});
+
 const listPods = ['get', 'pods', '--all-namespaces', '--selector', 'app.kubernetes.io/name=understudy'];
 
 export function clusterAdvice({ kubeconfig, context }: KubeChoice = {}): ControllerAdvice {

@@ -182,6 +182,7 @@ export const catalogue = {
   FindingEnded: {},
   RequestEnded: {},
   SourceApplied: {},
+  SourceDropped: {},
   SourceInvalid: {"title":"A commit was rejected"},
   SourceRewritten: {"title":"The Git branch was force-pushed"},
   SourceStale: {"title":"The Git repository cannot be followed"},

@@ -3,6 +3,9 @@ reasons:
   SourceApplied:
     meaning: A commit that changes the group's file is in force.
     repaired: notAFault
+  SourceDropped:
+    meaning: The controller no longer follows the repository. The stored copy of the group stays in force.
+    repaired: notAFault
   SourceInvalid:
     title: A commit was rejected
     meaning: The newest commit has an invalid file, names an unreadable secret or lacks a required signature. The last good one stays in force.

@@ -82,6 +82,14 @@ export const interruptions = (status: Status): GroupEvent[] =>
 /** Commits to other files would push the group's own history out of the timeline. */
 function commits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
   const { source } = after;
+  if (source === undefined && before.source !== undefined)
+    return [
+      observed(
+        'warning',
+        Reason.SourceDropped,
+        `The controller runs without --git, so pushes to ${before.source.url} have no effect.`,
+      ),
+    ];
   if (source?.blob === undefined || source.blob === before.source?.blob) return [];
   const at = after.observedGeneration === before.observedGeneration ? undefined : edit?.at;
   return [{ ...observed('info', Reason.SourceApplied, `Commit ${commitText(source)} is in force.`), at }];

@@ -4,6 +4,7 @@ import { readFile, realpath, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { gitOriginOf } from '../../../crd/git-source.ts';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { readStatus } from '../../../crd/read-status.ts';
 import { attempt, codeOf } from '../../ports/error-code.ts';
@@ -15,7 +16,7 @@ import type {
   RecordedStatus,
   SpecEdit,
 } from '../../ports/group-access.ts';
-import { fileAdvice } from '../../render/controller-advice.ts';
+import { fileAdvice, gitAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { unitText } from '../../secrets/secret-path.ts';
 import { isControllerRunning, isControllerSilent } from '../../stores/file/announcement.ts';
@@ -36,6 +37,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
   return {
     ...(await stored(file, path, group.metadata.name)),
+    ...(gitOriginOf(group) && { controllerAdvice: gitAdvice(path) }),
     group,
     secrets,
     stateDir: () => findStateDir(file, choice.stateDir),

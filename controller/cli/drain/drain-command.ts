@@ -77,9 +77,13 @@ export async function undrainCommand(access: GroupAccess, options: DrainOptions)
     (await untilTrue(access, options.timeout, ({ drainedNodes = [] }) =>
       drainedNodes.every(({ name }) => name !== node),
     ));
-  const { currentPrimary } = (await access.record()).status;
+  const { currentPrimary, lastRequestedPrimary } = (await access.record()).status;
   const isElsewhere = access.group.spec.primary === node && currentPrimary !== node;
-  const back = isElsewhere ? ` To make it primary again, run: ${operatorCommand(access, 'failback')}` : '';
+  const next =
+    lastRequestedPrimary === node
+      ? `To make it primary again, run: ${operatorCommand(access, 'failback')}`
+      : 'spec.primary has asked for it meanwhile, so a switchover follows.';
+  const back = isElsewhere ? ` ${next}` : '';
   const why = nobody ?? (isOver ? undefined : await stillAbsent(access));
   const text = `${node} is no longer drained: it may take over again.${why === undefined ? back : ` ${why}`}`;
   const code = nobody !== undefined || isOver ? ExitCode.done : ExitCode.timeout;

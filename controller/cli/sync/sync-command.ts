@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { commitText, gitOriginOf } from '../../../crd/git-source.ts';
 import type { Status } from '../../../crd/status.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
@@ -31,12 +32,12 @@ export async function syncCommand(
   const say: Say = (step) => progress.step(step);
   try {
     // Any group can carry the request.
-    const [group] = await groupNames(options);
+    const group = await firstGroup(options, say);
     return await withGroup({ ...options, group }, async (access) => {
       const result = await fetchNow(access, options, say);
       if ('code' in result) return result;
       if (result.kind === 'applied') return followGroups(result, options, say);
-      const { reason, message } = syncFinding(result, access);
+      const { reason, message } = syncFinding(result, { commandOptions: sameGroups(access, options) });
       return failed(message, { reason, message, ...('head' in result && result.head) });
     });
   } finally {
@@ -46,13 +47,35 @@ export async function syncCommand(
 
 async function groupNames(choice: GroupChoice): Promise<string[]> {
   if (choice.group !== undefined) return [choice.group];
-  const { documents, location } = await listDocuments(choice);
-  if (documents.length > 0)
-    return documents.flatMap(({ parsed }) => (parsed.ok ? parsed.group.metadata.name : []));
+  const { documents } = await listDocuments(choice);
+  return documents.flatMap(({ parsed }) => (parsed.ok ? parsed.group.metadata.name : []));
+}
+
+/** A controller without a group fetches every few seconds by itself. */
+const firstCommitSeconds = 20;
+
+async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<string> {
+  const deadline = performance.now() + Math.min(options.timeout, firstCommitSeconds) * 1000;
+  do {
+    const [name] = await groupNames(options);
+    if (name !== undefined) return name;
+    say('waiting for the first good commit');
+    await delay(500);
+  } while (performance.now() < deadline);
   throw new UnderstudyError(
     'GroupInvalid',
-    `There is no group in ${location} yet. If the controller follows a repository, its log says why no commit was accepted.`,
+    'There is no valid group yet. If the controller follows a repository, its log says why no commit was accepted.',
   );
+}
+
+/** The arguments that select the groups of this command again, not only the one that has carried the request. */
+function sameGroups(
+  { commandOptions: words = [] }: GroupAccess,
+  { file, group }: GroupChoice,
+): readonly string[] {
+  if (group !== undefined) return words;
+  if (words[0] === '--file') return ['--file', file];
+  return words.filter((word, at) => word !== '--group' && words[at - 1] !== '--group');
 }
 
 async function fetchNow(
@@ -136,8 +159,11 @@ function effectOf(
   if (verdict === undefined || verdict.kind === 'done')
     return verdict && inForce(`In force. ${primary} is primary.`);
   const { kind, reason, message } = verdict;
-  return (kind === 'refused' ? refused : failed)(`${primary} has not become primary. ${message}`, {
-    outcome: kind,
-    reason,
-  });
+  return (kind === 'refused' ? refused : failed)(
+    `${primary} has not become primary${kind === 'refused' ? ', but will as soon as it can' : ''}. ${message}`,
+    {
+      outcome: kind,
+      reason,
+    },
+  );
 }

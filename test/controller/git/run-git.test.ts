@@ -39,7 +39,11 @@ test('a push moves the primary, a bad one is notified, and a silent server preve
   const { origin, stage, hook, push, run, until } = await staged(t);
   const state = ['--state-dir', join(origin.root, 'state')];
   const choice = { file: join(origin.root, 'state/git-groups') };
+  push('Bad start', { primary: 'x' });
   const first = run(...state);
+  await first.line('the rejection', ({ msg }) => msg === 'git');
+  push('Corrected');
+  await jsonOf(['sync', ...state]);
   await until(choice, 'a ready group', isReady);
   const commit = push('Move to b', { primary: 'b' });
   assert.partialDeepStrictEqual(await jsonOf(['sync', '--commit', commit, ...state]), {
@@ -53,10 +57,14 @@ test('a push moves the primary, a bad one is notified, and a silent server preve
     assert.match((await runCommand([command, ...state])).out, named);
 
   push('Typo', { primary: 'x' });
-  assert.equal((await jsonOf(['sync', ...state], [1])).reason, 'SourceInvalid');
+  assert.match(
+    String((await jsonOf(['sync', ...state], [1])).message),
+    /rejected.*sync --file '.*git-groups'$/s,
+  );
   await hook.gets(/Typo.*was rejected/);
   await until(choice, 'a ready group', isReady);
   await first.stop();
+  assert.match(String((await jsonOf(['sync', ...state], [3])).message), /its --git options/);
 
   const silent = createServer((socket) => socket.on('error', () => undefined).resume()).listen(
     0,
@@ -73,6 +81,11 @@ test('a push moves the primary, a bad one is notified, and a silent server preve
   assert.ok(status.findings?.some(({ reason }) => reason === 'SourceInvalid'));
   assert.equal(socket.closed, false);
   await Promise.all([second.stop(), once(socket, 'close')]);
+
+  stage.controllers.push(new ControllerProcess(['run', ...state]));
+  await until(choice, 'the event', ({ events = [] }) =>
+    events.some(({ reason }) => reason === 'SourceDropped'),
+  );
 });
 
 test('with a database the leader fetches, and its successor knows the commit and the switchover', async (t) => {
@@ -102,4 +115,16 @@ test('with a database the leader fetches, and its successor knows the commit and
   await jsonOf(['sync', '--force', ...database]);
   const { status } = await until(choice, 'the commit', ({ source }) => source?.subject === 'Rewritten');
   assert.deepEqual([status.source?.overrides, await stage.b.info('role')], [{ primary: 'b' }, 'master']);
+});
+
+test('a new store is refused where commands would still use the old file', async (t) => {
+  const origin = new Origin();
+  t.after(() => origin.remove());
+  origin.file('failovergroup.yaml', groupText());
+  const options = {
+    spawn: { cwd: origin.root },
+    env: { XDG_STATE_HOME: origin.root },
+    interruptAt: /started/,
+  };
+  assert.match((await runCommand(['run', '--git', origin.url], options)).err, /add: --file \./);
 });
