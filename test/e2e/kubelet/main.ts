@@ -29,7 +29,7 @@ const get = async (what: string) => JSON.parse(await kubectl(`get ${what} -o jso
 const status = async (): Promise<Status> => (await get('fg/redis')).status;
 const containerOf = async (pod: string): Promise<string | undefined> =>
   (await get(`pod/${pod}`).catch(() => undefined))?.status.containerStatuses?.[0].containerID?.split('//')[1];
-const kill = async (pod: string) => ctr('tasks', 'kill', '--signal=KILL', String(await containerOf(pod)));
+const kill = (container = '', signal = 'KILL') => ctr('tasks', 'kill', `--signal=${signal}`, container);
 
 /** `isPlanned`: no write may be lost or stalled for long. `moves`: another pod must be primary afterwards. */
 const cases: Record<string, { isPlanned?: true; moves?: true; play(primary: string): Promise<unknown> }> = {
@@ -49,15 +49,18 @@ const cases: Record<string, { isPlanned?: true; moves?: true; play(primary: stri
         JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } }),
       ),
   },
-  'killed-container': { moves: true, play: kill },
+  'killed-container': { moves: true, play: (name) => containerOf(name).then(kill) },
   'killed-pod': {
     moves: true,
     play: async (name) => {
       const { epoch } = await status();
       // The pod stays away, as if its machine were lost.
       await kubectl('cordon understudy-node');
-      await kill(name);
+      const container = await containerOf(name);
+      // Frozen, it can neither hand over nor be restarted before the pod is gone.
+      kill(container, 'STOP');
       await kubectl(`delete pod ${name} --force --grace-period=0`);
+      kill(container);
       await until(
         'a failover',
         async () => ((await status()).lastTransition?.epoch ?? 0) > (epoch ?? 0),
