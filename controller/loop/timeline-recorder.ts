@@ -9,6 +9,7 @@ import {
   actionEvent,
   type EventContext,
   eventsOf,
+  freezes,
   interruptions,
   skipEvent,
   startEvent,
@@ -126,6 +127,8 @@ export class TimelineRecorder {
       this.#start = { ...this.#start, at: now };
       for (const event of [this.#start, ...interruptions(situation.status)]) this.#add(event, now);
     }
+    for (const event of freezes(situation.observation.absences ?? [], this.#last?.now ?? now))
+      this.#add(event, now);
     if (this.#last?.generation !== generation)
       this.#edit = { at: now, fields: changedFields(this.#last?.spec ?? spec, spec) };
     this.#last = { spec, generation, now, status: decision.status };

@@ -60,7 +60,10 @@ export function examination(findings: readonly ReportedFinding[], own: readonly 
   // Expected states need no fixing, unless they keep a program stopped or prevent a failover.
   const notes = others.filter(
     ({ severity, reason, condition }) =>
-      severity === 'info' && condition !== 'FailoverReady' && released[reason] === undefined,
+      severity === 'info' &&
+      condition !== 'FailoverReady' &&
+      reason !== Reason.RestoreInProgress &&
+      released[reason] === undefined,
   );
   const lists = Object.groupBy([...others, ...own], (one) =>
     one.acknowledged === true ? 'acknowledged' : notes.includes(one) ? 'notes' : 'ailments',

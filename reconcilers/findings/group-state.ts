@@ -107,7 +107,7 @@ export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | u
       severity: isFenced ? 'warning' : 'critical',
       subject: name,
       message: isFenced
-        ? `${name} still has the role of a primary, but is fenced and refuses writes. Only ${primary.name} accepts them.`
+        ? `${name} still has the role of a primary, but is fenced and refuses writes. The recorded primary is ${primary.name}.`
         : `${name} is a second primary. Anything written there is missing on ${primary.name}, the recorded one.`,
     };
   });

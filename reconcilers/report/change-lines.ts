@@ -21,7 +21,7 @@ const causes: Readonly<Record<string, (node: string) => string>> = {
   [Reason.PrimaryIsolated]: (node) => `${node} was cut off`,
   [Reason.PrimaryUnreachable]: (node) => `nobody could reach ${node}`,
   [Reason.PrimaryRestartedStale]: (node) => `${node} had restarted without its newest data`,
-  [Reason.PrimaryDemoted]: (node) => `somebody had made ${node} a replica`,
+  [Reason.PrimaryDemoted]: (node) => `${node} had become a replica`,
   [Reason.PrimaryLoading]: (node) => `${node} was loading its data for too long`,
   [Reason.PrimaryBlocked]: (node) => `a command blocked Redis on ${node}`,
   [Reason.PrimaryRefusesWrites]: (node) => `${node} refused all writes`,

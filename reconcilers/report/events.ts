@@ -3,12 +3,14 @@ import { commitText } from '../../crd/git-source.ts';
 import type { Condition, Status, TransitionKind } from '../../crd/status.ts';
 import type { Action, Outcome } from '../action.ts';
 import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
+import type { Absence } from '../facts/time/watched-time.ts';
 import { findingId, wholeGroup } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
 import { works } from '../requests/exclusions.ts';
 import { changeSummary } from './change-lines.ts';
 import { type Occurrence, occurrencesOf, requestEnded, route } from './occurrences.ts';
 import { inProgress } from './primary-as-requested.ts';
+import { formatSeconds } from './quantities.ts';
 import { actionText } from './timeline/action-text.ts';
 import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts';
 import { isFromPass } from './unconnected.ts';
@@ -70,6 +72,21 @@ export const startEvent = (identity: string | undefined): GroupEvent =>
     Reason.ControllerStarted,
     `The controller ${identity === undefined ? 'has started' : `${identity} leads`}, and manages the group from now on.`,
   );
+
+/** A shorter absence (ms) is ordinary load. */
+const frozenMs = 10_000;
+
+/** A frozen controller records nothing, so it reports the absences since its previous pass afterwards. */
+export const freezes = (absences: readonly Absence[], since: number): GroupEvent[] =>
+  absences
+    .filter(({ from, to }) => to > since && to - from >= frozenMs)
+    .map(({ from, to }) =>
+      observed(
+        'warning',
+        Reason.ControllerStuck,
+        `The controller was frozen for ${formatSeconds((to - from) / 1000)}, and could not have failed over meanwhile.`,
+      ),
+    );
 
 /** The work that a new controller finds on record as running, and does not resume. */
 export const interruptions = (status: Status): GroupEvent[] =>

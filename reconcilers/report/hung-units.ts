@@ -7,6 +7,7 @@ import { isoTime, wholeSecond } from '../facts/iso-time.ts';
 import { isUnreadable, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { calmMs, unitLog } from '../facts/programs/unit-failures.ts';
+import { watchedMs } from '../facts/time/watched-time.ts';
 import type { Found } from '../findings/reported.ts';
 import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hung-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -168,11 +169,11 @@ const neverSeen = ({ name }: HungProgram): Finding => ({
 });
 
 function unreadable(group: GroupFacts): Finding[] {
-  const { spec, memory, now } = group;
+  const { spec, memory } = group;
   return spec.units.flatMap(({ name, heartbeat }) => {
     const known = memory.heartbeats?.[name];
     if (heartbeat === undefined || known === undefined || isHeld(group, name)) return [];
-    if (!isUnreadable(known, heartbeat, now)) return [];
+    if (!isUnreadable(known, heartbeat, known.goodAt + watchedMs(group, known.goodAt))) return [];
     const why = known.problem ?? 'its source does not answer.';
     const message = `It is not known whether ${name} works, and nothing is done because of that: ${why}`;
     return { reason: Reason.HeartbeatUnreadable, subject: name, message };

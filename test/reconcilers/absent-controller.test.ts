@@ -55,3 +55,15 @@ test('a heartbeat does not age while the controller is absent, and a real hang i
   await story.minutes(1.5);
   assert.deepEqual(story.told, [`restart ${first}`]);
 });
+
+test("a heartbeat's source is not blamed for the controller's absence", async () => {
+  const story = new SimBots();
+  await story.minutes(6);
+  const lastReading = story.group.programs();
+  story.group.programs = () => lastReading;
+  story.group.suspend(77_000);
+  await story.group.pass();
+  assert.equal(story.group.condition('ProgramsAlive')?.status, 'True');
+  await seconds(story.group, 40);
+  assert.equal(story.group.condition('ProgramsAlive')?.reason, 'HeartbeatUnreadable');
+});

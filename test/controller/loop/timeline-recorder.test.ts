@@ -148,3 +148,20 @@ test('a backup that the previous controller left unfinished is one event', async
     assert.equal(messages.filter((text) => text.startsWith('A backup was interrupted')).length, 1);
   }
 });
+
+test('a long freeze of the controller is one event, and a short stall is none', async () => {
+  const { group } = await TimelineStage.settled();
+  const messages: string[] = [];
+  const recorder = new TimelineRecorder(undefined, ({ reason, message }) => {
+    if (reason === 'ControllerStuck') messages.push(message);
+  });
+  for (const milliseconds of [0, 2_000, 40_000, 0]) {
+    group.events.length = 0;
+    group.suspend(milliseconds);
+    await group.pass();
+    for (const event of group.events) recorder.note(event, group.world.now);
+  }
+  assert.deepEqual(messages, [
+    'The controller was frozen for 40 s, and could not have failed over meanwhile.',
+  ]);
+});
