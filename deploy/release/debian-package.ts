@@ -127,7 +127,8 @@ Architecture: ${architecture}
 Maintainer: ${maintainer()}
 Installed-Size: ${kibibytes}
 Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 8), openssh-client
-Recommends: redis-tools
+Recommends: ca-certificates, git, libnss-systemd, redis-tools
+Suggests: gpg
 Section: database
 Priority: optional
 Description: Redis failover controller for programs that must run once
