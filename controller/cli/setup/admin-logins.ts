@@ -76,21 +76,23 @@ export async function logIn(
   await confirmNewKeys(
     session,
     logins.map(({ hostKeys }) => hostKeys),
+    "Compare these host keys with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on each host's console:",
   );
   await Promise.all(logins.map(checkLogin));
   return logins;
 }
 
-async function confirmNewKeys({ terminal, flags }: Session, all: readonly HostKeys[]): Promise<void> {
+export async function confirmNewKeys(
+  { terminal, flags }: Session,
+  all: readonly HostKeys[],
+  advice: string,
+): Promise<void> {
   const lines = all.filter(({ knownFrom }) => knownFrom === undefined).flatMap(fingerprintLines);
   if (lines.length === 0 || flags.yes === true) return;
   // A run that can only list its changes sends no secret, unless it was given one.
   const onlyLists = flags.dryRun === true || !terminal.isInteractive;
   if (onlyLists && flags.passwordFrom === undefined) return;
-  const question = [
-    "Compare these host keys with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on each host's console:",
-    ...lines,
-  ].join('\n  ');
+  const question = [advice, ...lines].join('\n  ');
   if (!(await agreed(terminal, question, 'trust them')))
     throw new UnderstudyError('EditFailed', 'The host keys were not confirmed. Nothing was changed.');
 }

@@ -1,3 +1,4 @@
+import type { GitOptions } from '../../git/git-options.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { describeFault } from '../../telemetry/event-log.ts';
@@ -15,7 +16,9 @@ export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'd
   readonly json?: boolean;
 }
 
-export interface SetupFlags extends ChangeFlags {
+export interface SetupFlags extends ChangeFlags, Omit<GitOptions, 'git'> {
+  /** false: --no-git */
+  readonly git?: string | false;
   readonly paused?: boolean;
   readonly fileMode?: boolean;
   readonly name?: string;
@@ -29,10 +32,12 @@ export interface Change {
   readonly on: string;
   readonly summary: string;
   readonly details?: readonly string[];
+  /** It may move the primary or stop a program. */
+  readonly isDisruptive?: boolean;
   apply(report: (line: string) => void): Promise<unknown>;
 }
 
-type Listed = Omit<Change, 'apply'>;
+export type Listed = Omit<Change, 'apply'>;
 
 export const thisMachine = 'this machine';
 
@@ -67,7 +72,10 @@ export async function review(
       'BadUsage',
       'Nothing was changed: there is no terminal to ask on. To make these changes, add --yes.',
     );
-  const isConfirmed = await confirmed(terminal, 'Redis and the working programs are not restarted.');
+  const impact = changes.some(({ isDisruptive }) => isDisruptive)
+    ? 'This may move the primary or stop a program, as listed above.'
+    : 'Redis and the working programs are not restarted.';
+  const isConfirmed = await confirmed(terminal, impact);
   return isConfirmed ? undefined : stop(ExitCode.refused, 'refused', 'Nothing was changed.');
 }
 

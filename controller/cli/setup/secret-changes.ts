@@ -19,22 +19,23 @@ import { type Change, thisMachine } from './changes.ts';
 import { putFile, textOf } from './local-files.ts';
 import { secretFile } from './service-group.ts';
 
-export async function keyChanges({ temporaryFolder }: Session, spec: FailoverGroupSpec): Promise<Change[]> {
+const keygen = async (...args: string[]): Promise<string> =>
+  (await promisify(execFile)('ssh-keygen', args)).stdout.trim();
+
+export const publicKeyOf = (file: string): Promise<string> => keygen('-y', '-P', '', '-f', file);
+
+/** Returns its temporary file. */
+export async function generateKey({ temporaryFolder }: Session): Promise<string> {
+  const file = join(temporaryFolder, 'key');
+  await keygen('-q', '-t', 'ed25519', '-N', '', '-C', 'understudy', '-f', file);
+  return file;
+}
+
+export async function keyChanges(session: Session, spec: FailoverGroupSpec): Promise<Change[]> {
   const file = await secretFile(spec.ssh?.privateKeyFrom);
   if (file === undefined || existsSync(file)) return [];
   const apply = async (): Promise<void> => {
-    const fresh = join(temporaryFolder, 'key');
-    await promisify(execFile)('ssh-keygen', [
-      '-q',
-      '-t',
-      'ed25519',
-      '-N',
-      '',
-      '-C',
-      'understudy',
-      '-f',
-      fresh,
-    ]);
+    const fresh = await generateKey(session);
     await putFile(`${file}.pub`, await textOf(`${fresh}.pub`), 0o644);
     await putFile(file, await textOf(fresh), 0o600);
   };

@@ -8,6 +8,7 @@ import { type Change, thisMachine } from './changes.ts';
 import { putFile, textOf } from './local-files.ts';
 
 export const service = 'understudy.service';
+export const optionsFile = '/etc/default/understudy';
 const units = ['understudy-secrets.service', service];
 const copyOf = (unit: string): string => `/etc/systemd/system/${unit}`;
 const isPackaged = (): boolean => existsSync(`/lib/systemd/system/${service}`);
@@ -68,12 +69,7 @@ async function unitChanges(): Promise<Change[]> {
 /** Whether the program or its options have changed since the service started. */
 async function isOutdated(): Promise<boolean> {
   const started = Date.parse(await property('ExecMainStartTimestamp'));
-  const files = [
-    entryPoint('main'),
-    shippedFile('.git/logs/HEAD'),
-    '/etc/default/understudy',
-    ...units.map(copyOf),
-  ];
+  const files = [entryPoint('main'), shippedFile('.git/logs/HEAD'), optionsFile, ...units.map(copyOf)];
   return files.some((file) => existsSync(file) && statSync(file).ctimeMs > started);
 }
 

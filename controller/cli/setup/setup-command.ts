@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { SecretSource } from '../../../crd/failover-group.ts';
+import { gitOriginOf } from '../../../crd/git-source.ts';
 import { isStandbyReady, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { hasTrait } from '../../../reconcilers/plan/action-order.ts';
@@ -30,6 +31,7 @@ import {
   thisMachine,
 } from './changes.ts';
 import { type StorePlan, storePlan } from './database/store-plan.ts';
+import { awaitSource, type GitPlan, gitPlan } from './git/git-plan.ts';
 import { secretsFolder } from './local-files.ts';
 import { type DraftedGroup, newGroup, surveyTerms } from './new-group.ts';
 import { inspectNodes, type NodeState, needsInstallation, nodeChanges } from './node-changes.ts';
@@ -78,11 +80,26 @@ async function setUp(
   found: DraftedGroup,
   logins: readonly AdminLogin[],
 ): Promise<CommandOutcome> {
-  const { terminal, flags } = session;
+  const git = await gitPlan(session, { found, logins });
+  if ('code' in git) return git;
+  const outcome = await install(session, git);
+  const { advice } = git;
+  return advice === undefined
+    ? outcome
+    : { ...outcome, text: `${outcome.text}\n${advice}`, document: { ...outcome.document, advice } };
+}
+
+async function install(session: Session, git: GitPlan): Promise<CommandOutcome> {
+  const [{ terminal, flags }, { found, logins }] = [session, git];
   const { metadata, spec } = found.group;
   const terms = await surveyTerms(logins, flags);
   const nodes = await inspectNodes(found.group, logins);
-  const store = await storePlan(found, logins, flags);
+  const store = await storePlan(
+    found,
+    logins,
+    flags,
+    git.configure.map(({ on }) => on),
+  );
   const record = await nextRecord(found, nodes, terms, store.fetched);
   const unlessFetched = async (source: SecretSource | undefined, changes: () => Promise<Change[]>) =>
     store.fetched.has((await secretFile(source)) ?? '') ? [] : changes();
@@ -104,12 +121,18 @@ async function setUp(
     ...secrets,
     ...store.draft,
     ...nodes.flatMap((node) => nodeChanges(store.during, node, record.isUnfinished)),
+    ...git.configure,
     ...(await store.services({
       hasNewSecrets: secrets.length + store.fetch.length > 0,
       hasNewRecord: recording.length > 0,
     })),
+    ...git.retire,
   ];
-  const listed = record.isUnfinished && flags.paused !== true ? [...changes, resumption] : changes;
+  const listed = [
+    ...changes,
+    ...git.effects,
+    ...(record.isUnfinished && flags.paused !== true ? [resumption] : []),
+  ];
   const outcome =
     (await review(terminal, listed, flags)) ??
     (await applyChanges(terminal, changes)) ??
@@ -169,8 +192,11 @@ function activate(
   return withGroup(choice, async (access) => {
     await settle();
     await awaitController(access);
+    const unsynced = await awaitSource(session, access, choice);
+    if (unsynced !== undefined) return unsynced;
     if (record.isUnfinished) {
-      const paused = session.flags.paused === true ? undefined : await resumeAfterPlan(session, access);
+      const staysPaused = session.flags.paused === true || gitOriginOf(await access.read())?.committed.paused;
+      const paused = staysPaused ? undefined : await resumeAfterPlan(session, access);
       if (paused !== undefined) return paused;
       await writeRecord(group.metadata.name, { ...record, isUnfinished: false });
     }

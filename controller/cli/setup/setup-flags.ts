@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { withGitFlags } from '../git-flags.ts';
 import { type Frame, portNumber } from '../program-frame.ts';
 import type { ChangeFlags, SetupFlags } from './changes.ts';
 
@@ -13,7 +14,7 @@ const withChangeFlags = (command: Command): Command =>
 export function addSetupCommands(program: Command, { terminal, ended, choice }: Frame): void {
   // These commands are about the service, so ./failovergroup.yaml is no default for them.
   const chosen = (): ChangeFlags => ({ ...choice(), file: program.opts<ChangeFlags>().file });
-  withChangeFlags(program.command('setup'))
+  const setup = withChangeFlags(program.command('setup'))
     .description(
       'protect running hosts with the service on this machine, or with --database-from on each node; repeat it after an edit or upgrade',
     )
@@ -22,7 +23,9 @@ export function addSetupCommands(program: Command, { terminal, ended, choice }: 
     .option('--file-mode', 'move the group out of the database, to the service on this machine')
     .option('--paused', 'leave a new group paused')
     .option('--port <n>', 'Redis port, if a host runs several instances', portNumber)
-    .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)')
+    .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)');
+  withGitFlags(setup)
+    .option('--no-git', 'stop following the repository, and keep the groups as they are')
     .action(async (places: string[], flags: SetupFlags) => {
       const { setupCommand } = await import('./setup-command.ts');
       ended(await setupCommand(terminal, places, { ...chosen(), ...flags }));

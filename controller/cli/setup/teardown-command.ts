@@ -20,6 +20,8 @@ import {
 } from './changes.ts';
 import { machinesOf } from './database/machines.ts';
 import { forgetDatabaseHere, moveOut } from './database/move-group.ts';
+import { checkGoneFromGit } from './git/git-plan.ts';
+import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes, installedParts, type NodeState, restartDropIn, runInstaller } from './node-changes.ts';
 import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
@@ -58,6 +60,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     // The primary's watchdog has to go before its lease expires.
     nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
     const changes = [
+      ...(await leaveGit(removal, logins)),
       ...(await leaveDatabase(removal, logins)),
       release(removal),
       ...nodes.flatMap((node) => nodeRemoval(removal, node)),
@@ -72,6 +75,17 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     );
   });
   return printOutcome(terminal, flags, outcome);
+}
+
+/** The service follows its repository until the last group goes. */
+async function leaveGit(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
+  const { group, database, others, stateDir } = removal;
+  if (others.length === 0) {
+    const { own, nodes } = await machinesOf(group, logins);
+    return sourceRemoval(database === undefined ? [own] : nodes);
+  }
+  if (unfinishedTeardown() === undefined) await checkGoneFromGit({ ...choiceOf(removal), stateDir });
+  return [];
 }
 
 /** A group in a database first becomes a group in a file on this machine. */

@@ -7,7 +7,7 @@ import { readGroupRows } from '../../../stores/postgres/group-rows.ts';
 import { membersIn } from '../../../stores/postgres/roster.ts';
 import { rowOf } from '../../../stores/postgres/stored-groups.ts';
 import type { Change } from '../changes.ts';
-import { service } from '../service.ts';
+import { optionsFile, service } from '../service.ts';
 import { type Machine, readFiles, writeFiles } from './machines.ts';
 
 const startSeconds = 60;
@@ -15,7 +15,7 @@ const noticeMs = 15_000;
 
 const inspection = `systemctl show -p LoadState,ActiveState,UnitFileState ${service}
   started=$(systemctl show -P ExecMainStartTimestamp ${service})
-  [ -z "$started" ] || [ -z "$(find /etc/default/understudy -newerct "$started" 2>/dev/null)" ] || echo outdated
+  [ -z "$started" ] || [ -z "$(find ${optionsFile} -newerct "$started" 2>/dev/null)" ] || echo outdated
   if grep -qsE 'kind: *FailoverGroup' /var/lib/understudy-controller/*.y*ml; then echo groups; fi`;
 
 /** Points the service of each node at the database, and runs it there. `isMoving`: this machine's group goes there first. */
@@ -23,6 +23,7 @@ export async function nodeServiceChanges(
   nodes: readonly Machine[],
   database: string,
   moving: Machine | undefined,
+  reconfigured: readonly string[],
 ): Promise<Change[]> {
   const url = Buffer.from(`${await new Database(database, 0).readConnectionString()}\n`).toString('base64');
   const changes = nodes.map(async (node) => {
@@ -38,7 +39,8 @@ export async function nodeServiceChanges(
         'BadUsage',
         `The service on ${node.name} manages groups from files, which a database would replace. Nothing was changed. Run this command there.`,
       );
-    const isStale = node === moving || current !== url || facts.includes('outdated');
+    const isStale =
+      node === moving || reconfigured.includes(node.name) || current !== url || facts.includes('outdated');
     const isRunning = facts.includes('ActiveState=active');
     const save: Change = {
       on: node.name,

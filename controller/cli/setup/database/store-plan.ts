@@ -28,11 +28,12 @@ export interface StorePlan {
   settle(): Promise<void>;
 }
 
-/** Changes nothing. Throws UnderstudyError. */
+/** Changes nothing. `reconfigured`: the machines whose service gets new options. Throws UnderstudyError. */
 export async function storePlan(
   found: DraftedGroup,
   logins: readonly AdminLogin[],
   flags: SetupFlags,
+  reconfigured: readonly string[],
 ): Promise<StorePlan> {
   const machines = await machinesOf(found.group, logins);
   const others = (await serviceGroups(flags)).filter(
@@ -41,7 +42,7 @@ export async function storePlan(
   const fetched =
     found.database === undefined ? new Map<string, string>() : await filesToFetch(found.group, machines);
   const database = flags.fileMode === true ? undefined : databaseOf(flags);
-  const context = { found, machines, others, flags };
+  const context = { found, machines, others, flags, reconfigured };
   const plan = database === undefined ? inFile(context) : await inDatabase(context, database);
   return { ...plan, fetched, fetch: fetchChanges(machines, fetched) };
 }
@@ -51,6 +52,7 @@ interface Context {
   readonly machines: Machines;
   readonly others: readonly ServiceGroup[];
   readonly flags: SetupFlags;
+  readonly reconfigured: readonly string[];
 }
 
 type Plan = Omit<StorePlan, 'fetched' | 'fetch'>;
@@ -65,7 +67,7 @@ function draftChange(
   return [{ on: thisMachine, summary, details, apply: () => apply(draft) }];
 }
 
-function inFile({ found, machines, others, flags }: Context): Plan {
+function inFile({ found, machines, others, flags, reconfigured }: Context): Plan {
   const { file, group, database } = found;
   if (others.some((other) => other.database !== undefined))
     throw new UnderstudyError(
@@ -80,13 +82,16 @@ function inFile({ found, machines, others, flags }: Context): Plan {
       const leftover = usesDatabase() ? [forgetDatabaseHere(machines.own)] : [];
       const leaving = database && { ...found, database, stateDir: flags.stateDir, hasOthers: false };
       const move = leaving ? await moveOut(leaving, machines) : leftover;
-      return [...move, ...(await serviceChanges(hasNewSecrets || move.length > 0))];
+      return [...move, ...(await serviceChanges(hasNewSecrets || move.length + reconfigured.length > 0))];
     },
     settle: async () => undefined,
   };
 }
 
-async function inDatabase({ found, machines, others, flags }: Context, database: string): Promise<Plan> {
+async function inDatabase(
+  { found, machines, others, flags, reconfigured }: Context,
+  database: string,
+): Promise<Plan> {
   const { file, group } = found;
   const { own, nodes } = machines;
   const isMoving = found.database === undefined && found.draft === undefined;
@@ -98,7 +103,7 @@ async function inDatabase({ found, machines, others, flags }: Context, database:
   if (found.database === undefined) await checkMoveIn(found, database, others);
   const after = { file, group, database };
   const during = isMoving ? found : after;
-  const services = await nodeServiceChanges(nodes, database, isMoving ? own : undefined);
+  const services = await nodeServiceChanges(nodes, database, isMoving ? own : undefined, reconfigured);
   return {
     ...{ during, after },
     draft: draftChange(found, 'Store the group in the database', (draft) => storeDraft(draft, database)),
