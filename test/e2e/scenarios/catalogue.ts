@@ -3,6 +3,7 @@ import * as controller from './cases/controller.ts';
 import * as data from './cases/data.ts';
 import { doctor } from './cases/doctor.ts';
 import * as drills from './cases/drills.ts';
+import { followedRepository } from './cases/git.ts';
 import * as heartbeats from './cases/heartbeats.ts';
 import * as hosts from './cases/hosts.ts';
 import * as installer from './cases/interrupted-install.ts';
@@ -91,6 +92,8 @@ export const catalogue: readonly Row[] = [
   [timer],
   [lifeCycle.passwordChange, ...short, ...shortOnTwo],
   [data.restore, ...short, 'variant'],
+  // The group stays in Git until its removal.
+  [followedRepository, 'gate deb'],
   [lifeCycle.rebuiltController, ...short],
   [store.moveToFileAndBack],
   [lifeCycle.removal, ...short],
