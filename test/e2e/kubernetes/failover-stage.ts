@@ -208,10 +208,12 @@ export class FailoverStage extends RedisStage {
 
   /** Resolves when the controller has looked twice more and found nothing to do: its beginnings are over. */
   async untilCalm(controller: ClusterController): Promise<void> {
-    for (;;) {
+    for (let round = 1; ; round += 1) {
       const marks = await this.marks();
       await this.looked(controller, 2, 'a');
-      if ((await this.effects(controller, marks)).length === 0) return;
+      const effects = await this.effects(controller, marks);
+      if (effects.length === 0) return;
+      if (round === 12) throw new Error(`the controller keeps acting: ${JSON.stringify(effects)}`);
     }
   }
 

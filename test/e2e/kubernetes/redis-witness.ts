@@ -1,5 +1,6 @@
 import { closeAdmin } from '../../../controller/demo/admin-connection.ts';
 import { CommandTrial } from '../../../controller/redis/probe/command-trial.ts';
+import { emptyWrite } from '../../../controller/redis/probe/write-trial.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 
 /** A command that a server carried out and that changed something, or could have. */
@@ -29,6 +30,8 @@ const looks = new Set(
 const trials = new Set(CommandTrial.questions.map((words) => words.join(' ')));
 // The guard's trial. SLOWLOG hides its argument; every ACL SETUSER that changes something has more.
 trials.add('acl SETUSER (redacted)');
+// Whether the primary accepts writes. It changes nothing.
+trials.add(emptyWrite.join(' '));
 
 /** What a Redis server was told to do, and by whom, from its SLOWLOG (https://redis.io/docs/latest/commands/slowlog-get/). */
 export class RedisWitness {
