@@ -25,11 +25,15 @@ export interface ProposedGroup {
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
 
 /** The groups of a file or folder. Throws UnderstudyError. */
-export async function readProposed(named: string): Promise<{ isFolder: boolean; groups: ProposedGroup[] }> {
+export async function readProposed(
+  named: string,
+  choice: GroupChoice,
+): Promise<{ isFolder: boolean; groups: ProposedGroup[] }> {
   const path = resolve(named);
   const files = (await isLink(path)) ? undefined : await groupFilesIn(path).catch(() => undefined);
   const groups: ProposedGroup[] = [];
   for (const file of files ?? [path]) {
+    if (files !== undefined && choice.namespace !== undefined && (await isOtherManifest(file))) continue;
     const proposed = await readOne(file);
     const { name } = proposed.group.metadata;
     const twin = groups.find(({ group }) => group.metadata.name === name);
@@ -40,6 +44,14 @@ export async function readProposed(named: string): Promise<{ isFolder: boolean; 
   if (groups.length === 0) throw invalid(`${path} has no YAML file with a group.`);
   return { isFolder: files !== undefined, groups };
 }
+
+/** A folder for a cluster also holds Services, Secrets and the like. */
+const isOtherManifest = async (file: string): Promise<boolean> =>
+  !(await isLink(file)) &&
+  readGroupText(file).then(
+    (text) => !/FailoverGroup|understudy\.dev\/v/.test(text),
+    () => false,
+  );
 
 async function readOne(file: string): Promise<ProposedGroup> {
   // It could lead to a secret, which a parse error would quote.

@@ -16,6 +16,7 @@ export interface Disruption {
     | 'primary'
     | 'standby'
     | 'address'
+    | 'memory'
     | 'request'
     | 'group'
     | 'rejected';

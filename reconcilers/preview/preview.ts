@@ -3,7 +3,9 @@ import { derive } from '../facts/derive.ts';
 import { isSame } from '../facts/is-same.ts';
 import type { NodeObservation, UnitView } from '../facts/observation.ts';
 import type { Situation } from '../facts/situation.ts';
+import { canonical } from '../plan/settings/redis-config.ts';
 import { type Decision, reconcile } from '../reconcile.ts';
+import { formatBytes } from '../report/quantities.ts';
 import { type Disruption, movesAndStops, primaryIn, runningOn } from './disruptions.ts';
 
 type Proposal = Pick<Situation, 'spec' | 'overrides'>;
@@ -38,6 +40,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
       ...lostNodes(live, spec),
       ...unmanagedPrograms(live, spec),
       ...lostAddress(live.spec, spec),
+      ...tooLittleMemory(live, spec),
       ...newRequests(live, proposal),
     ],
     notes: [
@@ -115,6 +118,18 @@ const lostAddress = (live: FailoverGroupSpec, next: FailoverGroupSpec): Disrupti
           message: 'The virtual IP that clients use would change or be removed.',
         },
       ];
+
+function tooLittleMemory(live: Situation, { redis, paused }: FailoverGroupSpec): Disruption[] {
+  const { maxmemory = 0 } = redis.config;
+  const primary = derive(live).nodes.find(({ name }) => name === primaryIn(live));
+  const [limit, used = 0] = [
+    Number(canonical(String(maxmemory))),
+    (primary?.data ?? primary?.recorded)?.usedMemoryBytes,
+  ];
+  const isTooLow = maxmemory !== live.spec.redis.config.maxmemory && limit > 0 && limit <= used;
+  const message = `maxmemory would be below the ${formatBytes(used)} in use, so Redis would refuse writes or evict keys.`;
+  return isTooLow ? [{ kind: 'memory', when: paused ? 'later' : 'now', message }] : [];
+}
 
 /** These take several passes, and whether they count depends on the time and the epoch of the merge. */
 const requests = [

@@ -30,7 +30,7 @@ const nameOf = ({ group }: { readonly group: FailoverGroup }): string => group.m
 
 /** Compares the groups at `path` with those of the chosen store, by name. Throws UnderstudyError. */
 export async function previewGroups(path: string, choice: GroupChoice): Promise<GroupPreview[]> {
-  const { isFolder, groups } = await readProposed(path);
+  const { isFolder, groups } = await readProposed(path, choice);
   const chosen = groups.filter((one) => nameOf(one) === (choice.group ?? nameOf(one)));
   if (chosen.length === 0)
     throw new UnderstudyError(

@@ -5,7 +5,7 @@ metadata:
   name: redis-pods
 spec:
   clusterIP: None
-  # A pod becomes ready only after the controller has reached it.
+  # A new pod becomes ready only after the controller has reached it.
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: redis }
   ports:

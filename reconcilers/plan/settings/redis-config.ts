@@ -97,7 +97,7 @@ const units: Readonly<Record<string, number>> = {
 };
 
 /** '512mb' and '536870912' are one value (redis.conf: 1k => 1000 bytes, 1kb => 1024 bytes, case-insensitive). */
-function canonical(value: string): string {
+export function canonical(value: string): string {
   const match = /^(\d+)\s*([kmg]?b?)$/i.exec(value.trim());
   if (match === null) return value.trim().replace(/\s+/g, ' ').toLowerCase();
   return String(Number(match[1]) * (units[(match[2] ?? '').toLowerCase()] ?? 1));

@@ -60,6 +60,13 @@ test('a group that no controller has found ready fails helm install --wait and s
   });
 });
 
+test("preview skips a folder's other manifests", async () => {
+  const folder = join(repository, 'deploy/kubernetes/statefulset');
+  assert.partialDeepStrictEqual(await run(`preview ${folder} -n ${namespace}`), {
+    groups: [{ group: 'redis' }],
+  });
+});
+
 test('--context chooses the user and the namespace, and printed commands repeat it', async () => {
   const config = JSON.parse(readFileSync(kubeconfig, 'utf8'));
   config.contexts.push({ name: 'prod', context: { ...config.contexts[0].context, namespace } });

@@ -80,3 +80,10 @@ test('the plan has the programs and settings that the probe did not know', () =>
   ])
     assert.partialDeepStrictEqual(previewOf({ spec }).decision?.actions, [action]);
 });
+
+test('a maxmemory below what the primary uses is a disruption', () => {
+  const kinds = ['1kb', '100gb', '0'].map((maxmemory) =>
+    kindsOf({ spec: { redis: { ...redis, config: { maxmemory } } } }),
+  );
+  assert.deepEqual(kinds, ['memory now', '', '']);
+});
