@@ -254,7 +254,7 @@ test('docs/maintenance.md and docs/backups.md: an upgrade, a drill, backups, los
 });
 
 test('docs/gitops.md: a valid file from a checkout takes effect, and an invalid one is not deployed', async () => {
-  const [deploy] = blocksOf(guide('gitops'), 'Without a cluster');
+  const [deploy] = blocksOf(guide('gitops'), 'Your own checkout');
   assert.ok(deploy);
   await on(controller, `mkdir checkout; cp ${folder}/quantshift.yaml checkout`);
   const sync = (primary: string) =>
