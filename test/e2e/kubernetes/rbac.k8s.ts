@@ -135,7 +135,7 @@ describe('one namespace', () => {
     assertEnoughAndNoMore(installed, asked);
     assert.deepEqual([...new Set(asked.map(({ namespace }) => namespace))], [installed.namespace]);
     const left = await stranger.get(stranger.path);
-    assert.deepEqual([left?.status, left?.metadata.finalizers], [undefined, undefined]);
+    assert.deepEqual([left?.status, left?.metadata.finalizers], [{ observedGeneration: 0 }, undefined]);
     await stranger.abandon();
   });
 
