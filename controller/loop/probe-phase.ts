@@ -25,11 +25,13 @@ export function periodOf(groups: number, periodMs: number): number {
 
 /** A wake-up with cold caches costs more than a probe. A batch of this size delays a failover by a few ms at most. */
 const batchSize = 10;
+/** For a processor that mostly sleeps. The work queue lets a failed group overtake most of such a batch. */
+const idleBatchSize = 50;
 
-/** Rounds a phase so that many groups are probed in small batches. */
+/** Rounds a phase so that many groups are probed in batches. */
 export function batchedPhase(phase: number, groups: number): number {
-  const batches = Math.ceil(groups / batchSize);
-  return batches <= 1 ? phase : Math.floor(phase * batches) / batches;
+  const batches = Math.ceil(groups / (groups <= groupsPerPeriod ? idleBatchSize : batchSize));
+  return groups <= batchSize ? phase : Math.floor(phase * batches) / batches;
 }
 
 /**

@@ -56,3 +56,7 @@ test('routine probes wait for failures only among many groups, and for at most o
   assert.deepEqual(waits, [0, 0, 100, 500, 1_000]);
   assert.deepEqual([yieldOf(1_000, 100), yieldOf(1_000, 5_000)], [100, 1_000]);
 });
+
+test('a hundred groups wake the processor twice in a period', () => {
+  assert.equal(new Set(keys.slice(0, 100).map((key) => batchedPhase(phaseOf(key), 100))).size, 2);
+});
