@@ -222,6 +222,8 @@ export type Outcome =
       readonly message: string;
       /** EpochTooOld: the epoch that was claimed at the node, where the node reports it. */
       readonly newerEpoch?: number;
+      /** InvalidSetting: the settings that were refused. The action's other settings are in force. */
+      readonly settings?: readonly string[];
     }
   | { readonly kind: 'unknown'; readonly reason: string; readonly message: string };
 

@@ -49,7 +49,12 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'applyConfig': {
       const { settings, mayPass } = action;
       if (refused?.reason === invalidSetting)
-        return refuseConfig(memory, node, { settings, message: refused.message }, now);
+        return refuseConfig(
+          memory,
+          node,
+          { settings, names: refused.settings, message: refused.message },
+          now,
+        );
       const passing = mayPass === true ? { passingSetAt: now } : {};
       return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, passing) : memory;
     }

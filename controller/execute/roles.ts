@@ -212,9 +212,25 @@ export async function applyConfig(
   return inOrder([
     () => redis.claim(epoch),
     ...(terms.replicationLogin ? [() => redis.setReplicationLogin()] : []),
-    () => redis.setConfig(terms.settings),
+    () => setEach(node, terms.settings),
     ...(terms.mayPass === true ? [] : [() => persist(node)]),
   ]);
+}
+
+/** A server stops at the first value that it refuses. The settings are then sent one by one, so that the others apply. */
+async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, string>>): Promise<Outcome> {
+  const isInvalid = (outcome: Outcome): outcome is Extract<Outcome, { kind: 'refused' }> =>
+    outcome.kind === 'refused' && outcome.reason === RedisReason.InvalidSetting;
+  const all = await redis.setConfig(settings);
+  if (!isInvalid(all) || Object.keys(settings).length === 1) return all;
+  const refusals = new Map<string, string>();
+  for (const [name, value] of Object.entries(settings)) {
+    const outcome = await redis.setConfig({ [name]: value });
+    if (isInvalid(outcome)) refusals.set(name, outcome.message);
+    else if (outcome.kind !== 'done') return outcome;
+  }
+  if (refusals.size === 0) return done;
+  return { ...all, message: [...refusals.values()].join('; '), settings: [...refusals.keys()] };
 }
 
 export function admitReplicas(

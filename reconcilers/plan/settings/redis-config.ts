@@ -53,7 +53,7 @@ const defaultSettings: Readonly<Record<string, string>> = { 'repl-diskless-sync-
 /** Where the spec's ports speak TLS, a replica that does not would never get a link (redis.conf: tls-replication). */
 const withTls: Readonly<Record<string, string>> = { 'tls-replication': 'yes' };
 
-/** Our settings come first. They are set in this order until a server refuses one, and only the spec's can be wrong. */
+/** Our settings come first, and win over the spec's. */
 function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   const defaults = { ...defaultSettings, ...(spec.redis.tls === undefined ? {} : withTls) };
   return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
@@ -148,7 +148,7 @@ function isPassing(primary: NodeFacts, settings: Readonly<Record<string, string>
   return settings[alone] === '0' || isUnsettled(primary, now);
 }
 
-/** Whether the setting waits because the server has just refused it, or one before it. The controller's own settings never wait. */
+/** Whether the setting waits because the server has just refused it. The controller's own settings never wait. */
 function isPutOff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
   const refused = memory.refusedConfig;
   if (refused === undefined || Object.hasOwn(ownSettings, name) || refused.settings[name] !== value)
@@ -198,14 +198,25 @@ function whyNotSet(
     : `it does not know ${unknown}. Fix that name, or remove it.`;
 }
 
-/** After a server refused an applyConfig: its settings are tried again later, the others at once. */
-export function refuseConfig(
-  memory: Memory,
-  node: string,
-  { settings, message }: { settings: Readonly<Record<string, string>>; message: string },
-  at: number,
-): Memory {
-  const count = (nodeMemory(memory, node).refusedConfig?.count ?? 0) + 1;
+interface Refusal {
+  /** All settings of the action. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** Those that were refused. undefined: any of them. */
+  readonly names: readonly string[] | undefined;
+  readonly message: string;
+}
+
+/** After a server refused settings of an applyConfig: they are tried again later, together with earlier refusals. */
+export function refuseConfig(before: Memory, node: string, refusal: Refusal, at: number): Memory {
+  const { names, message } = refusal;
+  const those = (isRefused: boolean) =>
+    Object.fromEntries(
+      Object.entries(refusal.settings).filter(([name]) => (names?.includes(name) ?? true) === isRefused),
+    );
+  const memory = acceptConfig(before, node, those(false));
+  const earlier = nodeMemory(memory, node).refusedConfig;
+  const settings = { ...earlier?.settings, ...those(true) };
+  const count = (earlier?.count ?? 0) + 1;
   return withNodeMemory(memory, node, { refusedConfig: { settings, count, at, message } });
 }
 

@@ -41,6 +41,19 @@ test('a setting that Redis refuses is told, and tried again with growing pauses'
   assert.ok(tries.length <= 7, `${tries.length} tries in a minute`);
 });
 
+test('settings that Redis refuses are all named, and those after them are set and saved', async () => {
+  const stage = await settled();
+  stage.take([put('redis.config', { maxmemory: refusedSetting, appendonly: 'yes' })]);
+  await stage.run(5_000);
+  assert.equal(stage.world.get('a').savedConfig.appendonly, 'yes');
+  stage.take([put('redis.config.maxmemory-policy', refusedSetting)]);
+  await stage.run(120_000);
+  assert.match(readyOf(stage)?.message ?? '', /maxmemory:.*maxmemory-policy:/);
+  const before = stage.effects.length;
+  await stage.run(30_000);
+  assert.ok(stage.effects.slice(before).filter((effect) => effect === 'config a').length <= 3);
+});
+
 test('a value that takes the place of a refused one is set at once', async () => {
   const stage = await settled();
   stage.take([put('redis.config.appendonly', refusedSetting)]);
