@@ -1,7 +1,7 @@
 # Validates and dispatches the commands of the controller.
 
 main() {
-  local verb epoch tries role end here terms deadline redis_port peers word unit
+  local verb epoch tries end here terms deadline redis_port peers word unit
   verb=${1-}
   [ $# = 0 ] || shift
   printf '%s\n' "$protocol"
@@ -113,11 +113,7 @@ main() {
     role-at-start)
       [ $# = 1 ] || bad 'role-at-start needs the path of redis.conf'
       need path "$1" 'the path'
-      role=''
-      [ ! -r "$root$1" ] || role="$1 no one"
-      role_in "$1" 8
-      [ -z "$role" ] || printf 'role %s\n' "$role"
-      print_declarations "$1"
+      with_config_unit print_declarations "$1"
       ;;
     check)
       [ $# -ge 2 ] || bad 'check needs an epoch and units'

@@ -1,30 +1,57 @@
-# Reads Redis's config file and its includes.
+# The only reader of redis.conf. The survey and the controller's local host run it too.
 
-# The last replicaof in the order in which Redis reads its files, as "FILE HOST PORT" in $role: CONFIG REWRITE leaves
-# the files alone that redis.conf includes. $2: how deep they may lie in each other. By sed first: the shell reads a file
-# byte by byte, and Debian's redis.conf is 100 kB of comments.
-role_in() { # FILE DEPTH
-  local key value rest
-  [ "$2" -gt 0 ] && [ -r "$root$1" ] || return 0
-  while read -r key value rest; do
-    case $key in
-      [Rr][Ee][Pp][Ll][Ii][Cc][Aa][Oo][Ff] | [Ss][Ll][Aa][Vv][Ee][Oo][Ff]) role="$1 $value $rest" ;;
-      [Ii][Nn][Cc][Ll][Uu][Dd][Ee]) roles_in "$value" $(($2 - 1)) ;;
-    esac
-  done <<END
-$(tr '\t\r"' '   ' <"$root$1" | sed -n '/^ *[RrSsIi][EeLlNn][PpAaCc]/p')
+# Prints "FILE LINE ORIGIN NAME ARGUMENT…" for each directive in Redis's order, passwords included. Fails without output if
+# the file cannot be read. FILE is - for the command line. ORIGIN is "generated" below the marker of CONFIG REWRITE, and
+# otherwise "written". NAME is in lower case; "#unread" follows an include that could not be read. Each field is one word
+# for `decoded`: \0OOO stands for a space, a backslash or an unprintable byte, and \c for the empty string.
+#
+# It uses what is known of how Redis starts: $config_directory, $config_options (a directive per line), and $config_pid or
+# $config_user.
+read_config() ( # FILE
+  rights=$(config_rights "$root$1") || exit 1
+  directives=$($limiter 3 env -i PATH="$PATH" LC_ALL=C ROOT="$root" FILE="$1" DIRECTORY="${config_directory-}" \
+    $rights awk "$(config_parser)" 2>/dev/null 9>&- <<END
+${config_options-}
 END
+  ) && printf '%s\n' "$directives"
+)
+decoded() { printf %b "$1"; }
+config_parser() {
+  cat "$parts/redis-config.awk"
 }
-roles_in() { # PATTERN DEPTH
-  local depth
-  case $1 in /*) ;; *) return 0 ;; esac
-  set +f
-  set -- "$2" $root$1
-  set -f
-  while [ $# -gt 1 ]; do
-    role_in "${2#"$root"}" "$1"
-    depth=$1
-    shift 2
-    set -- "$depth" "$@"
-  done
+
+# Prints a command prefix that drops root's rights to those of Redis, which can edit its config and plant an include or a
+# link. If Redis's user is unknown, the owner of the file or its folder stands in.
+config_rights() ( # FILE
+  [ "$(id -u)" = 0 ] || exit 0
+  ids=$(awk '/^[UG]id:/ { print $3 } sub(/^Groups:[ \t]*/, "")' "$root/proc/${config_pid:-0}/status" 2>/dev/null) || {
+    owner=${config_user:-$(stat -c %u -- "$1" "${1%/*}/" 2>/dev/null | grep -vx -m 1 0)} || exit 0
+    ids=$({ id -u -- "$owner" && id -G -- "$owner"; } 2>/dev/null) || ids="$owner 65534"
+  }
+  set -- $ids
+  [ $# -ge 2 ] || exit 1
+  [ "$1" != 0 ] || exit 0
+  # By its path: busybox has a setpriv that cannot change the user.
+  printf '/usr/bin/setpriv --reuid %s --regid %s --groups ' "$1" "$2"
+  shift
+  IFS=,
+  echo "$*"
+)
+
+# Sets the variables of read_config from the unit that starts Redis with this file. Redis overwrites /proc/PID/cmdline.
+# Options that are unknown, or hidden in a variable, become the directive "#unread -".
+find_config_unit() { # FILE UNIT_PATTERN...
+  local file="$1" unit argv
+  shift
+  unit=$($limiter 1 systemctl show --property=ExecStart,MainPID,WorkingDirectory -- "$@" 2>/dev/null |
+    awk -v RS= -v file="$file" 'index($0, "-server " file " ") { print; exit }')
+  argv=$(printf '%s\n' "$unit" | sed -n 's/.* argv\[\]=\([^;]*\);.*/\1/p')
+  config_pid=$(printf '%s\n' "$unit" | sed -n 's/^MainPID=//p')
+  config_directory=$(printf '%s\n' "$unit" | sed -n 's|^WorkingDirectory=$|/|p; s|^WorkingDirectory=[!-]*/|/|p')
+  # The start hook's options are not the administrator's.
+  argv=${argv%\$UNDERSTUDY_REDIS_OPTIONS }
+  config_options=$(
+    case $argv in '' | *'$'*) echo '"#unread" -' ;; esac
+    printf '%s\n' "${argv#*"-server $file"}" | awk '{ gsub(/ --/, "\n"); print }'
+  )
 }

@@ -22,10 +22,9 @@ import { checkIn, digestOf } from './local-rehearsal.ts';
 import { answers, touched } from './local-sign.ts';
 import { bootId, uptimeSeconds } from './process-stat.ts';
 import { RecordWatch } from './record-watch.ts';
-import { declarationsOf } from './redis/declarations.ts';
-import { roleAtStart } from './redis/role-at-start.ts';
+import { roleAtStart } from './redis/redis-config.ts';
 import { LocalStartRecord } from './redis/start-record.ts';
-import { type ParsedUnit, parseUnitFile } from './unit-file.ts';
+import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { lookAtUnit } from './unit-look.ts';
 import { someProcessOf } from './unit-processes.ts';
@@ -240,8 +239,7 @@ export class LocalHost implements HostPort {
   }
 
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
-    const role = roleAtStart(configFile);
-    return role && { ...role, declared: declarationsOf(configFile, this.#redisCommand()) };
+    return roleAtStart(configFile, this.#redisDefinition());
   }
 
   recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {
@@ -253,9 +251,9 @@ export class LocalHost implements HostPort {
     });
   }
 
-  #redisCommand(): readonly string[] | undefined {
+  #redisDefinition(): UnitDefinition | undefined {
     const unit = attempt(() => this.#parsed(this.#open().place(this.#options.redisUnit)));
-    return unit?.ok === true ? unit.definition.command : undefined;
+    return unit?.ok === true ? unit.definition : undefined;
   }
 
   onChange(listener: () => void): void {

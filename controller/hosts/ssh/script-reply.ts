@@ -1,6 +1,5 @@
 import { unknown } from '../../../reconcilers/action.ts';
 import type { CheckView } from '../../../reconcilers/facts/observation.ts';
-import { type Declaration, declarationKinds } from '../../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ConnectedProgram, Rehearsed } from '../../ports/host.ts';
 import type { Reply } from '../../ports/redis-node.ts';
 import { lastLine, remoteText } from './remote-text.ts';
@@ -50,17 +49,6 @@ export const connectedPrograms = (lines: readonly string[]): readonly ConnectedP
     const [word, own = '', peer = '', ...place] = line.split(' ');
     return word === 'client' ? [{ own, peer, place: place.join(' ') }] : [];
   });
-
-/** Parses the output of deploy/node/redis-declarations.sh. An older script prints none. */
-export function declarationsIn(lines: readonly string[]): { readonly declared?: readonly Declaration[] } {
-  if (!lines.includes('declarations')) return {};
-  const declared = lines.flatMap((line): Declaration[] => {
-    const [, word, name = '', place = ''] = /^declares (\S+) (\S+) (.+)$/.exec(line) ?? [];
-    const kind = declarationKinds.find((one) => one === word);
-    return kind === undefined ? [] : [{ kind, name: remoteText(name), place: remoteText(place) }];
-  });
-  return { declared };
-}
 
 const states: readonly CheckView['state'][] = ['running', 'passed', 'failed', 'never', 'missing'];
 /** A check may write a whole traceback: its end says why. */

@@ -17,12 +17,13 @@ import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
+import { roleAtStartIn } from './config-report.ts';
 import type { RedisAccess } from './lease-order.ts';
 import { NodeCommands } from './node-commands.ts';
 import type { ScriptCall } from './node-script.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
 import { remoteText } from './remote-text.ts';
-import { connectedPrograms, declarationsIn, rehearsedIn } from './script-reply.ts';
+import { connectedPrograms, rehearsedIn } from './script-reply.ts';
 import { isEpoch, isPlainPath, isUnitName } from './script-words.ts';
 import { StartRecorder } from './start-recorder.ts';
 import { SshConnection } from './transport/ssh-connection.ts';
@@ -175,11 +176,7 @@ export class SshHost implements HostPort {
     const call: ScriptCall = { verb: 'role-at-start', words, limitSeconds: limits.role };
     const asked = await this.#commands.ask(call, new Deadline(limits.role * 1000));
     if ('state' in asked || asked.reply.kind !== 'done') return undefined;
-    const told = asked.reply.value.map((line) => /^role (\/\S+) (\S+ \S+)\s*$/.exec(line));
-    const [, file, replicaOf] = told.find((match) => match !== null) ?? [];
-    return file === undefined || replicaOf === undefined
-      ? undefined
-      : { file, replicaOf, ...declarationsIn(asked.reply.value) };
+    return roleAtStartIn(asked.reply.value);
   }
 
   async recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {

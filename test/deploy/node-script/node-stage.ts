@@ -90,6 +90,11 @@ export class NodeStage {
     return this.#sh([this.#installer, ...words], { stdin: `${key}\n${script}`, env: this.#surroundings() });
   }
 
+  async survey(words: readonly string[]): Promise<Ended> {
+    const { text } = await NodeScript.read('understudy-survey');
+    return this.#sh(['-c', text, 'understudy-survey', ...words], { env: this.#surroundings() });
+  }
+
   #surroundings() {
     return { UNDERSTUDY_ROOT: this.root, UNDERSTUDY_PATH: join(this.folder, 'stubs') };
   }

@@ -16,7 +16,7 @@ onShells('role-at-start', (stage) => {
     await stage().put(`root${file}`, 'port 6379\ninclude /etc/redis/conf.d/*.conf\n');
     assert.equal(await role(), `${file} no one`);
     await stage().put('root/etc/redis/conf.d/10-role.conf', '# the role\nSlaveOf 10.0.0.2 6379');
-    await stage().put('root/etc/redis/conf.d/20-more.conf', 'maxmemory 1gb\n');
+    await stage().put('root/etc/redis/conf.d/05-more.conf', 'maxmemory 1gb\n');
     assert.equal(await role(), '/etc/redis/conf.d/10-role.conf 10.0.0.2 6379');
     await stage().put(`root${file}`, 'include "/etc/redis/conf.d/10-role.conf"\nreplicaof 10.0.0.3 6379\n');
     assert.equal(await role(), `${file} 10.0.0.3 6379`);

@@ -1,0 +1,60 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { RoleAtStart } from '../../../ports/host.ts';
+import { shippedFile } from '../../../ports/shipped-files.ts';
+import { decodedWord, roleAtStartIn } from '../../ssh/config-report.ts';
+import type { UnitDefinition } from '../unit-file.ts';
+
+export interface Directive {
+  /** `-` for the command line. */
+  readonly file: string;
+  readonly line: number;
+  /** It stands below the marker of CONFIG REWRITE. */
+  readonly isGenerated: boolean;
+  /** In lower case. `#unread` marks an include or a command line that could not be read. */
+  readonly name: string;
+  readonly values: readonly string[];
+}
+
+/** Absent where something else runs Redis. */
+type RedisUnit = Pick<UnitDefinition, 'command' | 'workingDirectory'>;
+
+/** Every directive in Redis's order, passwords included. undefined: the file cannot be read. */
+export async function readRedisConfig(file: string, unit?: RedisUnit): Promise<Directive[] | undefined> {
+  return (await runReader('read_config', file, unit))?.map((text) => {
+    const [file = '', line, origin, name = '', ...values] = text.split(' ').map(decodedWord).map(String);
+    return { file, line: Number(line), isGenerated: origin === 'generated', name, values };
+  });
+}
+
+export async function roleAtStart(file: string, unit?: RedisUnit): Promise<RoleAtStart | undefined> {
+  return roleAtStartIn((await runReader('print_declarations', file, unit)) ?? []);
+}
+
+const script = `set -uf; root='' limiter='timeout -k 1' parts=$0
+. "$parts/redis-config.sh"; . "$parts/redis-declarations.sh"; "$@"`;
+
+/** Runs a function of the node script, so that both kinds of host read a file alike. */
+async function runReader(name: string, file: string, unit?: RedisUnit): Promise<string[] | undefined> {
+  const env = {
+    PATH: `${process.env.PATH ?? '/usr/local/bin'}:/usr/bin:/bin`,
+    LC_ALL: 'C',
+    config_options: optionsOf(file, unit?.command ?? []),
+    ...(unit && { config_user: String(process.getuid?.()) }),
+    ...(unit?.command[1] === file && { config_directory: unit.workingDirectory }),
+  };
+  try {
+    const words = ['-c', script, shippedFile('deploy/node'), name, file];
+    const { stdout } = await promisify(execFile)('/bin/sh', words, { env, cwd: '/' });
+    return stdout.split('\n').filter((line) => line !== '');
+  } catch {
+    return undefined;
+  }
+}
+
+/** The command line as lines of a config file, which is how Redis reads it. */
+function optionsOf(file: string, command: readonly string[]): string {
+  const isKnown = command[1] === file && !command.some((word) => word.includes('$'));
+  const words = command.map((word) => (word.startsWith('--') ? `\n${word.slice(2)}` : JSON.stringify(word)));
+  return [...words.join(' ').split('\n').slice(1), ...(isKnown ? [] : ['"#unread" -'])].join('\n');
+}

@@ -1,0 +1,33 @@
+import { type Declaration, declarationKinds } from '../../../reconcilers/plan/settings/config-rewrite.ts';
+import type { RoleAtStart } from '../../ports/host.ts';
+import { remoteText } from './remote-text.ts';
+
+/** The bytes of a word that deploy/node/redis-config.sh has encoded. */
+export function decodedWord(word: string): Buffer {
+  const byte = (_: string, octal?: string): string =>
+    octal === undefined ? '' : String.fromCharCode(Number.parseInt(octal, 8));
+  return Buffer.from(
+    Buffer.from(word)
+      .toString('latin1')
+      .replace(/\\0([0-7]{3})|\\c/g, byte),
+    'latin1',
+  );
+}
+
+const text = (word: string): string => remoteText(decodedWord(word).toString());
+
+/** Parses the output of deploy/node/redis-declarations.sh. An older script prints only the role. */
+export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined {
+  const [, file, replicaOf] = lines.flatMap((line) => /^role (\/.*\S) (\S+ \S+)\s*$/.exec(line) ?? []);
+  if (file === undefined || replicaOf === undefined) return undefined;
+  const declared = lines.flatMap((line): Declaration[] => {
+    const [, word, name = '', place = ''] = /^declares (\S+) (\S+) (.+)$/.exec(line) ?? [];
+    const kind = declarationKinds.find((one) => one === word);
+    return kind === undefined ? [] : [{ kind, name: text(name), place: text(place) }];
+  });
+  return {
+    file: text(file),
+    replicaOf: text(replicaOf),
+    ...(lines.includes('declarations') ? { declared } : {}),
+  };
+}
