@@ -9,7 +9,7 @@ BEGIN {
   split("n 0a r 0d t 09 b 08 a 07", pairs, " ")
   for (pair = 1; pair < 10; pair += 2) escape[pairs[pair]] = from_hex[pairs[pair + 1]]
   # Files are read whole, to see whether they end with a newline.
-  RS = "\001"
+  RS = "\001never\001"
   root = ENVIRON["ROOT"]
   directory = ENVIRON["DIRECTORY"]
   if (!load(ENVIRON["FILE"], 0)) exit 1
