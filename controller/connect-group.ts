@@ -15,6 +15,7 @@ import { presenceAt } from './redis/presence.ts';
 import { loadedConfig } from './redis/probe/loaded-config.ts';
 import { openRdbStream } from './redis/rdb-stream.ts';
 import { RedisNode } from './redis/redis-node.ts';
+import { startRecordOf } from './redis/start-record.ts';
 import { BulkConnection } from './redis/transport/bulk-connection.ts';
 import { readRedisSecrets } from './secrets/redis-secrets.ts';
 import { spellingsOf } from './secrets/secret-text.ts';
@@ -165,6 +166,7 @@ async function connectNode(
     redis,
     presence: presenceAt(redis, { ...common, host, port }),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
+    startRecord: (view) => startRecordOf(spec, { name, redis }, view),
     // Its name is none that a controller has: those are ended when another one takes over.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
     ...keys,

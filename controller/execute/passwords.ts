@@ -3,15 +3,15 @@ import { skippedDetail, unsavedDetail } from '../../reconcilers/plan/settings/co
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { RedisReason } from '../redis/refusals.ts';
 import { inOrder } from './outcomes.ts';
-import { persist } from './roles.ts';
+import { persist } from './persist.ts';
 
-/** One stage of a rotation at one node, kept in its config file. */
+/** One stage of a rotation at one node, saved for its next start. */
 export function rotatePassword(node: GroupNode, stage: 'accept' | 'retire', epoch: number): Promise<Outcome> {
   const { redis } = node;
   return inOrder([
     () => redis.claim(epoch),
     () => (stage === 'accept' ? redis.acceptPassword() : redis.retirePassword()),
-    () => persist(node),
+    () => persist(node, epoch),
   ]);
 }
 
@@ -28,7 +28,7 @@ export async function setPasswordHash(
       refused(RedisReason.CommandRefused, 'it has no passwords.'),
   ]);
   if (changed.kind !== 'done') return changed;
-  const saved = await persist(node);
+  const saved = await persist(node, epoch);
   const isSkipped = saved.kind === 'done' && saved.detail?.[skippedDetail] !== undefined;
   // A restart would bring back the old password and lock the controller out.
   return isSkipped && isAccepted && !changed.detail?.aclFile

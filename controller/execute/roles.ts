@@ -1,69 +1,16 @@
-import { type EffectOf, type Failure, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
-import { isItsRole, type RedisView } from '../../reconcilers/facts/observation.ts';
+import { type EffectOf, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
+import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
-import {
-  errnoDetail,
-  includedDetail,
-  skippedDetail,
-  unsavedDetail,
-} from '../../reconcilers/plan/settings/config-files.ts';
-import {
-  type Declaration,
-  rewriteHazard,
-  type StartupConfig,
-} from '../../reconcilers/plan/settings/config-rewrite.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
-import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
+import type { ReplicationPosition } from '../ports/redis-node.ts';
 import { RedisReason } from '../redis/refusals.ts';
-import { errnoOfErrorReply } from '../redis/transport/classify-fault.ts';
 import { done, inOrder } from './outcomes.ts';
+import { persist, recordAfterRelease } from './persist.ts';
 import { lookAgeMs } from './preserve.ts';
 
 /** How long writes stay paused on a node that is about to be demoted (ms). */
 const demotionPauseMs = 5_000;
-
-/**
- * Has the server write its config file. A server that cannot write the file still has its new role, so the change of
- * primary goes on, and the outcome's detail says why the file is unchanged. A server without a config file can keep its
- * role in memory only. The rewrite is skipped if Redis might not start from its result.
- */
-export async function persist(node: GroupNode): Promise<Outcome> {
-  const config = await startupConfig(node);
-  if (config !== undefined && config.kind !== 'done') return notPersisted(config);
-  const hazard = config && rewriteHazard(config.value);
-  if (hazard !== undefined) return { kind: 'done', detail: { [unsavedDetail]: hazard, [skippedDetail]: 1 } };
-  const outcome = await node.redis.persistConfig();
-  if (outcome.kind !== 'done') return notPersisted(outcome);
-  return config?.value.mayInclude === false ? done : roleIsKept(node);
-}
-
-function notPersisted(outcome: Failure): Outcome {
-  if (outcome.kind !== 'refused') return outcome;
-  if (outcome.reason === RedisReason.NoConfigFile) return done;
-  const isServersWord =
-    outcome.reason === RedisReason.CommandRefused || outcome.reason === RedisReason.NotAuthorised;
-  const errno = errnoOfErrorReply(outcome.message);
-  const unsaved = { [unsavedDetail]: outcome.message, ...(errno && { [errnoDetail]: errno }) };
-  // safeguard: unsaved-role
-  return isServersWord ? { kind: 'done', detail: unsaved } : outcome;
-}
-
-/**
- * Checks whether the node would start with its new role. CONFIG REWRITE does not change files that redis.conf includes:
- * a replicaof in one of them gives the node its old role back at the next start. The outcome is `done` either way; its
- * detail names the file.
- */
-async function roleIsKept(node: GroupNode): Promise<Outcome> {
-  if (node.host?.roleAtStart === undefined) return done;
-  const view = await node.redis.observe();
-  if (view.state !== 'answers' || view.configFile === undefined) return done;
-  const start = await node.host.roleAtStart(view.configFile);
-  if (start === undefined || start.file === view.configFile) return done;
-  if (isItsRole(start.replicaOf, view)) return done;
-  const words = `replicaof ${start.replicaOf}`;
-  return { kind: 'done', detail: { [unsavedDetail]: words, [includedDetail]: start.file } };
-}
 
 /** REPLICAOF NO ONE, unless the node is primary already. Refused while its data is incomplete, unless `evenWhileSyncing`. */
 export async function promote(
@@ -132,14 +79,14 @@ export async function openToWrites(node: GroupNode, view: RedisView): Promise<Ou
 /** How long (ms) disconnected clients have to reconnect before the new primary is blocked by CONFIG REWRITE. */
 const reconnectMs = 60;
 
-/** CONFIG REWRITE. The server answers nobody while it syncs the file to disk: 3–25 ms on an ordinary disk. */
+/** During CONFIG REWRITE, the server answers nobody while it syncs the file to disk: 3–25 ms on an ordinary disk. */
 export async function persistRole(reach: Reach, node: GroupNode, epoch: number): Promise<Outcome> {
   const claimed = await node.redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
   const position = await node.redis.position();
   if (position.kind !== 'done') return position;
   if (position.value.role === 'primary') await reach.clock.sleep(reconnectMs);
-  return persist(node);
+  return persist(node, epoch);
 }
 
 /** Makes a node a replica of `to`, which must be primary, or soon will be (`beforePromotion`). Disconnects the clients of an old primary. */
@@ -168,7 +115,7 @@ export async function repoint(
     // As a second primary, the node was made to refuse writes. That setting must not outlast its next promotion.
     ...(terms.closed === true ? [() => node.redis.setConfig({ 'min-replicas-to-write': '0' })] : []),
     ...(terms.wasPrimary ? release : []),
-    () => persist(node),
+    () => persist(node, terms.epoch),
   ]);
 }
 
@@ -213,7 +160,7 @@ export async function applyConfig(
     () => redis.claim(epoch),
     ...(terms.replicationLogin ? [() => redis.setReplicationLogin()] : []),
     () => setEach(node, terms.settings),
-    ...(terms.mayPass === true ? [] : [() => persist(node)]),
+    ...(terms.mayPass === true ? [] : [() => persist(node, epoch)]),
   ]);
 }
 
@@ -249,27 +196,7 @@ export function setGuard(
   return inOrder([
     () => node.redis.claim(epoch),
     () => node.redis.setGuard(on),
-    ...(isSavedLater === true ? [] : [() => persist(node)]),
-    // No pass may follow that would delete the start record.
-    ...(on ? [] : [() => Promise.resolve(node.host?.recordStart?.(undefined, epoch)).then(() => done)]),
+    ...(isSavedLater === true ? [] : [() => persist(node, epoch)]),
+    ...(on ? [] : [() => recordAfterRelease(node, epoch)]),
   ]);
-}
-
-/** Each host's last report. It stands in while the host is unreachable. */
-const lastDeclared = new WeakMap<GroupNode, readonly Declaration[]>();
-
-interface Inspected extends StartupConfig {
-  /** The host answered, and did not rule out included files. */
-  readonly mayInclude: boolean;
-}
-
-/** Asks Redis and its host what `rewriteHazard` needs. undefined: this kind of node has no config files. */
-export async function startupConfig(node: GroupNode): Promise<Reply<Inspected> | undefined> {
-  const reply = await node.loadedConfig?.();
-  if (reply?.kind !== 'done') return reply;
-  const loaded = reply.value;
-  const start = loaded.file === undefined ? undefined : await node.host?.roleAtStart?.(loaded.file);
-  if (start?.declared !== undefined) lastDeclared.set(node, start.declared);
-  const mayInclude = start !== undefined && (start.declared?.some(({ kind }) => kind === 'include') ?? true);
-  return { kind: 'done', value: { loaded, declared: lastDeclared.get(node), mayInclude } };
 }

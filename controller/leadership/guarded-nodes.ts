@@ -96,6 +96,10 @@ function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
     recordStart: async (record, epoch) => {
       if (refusal() === undefined) await inner.recordStart?.(record, epoch);
     },
+    startHook: () => {
+      const hook = inner.startHook?.();
+      return hook && { save: async (record, epoch) => refusal() ?? hook.save(record, epoch) };
+    },
     roleAtStart: async (configFile) => inner.roleAtStart?.(configFile),
     onChange: (listener) => inner.onChange(listener),
     close: () => inner.close(),

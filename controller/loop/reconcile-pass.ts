@@ -1,7 +1,6 @@
 import type { Action, Effect, Outcome } from '../../reconcilers/action.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
-import type { NodeObservation, Observation, ServerView } from '../../reconcilers/facts/observation.ts';
-import { guardUserPrefix } from '../../reconcilers/facts/replication/resync-guard.ts';
+import type { NodeObservation, Observation } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { renewals } from '../../reconcilers/fencing/lease.ts';
 import { noteOutcome } from '../../reconcilers/note-outcome.ts';
@@ -10,7 +9,7 @@ import type { Finding } from '../../reconcilers/reasons.ts';
 import { type Decision, reconcile, takeOver } from '../../reconcilers/reconcile.ts';
 import { executeAction } from '../execute/execute-action.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
-import type { LeaseTerms, StartRecord } from '../ports/host.ts';
+import type { LeaseTerms } from '../ports/host.ts';
 import type { Masker } from '../ports/secret.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import { withoutSecrets } from '../secrets/masked-status.ts';
@@ -214,28 +213,16 @@ async function announce({ nodes, answering }: Acting, epoch: number): Promise<vo
 
 /**
  * Keeps each host's start record current, in the background. Call it only in a pass without actions, so that it never
- * competes with a change of primary. Until then the rewritten config file is newer than the record, and wins.
+ * competes with a change of primary. Actions store the record themselves (execute/persist.ts).
  */
 export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situation: Situation): void {
   const { currentPrimary, transition, epoch = 0 } = situation.status;
   if (currentPrimary === undefined || transition !== undefined) return;
   for (const { name, redis } of situation.observation.nodes) {
-    const host = nodes.get(name)?.host;
-    if (host?.recordStart === undefined || redis.state !== 'answers' || redis.guard === undefined) continue;
+    const { host, startRecord } = nodes.get(name) ?? {};
+    if (startRecord === undefined || redis.state !== 'answers' || redis.guard === undefined) continue;
     // Neither a second primary nor a primary that has restarted as a replica may keep that role.
     if ((redis.role === 'primary') !== (name === currentPrimary)) continue;
-    void host.recordStart(redis.guard.isOn ? recordOf(name, redis, situation) : undefined, epoch);
+    void host?.recordStart?.(startRecord(redis), epoch);
   }
-}
-
-function recordOf(node: string, view: ServerView, { spec }: Situation): StartRecord {
-  return {
-    user: `${guardUserPrefix}${node}`,
-    ...(view.role === 'replica' && { replicaOf: view.of }),
-    isWriteFenced: view.role === 'primary' && Number(view.config['min-replicas-to-write'] ?? 0) > 0,
-    hasPassword: spec.redis.auth !== undefined,
-    peers: spec.nodes.flatMap(({ name, redis: { host, port } }) =>
-      name === node ? [] : { name, host, port },
-    ),
-  };
 }

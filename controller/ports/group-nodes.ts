@@ -1,11 +1,12 @@
 import type { PreservedSnapshot } from '../../crd/status.ts';
+import type { ServerView } from '../../reconcilers/facts/observation.ts';
 import type { ContentResult, SnapshotContent } from '../../reconcilers/lineage/content.ts';
 import type { LoadedConfig } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { ClientPort } from './client.ts';
 import type { Clock } from './clock.ts';
 import type { BulkClient, DirectClient, OtherLogin } from './direct-client.ts';
 import type { FencePort } from './fence.ts';
-import type { HostPort, PulledSnapshotsPort } from './host.ts';
+import type { HostPort, PulledSnapshotsPort, StartRecord } from './host.ts';
 import type { PresencePort } from './presence.ts';
 import type { RdbStream } from './rdb-stream.ts';
 import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
@@ -43,6 +44,8 @@ export interface GroupNode {
   readonly compareSnapshot?: (order: SnapshotOrder) => Promise<Omit<SnapshotContent, 'time'>>;
   /** What CONFIG REWRITE would write. */
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
+  /** How Redis must start to be as it is in this probe. */
+  readonly startRecord?: (view: ServerView) => StartRecord;
   readonly presence?: PresencePort;
   readonly host?: HostPort;
   /** Absent: the controller has no state directory. */

@@ -35,15 +35,23 @@ export interface RoleAtStart {
   readonly declared?: readonly Declaration[];
 }
 
-/** How a node's Redis must start, whatever its config file says (docs/design/start-hook.md). It holds no secret. */
+/** How a node's Redis must start, whatever its config file says (docs/design/start-hook.md). */
 export interface StartRecord {
-  /** The node's user of the resync guard. */
-  readonly user: string;
+  /** The node's user of the resync guard. Absent: the guard is off. */
+  readonly user?: string;
   /** Absent: the node is the primary. */
   readonly replicaOf?: Endpoint;
-  readonly isWriteFenced: boolean;
+  readonly minReplicas: number;
   readonly hasPassword: boolean;
   readonly peers: readonly (Endpoint & { readonly name: string })[];
+  /** Lines of a config file, with the managed settings and password hashes. Asks Redis. */
+  readonly directives: () => Promise<Reply<readonly string[]>>;
+}
+
+/** Starts Redis from a record, so that its config file needs no rewrite. */
+export interface StartHook {
+  /** done once the record is on the host's disk. */
+  save(record: StartRecord, epoch: number): Promise<Outcome | 'no hook'>;
 }
 
 export interface CopyOrder {
@@ -126,10 +134,12 @@ export interface HostPort {
    */
   roleAtStart?(configFile: string): Promise<RoleAtStart | undefined>;
   /**
-   * Stores how Redis must start, or deletes that record. It costs nothing if the host has it already or has no start hook,
+   * Keeps the start record current. It costs nothing if the host has it already or has no start hook,
    * so callers repeat it instead of checking an outcome. Never rejects.
    */
-  recordStart?(record: StartRecord | undefined, epoch: number): Promise<void>;
+  recordStart?(record: StartRecord, epoch: number): Promise<void>;
+  /** undefined: the host is known to have none. */
+  startHook?(): StartHook | undefined;
   /** When a program last touched a file there, or whether its page answers now. Hosts of older versions lack this call. */
   signOfLife?(source: HostSource): Promise<Reply<SignOfLife>>;
   /** Called when a unit's state may have changed by itself. */

@@ -26,12 +26,16 @@ export class NodePassword {
   readonly #mayHaveOthers: boolean;
   /** The current password was added on request, so any other is a previous one. */
   readonly #isNew: boolean;
+  readonly #isRecorded: boolean;
+  #addedHash: string | undefined;
   #replaced: readonly string[] | undefined;
 
   constructor({ username, current, former, isRotating, addedHash }: NodePasswordTerms) {
     this.#username = username;
     this.#current = current;
     this.#former = former;
+    this.#isRecorded = isRotating;
+    this.#addedHash = addedHash;
     this.#isNew = addedHash === hashOf(current);
     this.#mayHaveOthers = former.length > 0 || isRotating || this.#isNew;
   }
@@ -76,6 +80,26 @@ export class NodePassword {
     return requirepass === this.#current.reveal() ? 'only' : 'accepted';
   }
 
+  /** `directive` needs the answer to `inventory`, in case ACL LIST is denied. */
+  get isChanging(): boolean {
+    return this.#mayHaveOthers || this.#addedHash !== undefined;
+  }
+
+  /**
+   * The user as a line of a config file, with those of its passwords that are the group's. Further ones are the
+   * administrator's, who revokes them in the file. During a rotation any of them may be the previous one.
+   */
+  directive(aclList: readonly string[], inventory: Answer | undefined): string | undefined {
+    const start = `user ${this.#username ?? 'default'} `;
+    const listed = aclList.find((line) => line.startsWith(start))?.slice(start.length);
+    const hashes = inventory === undefined ? [hashOf(this.#current)] : hashesIn(inventory);
+    const rules = listed?.split(' ') ?? hashes.map((hash) => `#${hash}`);
+    const ours = [this.#addedHash, ...[this.#current, ...this.#former].map(hashOf)];
+    const keepsAll = this.#isRecorded || this.#isNew;
+    const kept = rules.filter((rule) => keepsAll || !rule.startsWith('#') || ours.includes(rule.slice(1)));
+    return kept.some((rule) => rule.startsWith('#')) ? start + kept.join(' ') : undefined;
+  }
+
   /** Adds the current password to the others. Only its hash is sent, so the password is in no command. */
   acceptCommands(): Command[] {
     return [['acl', 'SETUSER', this.#username ?? 'default', `#${hashOf(this.#current)}`]];
@@ -83,6 +107,7 @@ export class NodePassword {
 
   /** Redis refuses to remove a hash that it lacks, so a removal adds it first, in the same command. */
   hashCommands(hash: string, isAccepted: boolean): Command[] {
+    this.#addedHash = hash;
     const rules = isAccepted || hash === hashOf(this.#current) ? [`#${hash}`] : [`#${hash}`, `!${hash}`];
     return [['acl', 'SETUSER', this.#username ?? 'default', ...rules]];
   }
@@ -119,7 +144,7 @@ function hashOf(secret: Secret): string {
   return createHash('sha256').update(secret.reveal()).digest('hex');
 }
 
-/** Whether Redis refused ACL SAVE because its users are in the config file. CONFIG REWRITE saves them then. */
+/** Whether Redis refused ACL SAVE because its users are in the config file. */
 export function isWithoutAclFile(answer: Answer | undefined): boolean {
   return answer !== undefined && 'error' in answer && /not configured to use an ACL file/.test(answer.error);
 }

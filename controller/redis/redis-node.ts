@@ -38,7 +38,7 @@ export class RedisNode implements RedisNodePort {
   readonly #writes: WriteTrial | undefined;
   readonly #guard: ResyncGuard;
   readonly #login: ReplicationLogin | undefined;
-  readonly #password: NodePassword | undefined;
+  readonly password: NodePassword | undefined;
   #ip: string | undefined;
 
   constructor(options: RedisNodeOptions) {
@@ -49,7 +49,7 @@ export class RedisNode implements RedisNodePort {
     this.#connectTimeoutMs = options.connectTimeoutMs ?? defaultTimeoutMs;
     const { password, formerPasswords = [], username, isRotating = false } = options;
     this.#login = password === undefined ? undefined : new ReplicationLogin(username ?? '', password);
-    this.#password =
+    this.password =
       password === undefined
         ? undefined
         : new NodePassword({
@@ -61,7 +61,7 @@ export class RedisNode implements RedisNodePort {
           });
     const probe = new GuardProbe({ node: '', peers: [], ...options.member, username });
     this.#guard = new ResyncGuard(probe, this.#login, () => this.#pipeline());
-    this.#look = new Look(options.managedSettings, this.#password, options.member && probe);
+    this.#look = new Look(options.managedSettings, this.password, options.member && probe);
   }
 
   /** Looks in one round trip over the lasting connection. If that ends meanwhile, it connects and asks again. */
@@ -94,8 +94,8 @@ export class RedisNode implements RedisNodePort {
           return view;
         }
         return this.#look.view(answers, this.#login, {
-          passwordAsked: this.#password?.question !== undefined,
-          password: this.#password?.standing(answers, connection.isFormer),
+          passwordAsked: this.password?.question !== undefined,
+          password: this.password?.standing(answers, connection.isFormer),
           certificate: connection.certificate,
           changes,
         });
@@ -188,7 +188,7 @@ export class RedisNode implements RedisNodePort {
   }
 
   async acceptPassword(): Promise<Outcome> {
-    const password = this.#password;
+    const password = this.password;
     if (password === undefined) return noPassword;
     const outcome = await this.#changePassword(password.acceptCommands());
     if (outcome.kind !== 'done') return outcome;
@@ -200,7 +200,7 @@ export class RedisNode implements RedisNodePort {
   }
 
   async retirePassword(): Promise<Outcome> {
-    const password = this.#password;
+    const password = this.password;
     if (password === undefined) return noPassword;
     const opened = await this.#pipeline();
     const found = opened.kind === 'done' ? await opened.value([password.inventory]) : opened;
@@ -209,7 +209,7 @@ export class RedisNode implements RedisNodePort {
   }
 
   async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {
-    const password = this.#password;
+    const password = this.password;
     if (password === undefined) return noPassword;
     const found = await this.#send([['config', 'GET', 'aclfile']]);
     if (found.kind !== 'done') return found;

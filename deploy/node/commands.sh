@@ -109,11 +109,11 @@ main() {
       need path "$1" 'the path'
       remove_copy "$1"
       ;;
-    record-start) record_start "$@" ;;
+    save-start) save_start "$@" ;;
     role-at-start)
       [ $# = 1 ] || bad 'role-at-start needs the path of redis.conf'
       need path "$1" 'the path'
-      with_config_unit print_declarations "$1"
+      print_start "$1"
       ;;
     check)
       [ $# -ge 2 ] || bad 'check needs an epoch and units'

@@ -33,8 +33,7 @@ release() {
   systemd stop -- "$watch" 2>/dev/null
   order_redis 'config set min-replicas-to-write 0'
   restore_replication
-  # Kept by a restart, where Redis has a config file.
-  rewrite_config
+  save_for_restart
   disarm
   finish "done: the watch of $group is gone, and Redis takes writes without a replica"
 }
@@ -58,6 +57,7 @@ take_over() {
   order_redis 'replicaof no one'
   order_redis 'config set min-replicas-to-write 0'
   restore_replication
+  save_for_restart
   disarm
   # Somebody waits here, not the controller's loop: programs may take long to load.
   patience=120

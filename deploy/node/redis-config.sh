@@ -44,7 +44,7 @@ find_config_unit() { # FILE UNIT_PATTERN...
   local file="$1" unit argv
   shift
   unit=$($limiter 1 systemctl show --property=ExecStart,MainPID,WorkingDirectory -- "$@" 2>/dev/null |
-    awk -v RS= -v file="$file" 'index($0, "-server " file " ") { print; exit }')
+    sed 's/[$]{UNDERSTUDY_REDIS_ROOT}//' | awk -v RS= -v file="$file" 'index($0, "-server " file " ") { print; exit }')
   argv=$(printf '%s\n' "$unit" | sed -n 's/.* argv\[\]=\([^;]*\);.*/\1/p')
   config_pid=$(printf '%s\n' "$unit" | sed -n 's/^MainPID=//p')
   config_directory=$(printf '%s\n' "$unit" | sed -n 's|^WorkingDirectory=$|/|p; s|^WorkingDirectory=[!-]*/|/|p')

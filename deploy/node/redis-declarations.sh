@@ -32,7 +32,7 @@ with_config_unit() ( # FUNCTION CONFIG_FILE
 rewrite_hazard() (
   server=$(ask_redis info server | tr -d '\r')
   case $server in *redis_version:6.*) exit ;; *redis_version:*) ;; *) echo 'Redis did not answer INFO'; exit ;; esac
-  config=$(printf '%s\n' "$server" | sed -n 's/^config_file://p')
+  config=$(printf '%s\n' "$server" | sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p')
   [ -n "$config" ] || exit 0
   declared=$(with_config_unit print_declarations "$config")
   [ -n "$declared" ] || { echo "$config cannot be read"; exit; }

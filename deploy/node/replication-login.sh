@@ -4,7 +4,7 @@ guard_prefix=understudy-replica-
 # As masterauth in a group without a password.
 placeholder=understudy-no-password
 
-# Deletes the start record, which would turn the guard on again at the next start of Redis.
+# Deletes the start record.
 forget_start() {
   local folder="$root/var/lib/understudy/$group"
   [ -d "$folder/start" ] || return 0
@@ -12,8 +12,8 @@ forget_start() {
   sync "$folder" 2>/dev/null || :
 }
 
+# The caller saves the result for the next start.
 restore_replication() {
-  forget_start
   release_resync_guard ||
     echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, run in redis-cli on each node: CONFIG SET masteruser \"\" (or your own user), and save that in redis.conf"
 }
@@ -37,5 +37,5 @@ release_resync_guard() {
   fi
   # Fails where Redis has no ACL file.
   ask_redis acl save >/dev/null
-  rewrite_config && echo 'Redis replicates with its ordinary credentials again'
+  echo 'Redis replicates with its ordinary credentials again'
 }

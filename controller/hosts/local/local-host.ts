@@ -242,7 +242,7 @@ export class LocalHost implements HostPort {
     return roleAtStart(configFile, this.#redisDefinition());
   }
 
-  recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {
+  recordStart(record: StartRecord, epoch: number): Promise<void> {
     return this.#startRecord.store(record, () => {
       const folder = this.#open();
       const place = folder.place(this.#options.redisUnit);

@@ -38,7 +38,7 @@ export class NodeWitness {
   readonly #commands: NodeCommands;
   readonly #options: WitnessOptions;
   readonly #refused = new RefusedUnits();
-  readonly #onStartRecord: (line: string | undefined) => void;
+  readonly #onLook: (look: NodeLook | undefined) => void;
   readonly #time = new NodeTime();
   /** The password is not part of the terms: a watch that somebody else armed may have an older one. */
   #isToldByUs = false;
@@ -46,12 +46,8 @@ export class NodeWitness {
   /** Units that can only be looked at there, as of the last look. */
   #notSetUp: ReadonlySet<string> = new Set();
 
-  constructor(
-    commands: NodeCommands,
-    options: WitnessOptions,
-    onStartRecord: (line: string | undefined) => void,
-  ) {
-    this.#onStartRecord = onStartRecord;
+  constructor(commands: NodeCommands, options: WitnessOptions, onLook: (look: NodeLook | undefined) => void) {
+    this.#onLook = onLook;
     this.#commands = commands;
     this.#options = options;
   }
@@ -71,7 +67,7 @@ export class NodeWitness {
         ? undefined
         : { terms, askedAt, lease: options };
     const first = await this.#ask(renewal, deadline);
-    this.#onStartRecord('state' in first ? undefined : first.look.startRecord);
+    this.#onLook('state' in first ? undefined : first.look);
     if ('state' in first)
       return first.state === 'silent' ? { state: 'silent' } : { ...first, state: 'unusable' };
     if (terms?.seconds === 0 && first.look.lease.state !== 'absent')

@@ -9,6 +9,7 @@ import type {
   RehearsalQuestion,
   Rehearsed,
   RoleAtStart,
+  StartHook,
   StartRecord,
 } from '../../ports/host.ts';
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
@@ -50,7 +51,7 @@ const limits = {
   reach: 2,
   readCopy: 3_600,
   role: 1,
-  record: 1,
+  record: 3,
   sign: 5,
   rehearsal: 20,
 } as const;
@@ -77,8 +78,11 @@ export class SshHost implements HostPort {
     this.#commands = new NodeCommands(this.#connection, script, login.user);
     this.#recorder =
       redis &&
-      new StartRecorder(redis, (words, input) => this.#ask('record-start', words, limits.record, input));
-    this.#witness = new NodeWitness(this.#commands, options, (line) => this.#recorder?.noteReported(line));
+      new StartRecorder(redis, {
+        send: (words, input) => this.#ask('save-start', words, limits.record, input),
+        probe: () => this.observe(),
+      });
+    this.#witness = new NodeWitness(this.#commands, options, (look) => this.#recorder?.noteProbe(look));
   }
 
   async observe(lease?: LeaseTerms): Promise<HostView> {
@@ -179,8 +183,12 @@ export class SshHost implements HostPort {
     return roleAtStartIn(asked.reply.value);
   }
 
-  async recordStart(record: StartRecord | undefined, epoch: number): Promise<void> {
-    await this.#recorder?.record(record, epoch);
+  async recordStart(record: StartRecord, epoch: number): Promise<void> {
+    await this.#recorder?.keepCurrent(record, epoch);
+  }
+
+  startHook(): StartHook | undefined {
+    return this.#recorder?.mayHaveHook === true ? this.#recorder : undefined;
   }
 
   async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {

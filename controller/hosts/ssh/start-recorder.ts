@@ -1,58 +1,87 @@
-import type { StartRecord } from '../../ports/host.ts';
+import { type Outcome, unknown } from '../../../reconcilers/action.ts';
+import type { StartHook, StartRecord } from '../../ports/host.ts';
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import { loginInput, type RedisAccess } from './lease-order.ts';
+import type { NodeLook } from './node-look.ts';
 
 /** How long (ms) to wait after a host has failed to store its record. */
 const retryMs = 10_000;
 const none = 'none';
 
-type Send = (words: readonly string[], input: string) => Promise<Reply<unknown>>;
+interface RecordingHost {
+  send(words: readonly string[], input: string): Promise<Reply<unknown>>;
+  probe(): Promise<unknown>;
+}
 
 const address = ({ host, port }: Endpoint): string => `${host}:${port}`;
 
 /** The line of deploy/node/start/record.sh. */
-function lineOf({ user, replicaOf, isWriteFenced, peers }: StartRecord, port: number): string {
+function lineOf({ user = '-', replicaOf, minReplicas, peers }: StartRecord, port: number): string {
   const named = peers.map((peer) => `${peer.name}=${address(peer)}`).join(',');
-  return [user, replicaOf ? address(replicaOf) : '-', Number(isWriteFenced), port, named || '-'].join(' ');
+  return [user, replicaOf ? address(replicaOf) : '-', minReplicas, port, named || '-'].join(' ');
 }
 
-/** Sends a host its start record when the one that it reports differs. */
-export class StartRecorder {
-  /** From the last probe. undefined: the host has no start hook, or did not answer. */
-  #reported: string | undefined;
+/** Sends a host its start record, one at a time. */
+export class StartRecorder implements StartHook {
   readonly #access: RedisAccess;
-  readonly #send: Send;
-  /** A probe does not show the password, and an earlier controller may have stored another. */
-  #hasSentLogin = false;
+  readonly #host: RecordingHost;
+  /** undefined before the first probe. */
+  #isAnswering: boolean | undefined;
+  /** From the last probe that was answered. Until then the config file is left alone. */
+  #mayHaveHook = true;
+  #reported: string | undefined;
+  /** A probe shows neither settings nor passwords, and an earlier controller may have stored others. */
+  #isStored = false;
   #failedAt = Number.NEGATIVE_INFINITY;
-  #sending: Promise<void> | undefined;
+  #sending: Promise<Outcome> | undefined;
 
-  constructor(access: RedisAccess, send: Send) {
+  constructor(access: RedisAccess, host: RecordingHost) {
     this.#access = access;
-    this.#send = send;
+    this.#host = host;
   }
 
-  noteReported(line: string | undefined): void {
-    this.#reported = line;
+  get mayHaveHook(): boolean {
+    return this.#mayHaveHook;
   }
 
-  async record(record: StartRecord | undefined, epoch: number): Promise<void> {
-    // A later pass repeats a record, but the deletion may be the last act of a controller.
-    if (record === undefined) while (this.#sending !== undefined) await this.#sending;
-    else if (this.#sending !== undefined) return;
-    if (this.#reported === undefined || performance.now() - this.#failedAt < retryMs) return;
-    const line = record === undefined ? none : lineOf(record, this.#access.redisPort);
-    if (line === this.#reported && (line === none || this.#hasSentLogin)) return;
-    this.#sending = this.#store(line, epoch);
-    await this.#sending;
+  /** undefined: the host did not answer. */
+  noteProbe(look: Pick<NodeLook, 'startRecord'> | undefined): void {
+    this.#isAnswering = look !== undefined;
+    this.#reported = look?.startRecord;
+    if (look !== undefined) this.#mayHaveHook = look.startRecord !== undefined;
   }
 
-  async #store(line: string, epoch: number): Promise<void> {
-    const reply = await (line === none
-      ? this.#send([String(epoch)], '')
-      : this.#send([String(epoch), ...line.split(' ')], loginInput(this.#access)));
-    this.#sending = undefined;
-    if (reply.kind !== 'done') this.#failedAt = performance.now();
-    else [this.#reported, this.#hasSentLogin] = [line, true];
+  async save(record: StartRecord, epoch: number): Promise<Outcome | 'no hook'> {
+    if (this.#isAnswering === undefined) await this.#host.probe();
+    if (!this.#mayHaveHook) return 'no hook';
+    // A change of primary does not wait for a host that is known to be away.
+    if (!this.#isAnswering) return unknown('its host does not answer over SSH.');
+    while (this.#sending !== undefined) await this.#sending;
+    this.#sending = this.#store(record, epoch).finally(() => {
+      this.#sending = undefined;
+    });
+    return this.#sending;
+  }
+
+  /** For what has changed without an action. A Redis that the controller has never changed gets no record. */
+  async keepCurrent(record: StartRecord, epoch: number): Promise<void> {
+    if (this.#reported === undefined || (this.#reported === none && record.user === undefined)) return;
+    if (this.#sending !== undefined || performance.now() - this.#failedAt < retryMs) return;
+    if (!this.#isStored || lineOf(record, this.#access.redisPort) !== this.#reported)
+      await this.save(record, epoch);
+  }
+
+  async #store(record: StartRecord, epoch: number): Promise<Outcome> {
+    const directives = await record.directives();
+    if (directives.kind !== 'done') return directives;
+    const line = lineOf(record, this.#access.redisPort);
+    const input = [...directives.value, '', loginInput(this.#access)].join('\n');
+    const reply = await this.#host.send([String(epoch), ...line.split(' ')], input);
+    if (reply.kind !== 'done') {
+      this.#failedAt = performance.now();
+      return reply;
+    }
+    [this.#reported, this.#isStored] = [line, true];
+    return { kind: 'done' };
   }
 }

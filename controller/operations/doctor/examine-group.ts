@@ -12,7 +12,7 @@ import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { inStore } from '../../backup/in-store.ts';
-import { startupConfig } from '../../execute/roles.ts';
+import { startupConfig } from '../../execute/persist.ts';
 import { NodeScript } from '../../hosts/ssh/node-script.ts';
 import { checkSecrets } from '../../notify/secret-checks.ts';
 import type { ControllerAdvice } from '../../ports/group-access.ts';

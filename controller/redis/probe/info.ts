@@ -143,7 +143,7 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   if (isAofFailing) data.isAofFailing = true;
   // Empty when the server was started without a config file.
   const configFile = info.get('config_file');
-  if (configFile) data.configFile = configFile;
+  if (configFile) data.configFile = realConfigFile(configFile);
   const maxMemoryBytes = natural(info, 'maxmemory');
   if (maxMemoryBytes) data.maxMemoryBytes = maxMemoryBytes;
   const errorReplies = natural(info, 'unexpected_error_replies');
@@ -320,3 +320,7 @@ function natural(info: InfoFields, field: InfoField): number | undefined {
   const value = Number(info.get(field) ?? Number.NaN);
   return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
 }
+
+/** The start hook may name the file through a link to / (deploy/node/start/config.sh). */
+export const realConfigFile = (shown: string): string =>
+  shown.replace(/^\/run\/understudy-redis\/[^/]+\/root/, '');

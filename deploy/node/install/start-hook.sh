@@ -9,7 +9,7 @@ generator_text() {
   printf "group='%s' script='%s' names='%s'\n" "$group" "$script" "$(printf %s "$names" | tr -d "\"'")"
   cat "$parts/programs/understudy-generator.sh"
 }
-redis_command() { property ExecStart "$redis" | sed -n 's/.* argv\[\]=\([^;]*\) ;.*/\1/p'; }
+redis_command() { property ExecStart "$redis" | sed -n 's/[$]{UNDERSTUDY_REDIS_ROOT}//; s/.* argv\[\]=\([^;]*\) ;.*/\1/p'; }
 # shellcheck disable=SC2016 # systemd expands it.
 hook_options=' $UNDERSTUDY_REDIS_OPTIONS'
 
@@ -43,6 +43,6 @@ take_start_hook() {
     take "$(generator_file)"
     reload_units
   fi
-  rm -f "$run/redis-options"
+  rm -f "$run/redis-options" "$root/run/understudy-redis/$group/own.conf"
   forget_start
 }

@@ -32,20 +32,25 @@ unit_files() {
     first_of "$@"
   done
 }
+unit_text() { unit_files | while IFS= read -r file; do cat "$file" && echo; done | tr -d '\r'; }
 # The last ExecStart, without comments and with its continuation lines.
 start_command() {
-  unit_files | while IFS= read -r file; do cat "$file" && echo; done | tr -d '\r' | sed '/^[[:space:]]*[#;]/d' |
+  unit_text | sed '/^[[:space:]]*[#;]/d' |
     sed -e :more -e '/\\$/{N;s/\\\n/ /;b more' -e '}' | sed -n 's/^[[:space:]]*ExecStart[[:space:]]*=[[:space:]]*//p' | tail -n 1
 }
 
 # An older release does not know this file, and leaves it behind when it uninstalls the node or replaces the script.
 [ -e "$root/etc/understudy/$group.conf" ] || exit 0
 [ ! -e "$root$script" ] || grep -q before-redis-start "$root$script" || exit 0
+# A Redis with its own view of the files could not read those of the hook, and would not start.
+! unit_text | grep -qE '^[[:space:]]*(RootDirectory|RootImage|TemporaryFileSystem|AppArmorProfile)[[:space:]]*=[[:space:]]*[^[:space:]]' || exit 0
 out=$1 command=$(start_command)
 set -f
 set -- $command
 # A wrapper or a container may not pass options on.
 case "${1-} ${2-}" in *redis-server\ /* | *valkey-server\ /*) ;; *) exit 0 ;; esac
+arguments=${command#*"$1"}
+arguments=/${arguments#*/}
 mkdir -p "$out/$unit.d"
 cat >"$out/$unit.d/zz-understudy.conf" <<END
 [Unit]
@@ -53,10 +58,11 @@ Wants=understudy-redis-$group.service
 
 [Service]
 ExecStartPre=-+/bin/rm -f /run/understudy/$group/redis-options
-ExecStartPre=-+/bin/sh $script before-redis-start $group $2
+ExecStartPre=-+/bin/sh $script before-redis-start $group $arguments
+Environment=UNDERSTUDY_REDIS_ROOT= UNDERSTUDY_REDIS_OPTIONS=
 EnvironmentFile=-/run/understudy/$group/redis-options
 ExecStart=
-ExecStart=$command \$UNDERSTUDY_REDIS_OPTIONS
+ExecStart=$1 \${UNDERSTUDY_REDIS_ROOT}$arguments \$UNDERSTUDY_REDIS_OPTIONS
 ExecStopPost=-+/bin/sh $script after-redis-stop $group
 END
 # It stops after the handover and before Redis, so it sees the role with which Redis exits.

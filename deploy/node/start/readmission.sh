@@ -51,5 +51,5 @@ readmit_in_background() {
 }
 readmit_unless_controlled() {
   local limiter='timeout -k 1' redis_seconds=1 login_folder="$lib/start"
-  read_record && ! controller_asks && readmit_replicas ''
+  read_record && [ "$own_user" != - ] && ! controller_asks && readmit_replicas ''
 }

@@ -1,7 +1,12 @@
 # The start record: how Redis must start on this node, whatever its config file says (docs/design/start-hook.md).
 #
-# $lib/start/record has one line: USER PRIMARY FENCE PORT PEERS. USER is the node's guard user, PRIMARY is HOST:PORT or -
-# on the primary itself, FENCE is 0 or 1, and PEERS is NAME=HOST:PORT,… or -. The Redis credentials are beside it.
+# The files in $lib/start:
+#   record      one line, USER PRIMARY FENCE PORT PEERS. USER is the node's guard user, or - with the guard off. PRIMARY is
+#               HOST:PORT, or - on the primary itself. FENCE is min-replicas-to-write, and PEERS is NAME=HOST:PORT,… or -
+#   directives  "# PATH" of the config file, then settings and users as lines of such a file
+#   passwords   the hash of every password that the group has had here
+#   file-state  the config file's lines on role and guard, as of the record
+#   login, ca   the Redis credentials
 
 is_guard_user() { case $1 in *[!A-Za-z0-9_.-]*) return 1 ;; "$guard_prefix"?*) ;; *) return 1 ;; esac; }
 is_endpoint() {
@@ -9,9 +14,8 @@ is_endpoint() {
   is_number "${1##*:}" && [ "${1##*:}" -le 65535 ]
 }
 is_record() { # USER PRIMARY FENCE PORT PEERS
-  [ $# = 5 ] && is_guard_user "$1" && is_number "$4" || return 1
+  [ $# = 5 ] && { [ "$1" = - ] || is_guard_user "$1"; } && is_number "$3" && is_number "$4" || return 1
   [ "$2" = - ] || is_endpoint "$2" || return 1
-  case $3 in 0 | 1) ;; *) return 1 ;; esac
   case $5 in *[!A-Za-z0-9_.:,=%-]*) return 1 ;; esac
 }
 
@@ -24,28 +28,50 @@ read_record() {
   own_user=$1 primary=$2 fence=$3 redis_port=$4 named_peers=$5
 }
 write_record() { # USER PRIMARY FENCE PORT PEERS
-  local file="$lib/start/record"
-  is_record "$@" && echo "$*" >"$file.$$" && durable "$file.$$" && mv "$file.$$" "$file" && durable "$lib/start"
+  is_record "$@" && store record "$*" && store file-state "$(file_state)" && durable "$lib/start"
+}
+store() { # NAME TEXT
+  local file="$lib/start/$1"
+  [ ! -e "$file" ] || [ "$(cat "$file")" != "$2" ] || return 0
+  printf %s "${2:+$2$newline}" >"$file.$$" && durable "$file.$$" && mv "$file.$$" "$file"
+}
+hashes_in() { grep '^user ' | grep -v "^user $guard_prefix" | grep -oE '#[0-9a-f]{64}'; }
+
+# Prints the directives on stdin, up to an empty line. The controller's key must not make Redis load code or write elsewhere.
+read_directives() {
+  local line
+  while IFS= read -r line && [ -n "$line" ]; do
+    case ${line%% *} in
+      '#' | tls-*[a-z]-file | tls-ca-cert-dir) case ${line%% *} in *[!a-z#-]*) continue ;; esac ;;
+      '' | *[!a-z0-9-]* | *file | *filename | *dir | *dirname | include | loadmodule | enable-* | rename-command | unixsocket*) continue ;;
+    esac
+    printf '%s\n' "$line"
+  done
 }
 
 # It takes no lock, so that a slow disk cannot delay the start of a program.
-record_start() { # EPOCH [USER PRIMARY FENCE PORT PEERS]; stdin: the credentials. Without a record, deletes it.
-  local login_folder="$lib/start"
+save_start() { # EPOCH USER PRIMARY FENCE PORT PEERS; stdin: directives, an empty line, and the credentials
+  local login_folder="$lib/start" directives
   need number "${1-}" 'the epoch'
   read_epoch
   [ "$1" -ge "$epoch_here" ] || refuse EpochTooOld "epoch $1 is too old: this node has already accepted epoch $epoch_here"
   shift
-  [ $# != 0 ] || { forget_start; return; }
   is_record "$@" || bad 'the start record is not valid'
-  { mkdir -p "$login_folder" && read_login && durable "$login_folder/login" && write_record "$@" && durable "$lib"; } ||
-    unknown "cannot write to $lib/start"
+  directives=$(read_directives)
+  {
+    { [ -d "$login_folder" ] || { mkdir -p "$login_folder" && durable "$lib"; }; } && read_login && durable "$login_folder/login" &&
+      store passwords "$({ cat "$lib/start/passwords" 2>/dev/null; printf '%s\n' "$directives" | hashes_in; } | sort -u)" &&
+      store directives "$directives" && write_record "$@"
+  } || unknown "cannot write to $lib/start. Check that its disk is writable and has free space"
 }
+
+has_start_hook() { [ -e "$root/run/systemd/generator/understudy-redis-$group.service" ]; }
 
 # For observe: $start_line is empty unless the hook is installed, so the controller sends no record that nothing would read.
 look_at_record() {
   local own_user primary fence redis_port named_peers
   start_line=''
-  [ -e "$root/run/systemd/generator/understudy-redis-$group.service" ] || return 0
-  start_line="start-record none$newline"
-  ! read_record || start_line="start-record $own_user $primary $fence $redis_port $named_peers$newline"
+  has_start_hook || return 0
+  start_line="starts-with none$newline"
+  ! read_record || start_line="starts-with $own_user $primary $fence $redis_port $named_peers$newline"
 }

@@ -106,6 +106,20 @@ export function canonical(value: string): string {
 const isSame = (shown: string, wanted: string): boolean =>
   shown === wanted || canonical(shown) === canonical(wanted);
 
+/** Redis shows these in another form than they were set in. */
+const respelled: readonly string[] = ['notify-keyspace-events', 'client-output-buffer-limit'];
+
+/** The managed settings that a server has taken, as it shows them. One that it refused is left to its config file. */
+export function appliedSettings(
+  spec: FailoverGroupSpec,
+  config: Readonly<Record<string, string>>,
+): (readonly [string, string])[] {
+  return Object.entries(wantedEverywhere(spec)).flatMap(([name, wanted]) => {
+    const shown = config[name];
+    return shown !== undefined && (isSame(shown, wanted) || respelled.includes(name)) ? [[name, shown]] : [];
+  });
+}
+
 /** Sets the settings that differ. A setting that Redis accepted but shows in another form counts as set. */
 export function configActions(
   { nodes, spec, now, drained }: Pick<GroupFacts, 'nodes' | 'spec' | 'now' | 'drained'>,

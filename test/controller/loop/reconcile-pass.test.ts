@@ -4,6 +4,7 @@ import { StartRecorder } from '../../../controller/hosts/ssh/start-recorder.ts';
 import { updateStartRecords } from '../../../controller/loop/reconcile-pass.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StartRecord } from '../../../controller/ports/host.ts';
+import { startRecordOf } from '../../../controller/redis/start-record.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, freshData, startProcess, takesWrites } from '../../support/world/sim-redis.ts';
@@ -141,7 +142,7 @@ const primary = { role: 'primary', config: { 'min-replicas-to-write': '1000' } }
 const replica = { role: 'replica', of: b, config: {} };
 const asPrimary = {
   user: 'understudy-replica-a',
-  isWriteFenced: true,
+  minReplicas: 1000,
   hasPassword: false,
   peers: [{ name: 'b', ...b }],
 };
@@ -149,7 +150,10 @@ const asPrimary = {
 /** What the host of a is asked to store. */
 function recorded(view: object, status: object): unknown[] {
   const records: unknown[] = [];
-  const node = { host: { recordStart: async (record: unknown) => void records.push(record) } };
+  const node = {
+    host: { recordStart: async ({ directives: _, ...record }: StartRecord) => void records.push(record) },
+    startRecord: (seen: never) => startRecordOf(spec as never, { name: 'a' } as never, seen),
+  };
   const redis = { state: 'answers', guard: { isOn: true }, ...view };
   const spec = { redis: {}, nodes: ['a', 'b'].map((name) => ({ name, redis: { host: name, port: 6379 } })) };
   const situation = { spec, status, observation: { nodes: [{ name: 'a', redis }] } };
@@ -160,9 +164,10 @@ function recorded(view: object, status: object): unknown[] {
 test('a host gets the role, the write fence and the peers of its guarded Redis', () => {
   assert.deepEqual(recorded(primary, { currentPrimary: 'a' }), [asPrimary]);
   assert.deepEqual(recorded(replica, { currentPrimary: 'b' }), [
-    { ...asPrimary, replicaOf: b, isWriteFenced: false },
+    { ...asPrimary, replicaOf: b, minReplicas: 0 },
   ]);
-  assert.deepEqual(recorded({ ...primary, guard: { isOn: false } }, { currentPrimary: 'a' }), [undefined]);
+  const { user: _, ...unguarded } = asPrimary;
+  assert.deepEqual(recorded({ ...primary, guard: { isOn: false } }, { currentPrimary: 'a' }), [unguarded]);
 });
 
 test('no role is recorded that status contradicts, and none during a change of primary', () => {
@@ -171,22 +176,48 @@ test('no role is recorded that status contradicts, and none during a change of p
   assert.deepEqual(recorded(primary, { currentPrimary: 'a', transition: {} }), []);
 });
 
-test('a record goes over SSH once for its credentials, and then only if the host reports another', async () => {
+const record: StartRecord = { ...asPrimary, directives: async () => ({ kind: 'done', value: [] }) };
+const line = 'understudy-replica-a - 1000 6379 b=b:6379';
+
+function recording() {
   const sent: string[] = [];
-  const recorder = new StartRecorder({ redisPort: 6379 }, async (words) => {
-    sent.push(words.join(' '));
-    return { kind: 'done', value: [] };
-  });
-  const line = 'understudy-replica-a - 1 6379 b=b:6379';
-  const sends = async (reported: string | undefined, record: StartRecord | undefined): Promise<string[]> => {
-    recorder.noteReported(reported);
-    await Promise.all([recorder.record(record, 7), recorder.record(record, 7)]);
+  const recorder: StartRecorder = new StartRecorder(
+    { redisPort: 6379 },
+    {
+      probe: async () => recorder.noteProbe(undefined),
+      send: async (words) => {
+        sent.push(words.join(' '));
+        return { kind: 'done', value: [] };
+      },
+    },
+  );
+  return { sent, recorder };
+}
+
+test('a record goes over SSH once for its credentials, and then only if the host reports another', async () => {
+  const { sent, recorder } = recording();
+  const sends = async (startRecord: string | undefined, wanted = record): Promise<string[]> => {
+    recorder.noteProbe({ startRecord });
+    await Promise.all([recorder.keepCurrent(wanted, 7), recorder.keepCurrent(wanted, 7)]);
     return sent.splice(0);
   };
-  assert.deepEqual(await sends(undefined, asPrimary), [], 'the host has no start hook');
-  assert.deepEqual(await sends(line, asPrimary), [`7 ${line}`]);
-  assert.deepEqual(await sends(line, asPrimary), []);
-  assert.deepEqual(await sends('none', asPrimary), [`7 ${line}`]);
-  assert.deepEqual(await sends(line, undefined), ['7']);
-  assert.deepEqual(await sends('none', undefined), []);
+  assert.deepEqual(await sends(undefined), [], 'the host has no start hook');
+  assert.deepEqual(await sends(line), [`7 ${line}`]);
+  assert.deepEqual(await sends(line), []);
+  assert.deepEqual(await sends('none'), [`7 ${line}`]);
+  const { user: _, ...unguarded } = record;
+  assert.deepEqual(await sends(line, unguarded), ['7 - - 1000 6379 b=b:6379']);
+  assert.deepEqual(await sends('none', unguarded), []);
+});
+
+test('only a host that has said that it has no hook leaves the saving to its config file', async () => {
+  const { sent, recorder } = recording();
+  assert.match(JSON.stringify(await recorder.save(record, 7)), /does not answer/);
+  recorder.noteProbe({});
+  recorder.noteProbe(undefined);
+  assert.equal(await recorder.save(record, 7), 'no hook');
+  assert.deepEqual(sent, []);
+  recorder.noteProbe({ startRecord: line });
+  assert.deepEqual(await recorder.save(record, 7), { kind: 'done' });
+  assert.deepEqual(sent, [`7 ${line}`]);
 });

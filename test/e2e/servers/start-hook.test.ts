@@ -1,61 +1,15 @@
 /** The node script's hooks around real servers, called as systemd calls them. No controller runs. */
 import assert from 'node:assert/strict';
-import { readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { group, NodeStage, verdict } from '../../deploy/node-script/node-stage.ts';
+import { group, verdict } from '../../deploy/node-script/node-stage.ts';
 import { RedisServer, type RedisServerOptions } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
+import { HookedNode, userOf } from './hooked-node.ts';
 
-const userOf = (node: string): string => `understudy-replica-${node}`;
-const exitedInOrder = { SERVICE_RESULT: 'success', EXIT_CODE: 'exited', EXIT_STATUS: '0' };
-const killed = { SERVICE_RESULT: 'signal', EXIT_CODE: 'killed', EXIT_STATUS: 'KILL' };
 const rdb = { save: '3600 1' };
 const aof = { appendonly: true };
-
-/** A loop's second pause ends it, so it runs one round. Longer pauses last until the file `hold` is gone. */
-const sleep = `#!/bin/sh
-state=\${0%/*}/../state
-if [ "$1" != 1 ]; then while [ -e "$state/hold" ]; do /bin/sleep 0.05; done
-elif rm "$state/paused" 2>/dev/null; then kill $PPID
-else : >"$state/paused"; fi
-`;
-
-class HookedNode {
-  readonly redis: RedisServer;
-  readonly host: NodeStage;
-
-  constructor(redis: RedisServer, host: NodeStage) {
-    this.redis = redis;
-    this.host = host;
-  }
-
-  async hook(verb: string, env: Readonly<Record<string, string>> = {}): Promise<void> {
-    // The script's limit of 1 s for a command is too short on a busy machine.
-    const patient = { ...env, redis_seconds: '30' };
-    const { stderr } = await this.host.run([verb, group, '/redis.conf'], { env: patient });
-    assert.equal(stderr, '');
-  }
-
-  async stop(how: 'clean' | 'killed' = 'clean'): Promise<void> {
-    await this.hook('before-redis-stop');
-    await this.redis.kill(how === 'clean' ? 'SIGTERM' : 'SIGKILL');
-    await this.hook('after-redis-stop', how === 'clean' ? exitedInOrder : killed);
-  }
-
-  async start(): Promise<void> {
-    const options = `root/run/understudy/${group}/redis-options`;
-    await this.host.put('root/redis.conf', await readFile(this.redis.configFile, 'utf8'));
-    await this.host.put(options, '');
-    await this.hook('before-redis-start');
-    await this.redis.start((await this.host.get(options))?.match(/(?<=[= ])\S+/g) ?? []);
-  }
-
-  async admits(node: string): Promise<boolean> {
-    await this.hook('after-redis-start');
-    return String(await this.redis.call('ACL', 'LIST')).includes(`user ${userOf(node)} on `);
-  }
-}
 
 /** A guarded primary a and its replica b. Their config files know nothing of that. */
 async function pair(t: TestContext, options: RedisServerOptions): Promise<[HookedNode, HookedNode]> {
@@ -71,14 +25,11 @@ async function pair(t: TestContext, options: RedisServerOptions): Promise<[Hooke
     return !/aof_rewrite_(in_progress|scheduled):1/.test(String(await b.call('INFO', 'persistence')));
   });
   const hooked = async (redis: RedisServer, name: string, words: readonly string[]): Promise<HookedNode> => {
-    const host = await NodeStage.set(['dash']);
-    t.after(() => host.strike());
-    await host.useReal('redis-cli');
-    await host.command('sleep', sleep);
+    const node = await HookedNode.around(t, redis);
     await redis.call('CONFIG', 'SET', 'masteruser', userOf(name));
-    const record = ['record-start', group, '1', userOf(name), ...words];
-    assert.equal(verdict(await host.run(record, { stdin: `\n${password}\n` })), 'done');
-    return new HookedNode(redis, host);
+    const record = ['save-start', group, '1', userOf(name), ...words];
+    assert.equal(verdict(await node.host.run(record, { stdin: `\n\n${password}\n` })), 'done');
+    return node;
   };
   await a.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
   return [
@@ -101,11 +52,11 @@ test('after a clean restart, the host of the primary admits the replica again', 
   await assertWorks(a, b);
 });
 
-test('both nodes come back from their AOF, though a file that the hook cannot edit makes the primary a replica', async (t) => {
+test('both nodes come back from their AOF, though its command line makes the primary a replica', async (t) => {
   const [a, b] = await pair(t, aof);
   for (const node of [a, b]) await node.stop();
-  await writeFile(a.redis.configFile, `replicaof ${b.redis.host} ${b.redis.port}\n`, { flag: 'a' });
-  for (const node of [a, b]) await node.start();
+  await a.start(['--replicaof', b.redis.host, String(b.redis.port)]);
+  await b.start();
   await b.host.put('state/hold', '');
   const showing = b.hook('after-redis-start');
   await until('the replica to show its history', async () =>
@@ -180,6 +131,6 @@ test('a clean stop records what was changed by hand: the role, or a guard that i
   await b.redis.call('REPLICAOF', 'NO', 'ONE');
   await a.redis.call('CONFIG', 'SET', 'masteruser', '');
   for (const node of [a, b]) await node.stop();
-  assert.equal(await record(a), undefined);
+  assert.match((await record(a)) ?? '', /^- - 1 /);
   assert.match((await record(b)) ?? '', /^understudy-replica-b - 0 /);
 });

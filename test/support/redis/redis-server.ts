@@ -43,6 +43,8 @@ export class RedisServer {
   password: string;
   /** The output of every process so far. */
   log = '';
+  /** Put before the path of the config file, as the start hook's unit does. */
+  configRoot = '';
   readonly #mode: RedisServerOptions['mode'];
   readonly #binary: string | undefined;
   readonly #connections = new Set<Redis>();
@@ -109,7 +111,7 @@ export class RedisServer {
   /** Starts the process and returns at once. */
   spawn(args: readonly string[] = [], binary: string = this.binary): ChildProcess {
     if (this.#child !== undefined) throw new Error(`${this.name} is already running`);
-    const source = this.#mode === 'no config file' ? '-' : this.configFile;
+    const source = this.#mode === 'no config file' ? '-' : this.configRoot + this.configFile;
     const child = spawn(binary, [source, ...(this.#mode === 'sentinel' ? ['--sentinel'] : []), ...args]);
     reapOnExit(child);
     this.#child = child;

@@ -11,8 +11,8 @@ export class LocalStartRecord {
   #writing: Promise<void> = Promise.resolve();
 
   /** Never rejects: the next call retries. `file` is asked only if there is something to write. */
-  store(record: StartRecord | undefined, file: () => string | undefined): Promise<void> {
-    const text = record === undefined ? '' : JSON.stringify(record);
+  store(record: StartRecord, file: () => string | undefined): Promise<void> {
+    const text = record.user === undefined ? '' : JSON.stringify(record);
     if (text === this.#stored) return this.#writing;
     this.#stored = text;
     this.#writing = this.#writing
@@ -43,17 +43,17 @@ export function applyStartRecord(
   if (!/(redis|valkey)-server$/.test(program) || !configFile.startsWith('/')) return [];
   try {
     const record: StartRecord = JSON.parse(readFileSync(recordFile, 'utf8'));
-    const { user, replicaOf, isWriteFenced, hasPassword } = record;
+    const { user, replicaOf, minReplicas, hasPassword } = record;
     const config = readFileSync(configFile, 'latin1');
     const isNewer = statSync(configFile).mtimeMs > statSync(recordFile).mtimeMs;
-    if (!user.startsWith(guardUserPrefix) || (isNewer && isSavedWithGuard(config))) return [];
+    if (!user?.startsWith(guardUserPrefix) || (isNewer && isSavedWithGuard(config))) return [];
     if (replicaOf === undefined) disableReplicaOf(configFile, config);
     const mayHavePassword = hasPassword && /^\s*(masterauth|primaryauth|include)\s/im.test(config);
     return [
       ...['--masteruser', user],
       ...(mayHavePassword ? [] : ['--masterauth', placeholderPassword]),
       ...(replicaOf === undefined ? [] : ['--replicaof', replicaOf.host, String(replicaOf.port)]),
-      ...(isWriteFenced ? ['--min-replicas-to-write', '1'] : []),
+      ...(minReplicas > 0 ? ['--min-replicas-to-write', '1'] : []),
     ];
   } catch {
     return [];

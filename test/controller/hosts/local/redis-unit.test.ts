@@ -82,11 +82,12 @@ test('a Redis unit starts as its start record says, and as its config file says 
   const host = stage.host();
   const user = 'understudy-replica-a';
   const replicaOf = { host: server.host, port: await freePort() };
-  await host.recordStart({ user, replicaOf, isWriteFenced: false, hasPassword: true, peers: [] }, 1);
+  const record = { minReplicas: 0, hasPassword: true, peers: [], directives: assert.fail };
+  await host.recordStart({ ...record, user, replicaOf }, 1);
   assert.deepEqual(await afterRestart(), ['slave', 'masteruser', user]);
-  await host.recordStart(undefined, 1);
+  await host.recordStart(record, 1);
   assert.deepEqual(await afterRestart(), ['master', 'masteruser', '']);
   await appendFile(server.configFile, `replicaof ${replicaOf.host} ${replicaOf.port}\n`);
-  await host.recordStart({ user, isWriteFenced: false, hasPassword: true, peers: [] }, 1);
+  await host.recordStart({ ...record, user }, 1);
   assert.deepEqual(await afterRestart(), ['master', 'masteruser', user]);
 });

@@ -46,6 +46,7 @@ export const oldConfigFiles: Scenario = {
     await stage.switchOver('ct101');
     await recorded(stage, 'ct101');
     await stage.stopController();
+    await onBoth(stage, `cmp ${config} /root/original.conf`);
     await onBoth(stage, `systemctl stop ${redisUnit}`);
     // Plain Redis would now copy the empty node.
     await stage.on('ct100', 'rm /var/lib/redis/dump.rdb');
@@ -55,7 +56,7 @@ export const oldConfigFiles: Scenario = {
     await stage.redisSays('ct100', 'role:slave');
     await stage.redisSays('ct101', 'role:master');
     assert.equal(await stage.on('ct101', `stat -c '%U %a' ${config}`), 'redis 640');
-    assert.match(await stage.on('ct101', `cat ${config}`), /^# Understudy: .* replicaof /m);
+    await onBoth(stage, `cmp ${config} /root/original.conf`);
     await until('ct100 to be rejected', async () =>
       /WRONGPASS/.test(await stage.on('ct100', 'tail -n 5 /var/log/redis/redis-server.log')),
     );
@@ -101,7 +102,7 @@ export const withoutController: Scenario = {
     await stage.command('pause');
     await stage.said('Paused', Reason.Paused);
     await stage.stopController();
-    assert.deepEqual(await onBoth(stage, `find /var/lib/understudy -name record -o -name login`), ['', '']);
+    assert.deepEqual(await onBoth(stage, `cut -d' ' -f1 /var/lib/understudy/*/start/record`), ['-', '-']);
     await stage.startControllerAndWait();
     await stage.command('resume');
     await recorded(stage, 'ct100');

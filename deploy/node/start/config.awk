@@ -1,0 +1,58 @@
+# Reads the output of read_config, and prints the PART that config.sh asks for.
+BEGIN {
+  login = ENVIRON["LOGIN"]
+  outdated = ENVIRON["PASSWORDS"] == "outdated"
+  # Redis refuses to remove a hash that the user lacks.
+  while ((getline < (ENVIRON["FOLDER"] "/passwords")) > 0) revoked = revoked " " $1 " !" substr($1, 2)
+  while ((getline < (ENVIRON["FOLDER"] "/directives")) > 0) {
+    if ($1 == "user") recorded[$2] = $0
+    else if ($1 != "#") out["own"] = out["own"] $0 "\n"
+    if ($1 == "user" && $2 == login) for (at = 3; at <= NF; at++) if ($at ~ /^#/) hashes = hashes " " $at
+  }
+  if (login == "default") recorded[login] = "user default on ~* &* +@all" hashes
+}
+
+function spelled(word,   at, text, byte) {
+  if (word == "\\c") return "\"\""
+  if (word !~ /[\\"']/) return word
+  for (at = 1; at <= length(word); at++) {
+    byte = substr(word, at, 1)
+    if (byte == "\\") {
+      byte = "\\" sprintf("x%02x", substr(word, at + 2, 1) * 64 + substr(word, at + 3, 1) * 8 + substr(word, at + 4, 1))
+      at += 4
+    }
+    text = text (byte == "\"" ? "\\" : "") byte
+  }
+  return "\"" text "\""
+}
+
+$4 == "#unread" { unread = 1 }
+$4 == "aclfile" { has_acl_file = $5 != "\\c" }
+$4 ~ /^(master|primary)auth$/ { out["masterauth"] = $5 == "\\c" ? "" : "yes" }
+$4 == "requirepass" && login == "default" && !(login in declared) { out["passwords"] = $5 == "\\c" ? "" : ">" $5 }
+$4 == "user" && $5 == login {
+  out["passwords"] = ""
+  for (at = 6; at <= NF; at++) {
+    if ($at ~ /^[>#]/) out["passwords"] = out["passwords"] " " $at
+    if (tolower($at) ~ /^(nopass|reset|resetpass)$/) out["passwords"] = ""
+  }
+}
+$1 != "-" && $4 ~ /^(replicaof|slaveof)$/ && ENVIRON["PRIMARY"] == "-" { differs = 1; next }
+$1 != "-" && $4 == "user" && $5 ~ /^understudy-replica-/ {
+  if (ENVIRON["GUARD"] == "-" ? ($5 in recorded) : tolower($0 " ") ~ / on /) { differs = 1; next }
+}
+$4 == "user" { declared[$5] = 1 }
+$1 != "-" && $4 != "include" && NF > 3 {
+  line = $4
+  for (at = 5; at <= NF; at++) line = line " " spelled($at)
+  if ($4 == "user" && $5 == login && outdated) { line = line revoked hashes; differs = 1 }
+  out["copy"] = out["copy"] line "\n"
+}
+
+END {
+  # Redis does not start with a user that is declared twice, or beside an ACL file.
+  if (has_acl_file) out["passwords"] = "elsewhere"
+  else if (!unread) for (name in recorded) if (!(name in declared) && (name != login || outdated)) out["own"] = out["own"] recorded[name] "\n"
+  out["copy"] = differs && !unread ? "# Made by Understudy for one start of Redis.\n" out["copy"] : ""
+  printf "%s", out[ENVIRON["PART"]]
+}

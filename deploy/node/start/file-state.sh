@@ -1,0 +1,48 @@
+# Decides whether the config file or the start record has the later word on role and guard.
+
+file_state() {
+  local file
+  { read -r _ file <"$lib/start/directives"; } 2>/dev/null || return 0
+  read_config "$file" | awk '
+    $3 == "generated" && !marked++ { print "rewritten" }
+    $4 ~ /^(replicaof|slaveof)$/ { role = tolower($5 $6) == "noone" ? "" : $5 ":" $6 }
+    $4 ~ /^(master|primary)user$/ { print "login", $5 }
+    $4 ~ /^min-(replicas|slaves)-to-write$/ { print "fence", $5 }
+    $4 == "aclfile" || ($4 == "user" && $5 ~ /^understudy-replica-/) { print "users", $5, $6, $7, $8 }
+    END { if (NR) print "role", (role == "" ? "-" : role) }'
+}
+
+# Takes over what was saved in the config file after the record: by the CONFIG REWRITE of a Redis that had the guard or,
+# with the guard off, by an edit of its replicaof. Fails if there is nothing. A template that is put back is neither.
+adopt_file_state() {
+  local state added kind value
+  [ -s "$lib/start/file-state" ] && state=$(file_state) && [ -n "$state" ] || return 1
+  added=$(printf '%s\n' "$state" | grep -vxFf "$lib/start/file-state") || return 1
+  if [ "$own_user" = - ]; then
+    case $newline$added in *"${newline}role "*) primary=${state##*role } && return ;; esac
+    return 1
+  fi
+  case $state in *rewritten*) ;; *) return 1 ;; esac
+  case $state in *"$guard_prefix"* | *'users '*) ;; *) return 1 ;; esac
+  own_user=- fence=0
+  while read -r kind value; do
+    case $kind in
+      role) primary=$value ;;
+      fence) fence=$value ;;
+      login) ! is_guard_user "$value" || own_user=$value ;;
+    esac
+  done <<END
+$state
+END
+}
+
+# As print_declarations, but as the hook would start Redis: in the recorded role, and without admissions from its config.
+print_start() { # FILE
+  local own_user primary fence redis_port named_peers file='' role='no one'
+  { has_start_hook && read_record && read -r _ file <"$lib/start/directives"; } 2>/dev/null
+  [ "$file" = "$1" ] || { with_config_unit print_declarations "$1"; return; }
+  adopt_file_state
+  [ "$primary" = - ] || role="${primary%:*} ${primary##*:}"
+  with_config_unit print_declarations "$1" | sed '/^role /d; / -$/!s/^declares enabled/declares disabled/'
+  printf 'role %s %s\n' "$1" "$role"
+}
