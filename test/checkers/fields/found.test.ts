@@ -46,7 +46,7 @@ test('settings that Redis refuses are all named, and those after them are set an
   stage.take([put('redis.config', { maxmemory: refusedSetting, appendonly: 'yes' })]);
   await stage.run(5_000);
   assert.equal(stage.world.get('a').savedConfig.appendonly, 'yes');
-  stage.take([put('redis.config.maxmemory-policy', refusedSetting)]);
+  stage.take([put('redis.config', { maxmemory: refusedSetting, 'maxmemory-policy': refusedSetting })]);
   await stage.run(120_000);
   assert.match(readyOf(stage)?.message ?? '', /maxmemory:.*maxmemory-policy:/);
   const before = stage.effects.length;
