@@ -124,6 +124,7 @@ export const catalogue: readonly Row[] = [
   [redis.redisHung, gate],
   [redis.redisRestarted, 'variant'],
   [startHook.oldConfigFiles, 'variant', gate],
+  [startHook.managedConfig, gate],
   [startHook.withoutController, 'variant'],
   [hosts.hostFrozen, gate],
   [hosts.sshdDead, 'variant'],

@@ -68,6 +68,55 @@ export const oldConfigFiles: Scenario = {
   },
 };
 
+const template = '/etc/redis/template.conf';
+const isUntouched = `[ -L ${config} ] && cmp ${config} /root/original.conf && [ "$(stat -Lc '%U %a' ${config})" = 'root 640' ]`;
+const putBack = `${isUntouched} && install -m 640 -g redis /root/original.conf ${template} && systemctl restart ${redisUnit}`;
+
+export const managedConfig: Scenario = {
+  name: 'managed-config',
+  about:
+    "redis.conf is a link to root's template. It is put back and Redis is restarted: on each node, on both, and during a switchover.",
+  group,
+  redisRestartsItself: true,
+  before: async (stage) => {
+    await onBoth(
+      stage,
+      `mv ${config} /root/original.conf && install -m 640 -g redis /root/original.conf ${template} && ln -s ${template} ${config}`,
+    );
+    await stage.install();
+  },
+  run: async (stage, { check }) => {
+    const settles = async (): Promise<string> => {
+      await stage.written();
+      const primary = await stage.primary();
+      await stage.settled(primary);
+      return primary;
+    };
+    await stage.switchOver('ct101');
+    for (const nodes of [['ct100'], nodeNames, ['ct101']]) {
+      await Promise.all(nodes.map((node) => stage.on(node, putBack)));
+      await settles();
+    }
+    const target = (await settles()) === 'ct100' ? 'ct101' : 'ct100';
+    const begun = stage.logged('the programs to stop', ({ action }) => action === 'stopUnits');
+    await Promise.all([stage.understudy('switchover', target), begun.then(() => stage.on(target, putBack))]);
+    if ((await settles()) !== 'ct101') await stage.switchOver('ct101');
+    await check({ primary: 'ct101' });
+    // Its template has a replicaof, and systemd restarts it before a controller could help.
+    await stage.stopController();
+    await stage.crash('ct101', redisUnit);
+    await until('the link to lead to the real file again', async () => {
+      const file = /config_file:(\/run\S+)/.exec(await stage.lab.redis('ct101', 'INFO').catch(() => ''))?.[1];
+      return file !== undefined && (await stage.on('ct101', `readlink -m ${file}`)) === template;
+    });
+    await stage.redisSays('ct101', 'role:master');
+    stage.startController();
+    const primary = await settles();
+    await onBoth(stage, isUntouched);
+    return { primary, mayLose: true };
+  },
+};
+
 export const withoutController: Scenario = {
   name: 'restarts-without-controller',
   about: 'With no controller, replication comes back after ACL LOAD, a restart of the primary, and a reboot.',
