@@ -37,7 +37,7 @@ reasons:
       ground: reach
       detail: the controller does not grant itself permissions
   ConfigFileNotWritten:
-    meaning: The node's role is not saved in redis.conf, so it could restart in an old role. The rewrite failed, is overridden, or was skipped as unsafe.
+    meaning: The node's role is not saved, so it could restart in an old role. Its start record was not stored or, without a start hook, the rewrite of redis.conf failed, is overridden, or was skipped as unsafe.
     remedy: Fix the cause in the message, such as permissions, a full or read-only file system, or a line in an included file.
     repaired:
       partly: retries a failed rewrite

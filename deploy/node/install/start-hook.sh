@@ -34,7 +34,7 @@ put_start_hook() {
 }
 no_start_hook() {
   take_start_hook
-  say "note: $redis has no start hook, so its config file alone decides how Redis restarts. The hook needs an ExecStart that runs redis-server or valkey-server with a config file"
+  say "note: $redis has no start hook, so the controller rewrites its config file. The hook needs an ExecStart that runs redis-server or valkey-server with a config file, and no RootDirectory, RootImage, TemporaryFileSystem or AppArmorProfile"
 }
 # The record goes last: until systemd has reloaded, a controller would send it again.
 take_start_hook() {
