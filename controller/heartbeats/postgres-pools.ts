@@ -7,6 +7,7 @@ import type { Secret } from '../ports/secret.ts';
 import { type SignOfLife, unreadable } from '../ports/sign-of-life.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { connectPostgres } from './postgres/connect.ts';
+import { sqlStateOf } from './postgres/sql-state.ts';
 
 /** However many groups ask one database. */
 const mostConnections = 4;
@@ -99,7 +100,10 @@ export class PostgresPools {
   /** The library is loaded only by who needs it. */
   async #open(connectionString: string, onLost: () => void): Promise<Pool> {
     const { default: pg } = await import('pg');
-    const { client: first, config } = await connectPostgres(connectionString, limitMs);
+    const { client: first, config } = await connectPostgres(connectionString, limitMs, {
+      onlyReads: true,
+      isUnattended: true,
+    });
     void first.end().catch(() => undefined);
     const pool = new pg.Pool({
       ...config,
@@ -213,7 +217,7 @@ async function rowIfAllowed<Row>(client: ClientBase, text: string): Promise<Row 
   try {
     return (await client.query(text)).rows[0];
   } catch (cause) {
-    if ((cause as { severity?: string }).severity === 'ERROR') return undefined;
+    if (sqlStateOf(cause) !== undefined) return undefined;
     throw cause;
   }
 }

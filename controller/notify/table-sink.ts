@@ -7,6 +7,7 @@ import type { Status } from '../../crd/status.ts';
 import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { connectPostgres } from '../heartbeats/postgres/connect.ts';
+import { sqlStateOf } from '../heartbeats/postgres/sql-state.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { Attempts } from './attempts.ts';
 import { attempted, type Delivery, failed, whyNoAnswer } from './delivery.ts';
@@ -110,13 +111,13 @@ export async function writeTable(
 ): Promise<Delivery> {
   let client: Client | undefined;
   try {
-    ({ client } = await connectPostgres(connectionString, limitMs));
+    ({ client } = await connectPostgres(connectionString, limitMs, { isUnattended: !isTrial }));
     const deadline = performance.now() + limitMs - 1000;
     for (;;) {
       try {
         return await transact(client, content, { isTrial, deadline });
       } catch (cause) {
-        const isLocked = (cause as { code?: string }).code === lockNotAvailable;
+        const isLocked = sqlStateOf(cause) === lockNotAvailable;
         if (!isLocked || performance.now() + 2 * lockWaitMs > deadline) throw cause;
         await client.query('ROLLBACK');
         await delay(lockWaitMs);
@@ -169,10 +170,8 @@ const hints: Readonly<Record<string, string>> = {
 /** A server's own words may hold values: status gets only its code. */
 function judged(cause: unknown): Delivery {
   if (cause instanceof UnderstudyError) return failed(cause.message);
-  const { code, message } = cause as { code?: string; message?: string };
-  const detail = message?.slice(0, 300);
-  // No SQLSTATE begins with E, as EPIPE does.
-  if (code === undefined || !/^(?!E)[0-9A-Z]{5}$/.test(code)) return failed(`${whyNoAnswer(cause)}.`, detail);
+  const [code, detail] = [sqlStateOf(cause), (cause as Partial<Error>).message?.slice(0, 300)];
+  if (code === undefined) return failed(`${whyNoAnswer(cause)}.`, detail);
   const what = code.startsWith('28') ? 'login' : 'statement';
   return failed(`the database refused the ${what} (SQLSTATE ${code}).${hints[code] ?? ''}`, detail);
 }

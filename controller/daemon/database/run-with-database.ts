@@ -40,7 +40,10 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   checkPortOptions(options);
   const source = checkGitOptions(options);
   const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
-  const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, { mustWrite: true });
+  const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, {
+    mustWrite: true,
+    isUnattended: true,
+  });
   await database.readConnectionString();
   const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);

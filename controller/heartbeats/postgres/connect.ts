@@ -1,19 +1,24 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Client, ClientConfig } from 'pg';
-import {
-  type ConnectionParameters,
-  invalidString,
-  parseConnectionString,
-  requestedSslMode,
-  tlsAttempts,
-} from './connection-string.ts';
+import type { Client, ClientConfig, DatabaseError } from 'pg';
+import { clientClassFor } from './checked-login.ts';
+import { invalidString, parseConnectionString, requestedSslMode, tlsAttempts } from './connection-string.ts';
+import type { ConnectionParameters } from './keywords.ts';
 
 interface Connection {
   readonly client: Client;
   /** No other server would suit better. */
   readonly isPreferred: boolean;
   /** Opens further connections to the same server in the same way. */
-  readonly config: ClientConfig;
+  readonly config: ClientConfig & { readonly Client: typeof Client };
+}
+
+interface Purpose {
+  /** A slow host that may take writes is worth waiting for. */
+  readonly mustWrite?: boolean;
+  /** A standby will do, if the string prefers one. */
+  readonly onlyReads?: boolean;
+  /** See `parseConnectionString`. */
+  readonly isUnattended?: boolean;
 }
 
 /** Parameters that node-postgres takes under the same name. */
@@ -38,15 +43,14 @@ const sessionTests: Readonly<Record<string, string>> = {
 
 /**
  * Connects as psql does, with or without TLS as sslmode allows. Of several hosts it prefers one that takes writes, unless
- * the string asks for a standby. `limitMs` applies to each attempt. `mustWrite`: a slow host that may take writes is
- * worth waiting for.
+ * the string asks for a standby. `limitMs` applies to each attempt.
  */
 export async function connectPostgres(
   connectionString: string,
   limitMs: number,
-  mustWrite = false,
+  purpose: Purpose,
 ): Promise<Connection> {
-  return connect(parseConnectionString(connectionString), limitMs, mustWrite);
+  return connect(parseConnectionString(connectionString, purpose.isUnattended), limitMs, purpose);
 }
 
 /** Whether the string asks for TLS without full verification, although the server would pass it. */
@@ -61,14 +65,11 @@ export async function skipsVerification(connectionString: string, limitMs: numbe
 async function connect(
   parameters: ConnectionParameters,
   limitMs: number,
-  mustWrite = false,
+  { mustWrite = false, onlyReads = false }: Purpose = {},
 ): Promise<Connection> {
-  if (parameters.service !== undefined)
-    throw invalidString(
-      'uses service=, which is not supported. Write the parameters of that service into it.',
-    );
-  const common: ClientConfig = {
-    application_name: 'understudy',
+  const common: Connection['config'] = {
+    Client: await clientClassFor(parameters),
+    application_name: parameters.fallback_application_name ?? 'understudy',
     ...Object.fromEntries(Object.entries(parameters).filter(([name]) => passedOn.includes(name))),
     database: parameters.dbname,
     connectionTimeoutMillis: limitMs,
@@ -77,11 +78,12 @@ async function connect(
   };
   const servers = serversOf(parameters);
   const { target_session_attrs: wanted = 'any' } = parameters;
-  const isChoosing = servers.length > 1 && !/standby|read-only/.test(wanted);
+  const isChoosing = servers.length > 1 && !['standby', 'read-only'].includes(wanted);
+  const preferred = wanted === 'prefer-standby' && onlyReads ? 'standby' : 'read-write';
   const faults: Error[] = [];
   const openers = servers.map(({ name, ...server }) => async (): Promise<Connection | undefined> => {
     for (const ssl of await tlsAttempts(parameters, name)) {
-      const opened = await open({ ...common, ...server, ssl }, wanted, isChoosing);
+      const opened = await open({ ...common, ...server, ssl }, wanted, isChoosing ? preferred : 'any');
       if (!(opened instanceof Error)) return opened;
       faults.push(opened);
       if (/timeout expired/.test(opened.message)) break;
@@ -91,27 +93,29 @@ async function connect(
   const chosen = await chooseServer(openers, { turnMs: limitMs / (servers.length + 1), mustWrite });
   if (chosen !== undefined) return chosen;
   // That one transport is not offered explains less than what went wrong on the other.
-  throw (
-    faults.find(({ message }) => !/does not support SSL|no pg_hba\.conf entry/.test(message)) ?? faults.at(-1)
-  );
+  throw faults.find((fault) => !refusesTransport(fault)) ?? faults.at(-1);
 }
 
+/** pg_hba.conf has no entry for it, or node-postgres reports a server without TLS. */
+const refusesTransport = ({ code, routine, message }: Error & Partial<DatabaseError>): boolean =>
+  (code === '28000' && routine === 'ClientAuthentication') || message.includes('does not support SSL');
+
+/** `required` and `preferred` are values of target_session_attrs. */
 async function open(
-  config: ClientConfig,
-  sessionAttributes: string,
-  isChoosing: boolean,
+  config: Connection['config'],
+  required: string,
+  preferred: string,
 ): Promise<Connection | Error> {
-  const { default: pg } = await import('pg');
-  const client = new pg.Client(config);
+  const client = new config.Client(config);
   // The running query reports a lost connection; an event without a listener would end the process.
   client.on('error', () => undefined);
   try {
     await client.connect();
     const passes = async (test: string | undefined): Promise<boolean> =>
       test === undefined || (await client.query(`SELECT 1 WHERE ${test}`)).rowCount !== 0;
-    if (!(await passes(sessionTests[sessionAttributes])))
+    if (!(await passes(sessionTests[required])))
       throw invalidString('names no reachable server that matches its target_session_attrs.');
-    return { client, config, isPreferred: !isChoosing || (await passes(sessionTests['read-write'])) };
+    return { client, config, isPreferred: await passes(sessionTests[preferred]) };
   } catch (cause) {
     void client.end().catch(() => undefined);
     return cause instanceof Error ? cause : new Error(String(cause));

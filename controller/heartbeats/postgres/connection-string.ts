@@ -1,30 +1,66 @@
-import { readFile } from 'node:fs/promises';
-import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
+import { readdir, readFile } from 'node:fs/promises';
+import { type ConnectionOptions, checkServerIdentity, type SecureVersion } from 'node:tls';
 import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-
-/** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
-export type ConnectionParameters = Readonly<Record<string, string | undefined>>;
+import { type ConnectionParameters, type Flaw, flawOf, meantKeyword } from './keywords.ts';
 
 /** `why` must not quote the string, which holds a password. */
 export const invalidString = (why: string): UnderstudyError =>
   new UnderstudyError('SecretUnavailable', `the connection string ${why}`);
 
-/** Parses a URI or keyword/value pairs as libpq does, and node-postgres's two socket forms. Throws UnderstudyError. */
-export function parseConnectionString(written: string): ConnectionParameters {
+/** libpq's variables that restrict a connection, apart from those for sslmode and the TLS files. */
+const variables = {
+  channel_binding: 'PGCHANNELBINDING',
+  require_auth: 'PGREQUIREAUTH',
+  gssencmode: 'PGGSSENCMODE',
+  ssl_min_protocol_version: 'PGSSLMINPROTOCOLVERSION',
+  target_session_attrs: 'PGTARGETSESSIONATTRS',
+};
+
+/**
+ * Parses a URI or keyword/value pairs as libpq does, and node-postgres's two socket forms. Throws UnderstudyError.
+ * `isUnattended`: only an unsafe flaw is refused, since the others are not worth a controller's failover.
+ */
+export function parseConnectionString(written: string, isUnattended = false): ConnectionParameters {
   const text = written.trim();
   if (text.startsWith('/')) {
     const [host, dbname] = text.split(' ');
     return { host, dbname };
   }
-  const entries = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i.test(text) ? fromUri(text) : fromKeywords(text);
-  return Object.fromEntries(entries.filter(([, value]) => value !== ''));
+  const isUri = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i.test(text);
+  const given = isUri ? fromUri(text) : fromKeywords(text);
+  const entries = [
+    ...Object.entries(variables)
+      .map(([keyword, name]): Entry => [keyword, process.env[name] ?? ''])
+      .filter(hasValue),
+    ...(isUnattended ? withMeantSslMode(given) : given),
+  ];
+  const parameters = Object.fromEntries(entries.filter(hasValue));
+  const flaw = [
+    isUri && !/^(postg|pg|psql|socket:)/i.test(text) ? foreignScheme : undefined,
+    ...[...new Map(entries)].map(([keyword, value]) => flawOf(keyword, value, parameters)),
+  ].find((one) => one !== undefined && (one.isUnsafe || !isUnattended));
+  if (flaw !== undefined) throw invalidString(flaw.why);
+  return parameters;
+}
+
+const hasValue = ([, value]: Entry): boolean => value !== '';
+const foreignScheme: Flaw = { why: 'has an unknown scheme. Begin it with postgres://', isUnsafe: false };
+
+/** A misspelt sslmode may add protection to the default, but never removes any. */
+function withMeantSslMode(entries: readonly Entry[]): readonly Entry[] {
+  if (requestedSslMode(Object.fromEntries(entries)) !== undefined) return entries;
+  return entries.map(([keyword, value]) =>
+    meantKeyword(keyword) === 'sslmode'
+      ? ['sslmode', value.replace(/^(disable|allow)$/, 'prefer')]
+      : [keyword, value],
+  );
 }
 
 type Entry = readonly [string, string];
 
 function fromKeywords(text: string): readonly Entry[] {
-  const pairs = [...text.matchAll(/(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|(?!')((?:\\.|[^\s\\])*))\s*/gsy)];
+  const pairs = [...text.matchAll(/([\w-]+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|(?!')((?:\\.|[^\s\\])*))\s*/gsy)];
   const parsed = pairs.reduce((length, [pair]) => length + pair.length, 0);
   if (parsed < text.length || text === '')
     throw invalidString(
@@ -45,7 +81,10 @@ function fromUri(text: string): readonly Entry[] {
     const [, address, port = ''] = /^\[([^\]]*)\](?::(.*))?$/.exec(server) ?? [];
     return address === undefined ? splitAt(server, ':') : [address, port];
   });
-  const more = query.split('&').map((pair) => splitAt(pair, '='));
+  const more = query
+    .split('&')
+    .filter(Boolean)
+    .map((pair) => splitAt(pair, '='));
   const isSocket = scheme === 'socket';
   const entries: readonly Entry[] = [
     ['user', user],
@@ -53,11 +92,11 @@ function fromUri(text: string): readonly Entry[] {
     ['host', isSocket ? path : servers.map(([host]) => host).join(',')],
     ['port', servers.map(([, port]) => port).join(',')],
     ['dbname', isSocket ? (more.find(([name]) => name === 'db')?.[1] ?? '') : path.slice(1)],
-    ...more,
+    ...more.filter(([name]) => !(isSocket && ['db', 'encoding'].includes(name))),
   ];
   // URL builders write the spaces in `options` as +.
   return entries.map(([name, value]) => [
-    name,
+    decoded(name),
     decoded(name === 'options' ? value.replaceAll('+', ' ') : value),
   ]);
 }
@@ -86,6 +125,7 @@ export function requestedSslMode(parameters: ConnectionParameters): string | und
   if (ssl !== undefined) return sslAliases[ssl] ?? ssl;
   if (sslrootcert === 'system') return 'verify-full';
   const impliesTls = (sslrootcert ?? sslcert) !== undefined || sslnegotiation === 'direct';
+  if (parameters.requiressl === '1' && !process.env.PGSSLMODE?.startsWith('verify')) return 'require';
   return process.env.PGSSLMODE || (impliesTls ? 'require' : undefined);
 }
 
@@ -100,9 +140,13 @@ export async function tlsAttempts(
     parameters.sslrootcert === 'system' ? undefined : await pem(parameters, 'sslrootcert', 'root.crt');
   const files = {
     ca,
-    crl: await pem(parameters, 'sslcrl', 'root.crl'),
-    cert: await pem(parameters, 'sslcert', 'postgresql.crt'),
-    key: await pem(parameters, 'sslkey', 'postgresql.key'),
+    crl: [(await pem(parameters, 'sslcrl', 'root.crl')) ?? [], await revocationLists(parameters)].flat(),
+    ...(parameters.sslcertmode !== 'disable' && {
+      cert: await pem(parameters, 'sslcert', 'postgresql.crt'),
+      key: await pem(parameters, 'sslkey', 'postgresql.key'),
+    }),
+    minVersion: tlsVersion(parameters.ssl_min_protocol_version),
+    maxVersion: tlsVersion(parameters.ssl_max_protocol_version),
     passphrase: parameters.sslpassword,
   };
   const full: ConnectionOptions = {
@@ -129,6 +173,21 @@ export async function tlsAttempts(
         'has an unknown sslmode. Use disable, allow, prefer, require, verify-ca or verify-full.',
       );
   }
+}
+
+const tlsVersion = (text: string | undefined) => text?.replace(/^tlsv/i, 'TLSv') as SecureVersion | undefined;
+
+/** The files that `openssl rehash` has named. */
+async function revocationLists({ sslcrldir: folder }: ConnectionParameters): Promise<string[]> {
+  if (folder === undefined) return [];
+  try {
+    const names = (await readdir(folder)).filter((name) => /\.r\d+$/.test(name));
+    if (names.length > 0)
+      return await Promise.all(names.map((name) => readFile(`${folder}/${name}`, 'utf8')));
+  } catch (cause) {
+    throw invalidString(`names an sslcrldir that cannot be read (${codeOf(cause)}).`);
+  }
+  throw invalidString('names an sslcrldir without a revocation list. Prepare it with openssl rehash.');
 }
 
 async function pem(

@@ -1,6 +1,7 @@
 import PQueue from 'p-queue';
 import type { Client, QueryResult } from 'pg';
 import { connectPostgres } from '../../heartbeats/postgres/connect.ts';
+import { mayHaveCommitted, sqlStateOf } from '../../heartbeats/postgres/sql-state.ts';
 import { codeOf, firstError } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { resolveSecret } from '../../secrets/resolve-secret.ts';
@@ -32,7 +33,7 @@ export class Database {
   /** The file with the connection string. It is read for each connection, so the password can change. */
   readonly file: string;
   readonly #limitMs: number;
-  readonly #mustWrite: boolean;
+  readonly #purpose: { readonly mustWrite: boolean; readonly isUnattended: boolean };
   readonly #queue = new PQueue({ concurrency: 1 });
   /** The text that was last read from the file, shared with the other connections. */
   #last: { connectionString?: string } = {};
@@ -41,15 +42,15 @@ export class Database {
   #isClosed = false;
 
   /** `mustWrite`: a read-only server is a fault for reads too, since its rows may be outdated. */
-  constructor(file: string, limitMs: number, { mustWrite = false } = {}) {
+  constructor(file: string, limitMs: number, { mustWrite = false, isUnattended = false } = {}) {
     this.file = file;
     this.#limitMs = limitMs;
-    this.#mustWrite = mustWrite;
+    this.#purpose = { mustWrite, isUnattended };
   }
 
   /** Another connection to the same database. */
   another(): Database {
-    const other = new Database(this.file, this.#limitMs, { mustWrite: this.#mustWrite });
+    const other = new Database(this.file, this.#limitMs, this.#purpose);
     other.#last = this.#last;
     return other;
   }
@@ -107,7 +108,8 @@ export class Database {
     if (results[1]?.rows[0]?.transaction_read_only === 'on') {
       // The next connection may find the server that has taken over.
       this.#disconnect();
-      if (this.#mustWrite) throw this.#refuse(`the server ${client.host}:${client.port} is read-only`);
+      if (this.#purpose.mustWrite)
+        throw this.#refuse(`the server ${client.host}:${client.port} is read-only`);
     }
     return results.at(-1)?.rows ?? [];
   }
@@ -118,9 +120,9 @@ export class Database {
     } catch (cause) {
       // The next connection may find another host of the connection string, such as a new primary.
       this.#disconnect();
-      const { message, severity, code } = cause as { message: string; severity?: string; code?: string };
-      const isRolledBack = severity === 'ERROR' && code !== undefined;
-      throw new DatabaseFault(message, isRolledBack ? { state: code } : { isUnknown: true });
+      const state = sqlStateOf(cause);
+      const isRolledBack = state !== undefined && !mayHaveCommitted(state);
+      throw new DatabaseFault((cause as Error).message, isRolledBack ? { state } : { isUnknown: true });
     }
   }
 
@@ -132,7 +134,7 @@ export class Database {
       const { client } = await connectPostgres(
         await this.readConnectionString(),
         this.#limitMs,
-        this.#mustWrite,
+        this.#purpose,
       );
       this.#client = client;
       client.once('end', () => {

@@ -8,6 +8,8 @@ import { PostgresPools } from '../../../controller/heartbeats/postgres-pools.ts'
 import { checkSecrets } from '../../../controller/notify/secret-checks.ts';
 import { writeTable } from '../../../controller/notify/table-sink.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
+import { Database } from '../../../controller/stores/postgres/database.ts';
+import { NoSchema, Table } from '../../../controller/stores/postgres/table.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 import { freePort } from '../../support/redis/free-port.ts';
@@ -17,6 +19,7 @@ let server: PostgresServer;
 let authority: TlsAuthority;
 let stranger: TlsAuthority;
 let closedPort: number;
+let stringFile: string;
 const pools = new PostgresPools();
 
 before(async () => {
@@ -29,6 +32,14 @@ before(async () => {
   const [{ data_directory: data }] = (await server.query('SHOW data_directory')) as [
     { data_directory: string },
   ];
+  stringFile = join(data, 'connection-string');
+  // A string without a server must reach only this one.
+  Object.assign(process.env, {
+    PGHOST: '127.0.0.1',
+    PGPORT: server.port,
+    PGUSER: 'plain',
+    PGDATABASE: 'postgres',
+  });
   const { certificateFile, keyFile } = await authority.issue('DNS:localhost');
   const { uid, gid } = await stat(data);
   for (const [name, source] of Object.entries({ 'server.crt': certificateFile, 'server.key': keyFile })) {
@@ -39,8 +50,11 @@ before(async () => {
   await server.query(
     "CREATE USER tls PASSWORD 'hunter2'; CREATE USER plain; CREATE USER odd PASSWORD 'a#b?c ''d+'",
   );
+  await server.query("CREATE USER clear PASSWORD 'hunter2'");
+  await server.query("ALTER SYSTEM SET ssl_max_protocol_version = 'TLSv1.2'");
   await server.query('ALTER SYSTEM SET ssl = on');
-  const rules = 'local all all trust\nhostssl all tls,odd all scram-sha-256\nhostnossl all plain all trust\n';
+  const rules =
+    'local all all trust\nhostssl all tls,odd all scram-sha-256\nhostnossl all plain all trust\nhost all clear all password\n';
   await writeFile(join(data, 'pg_hba.conf'), rules);
   await server.halt();
   await server.launch();
@@ -67,6 +81,28 @@ const keywords = 'port=PORT dbname=postgres user=tls password=hunter2';
 const usesTls = 'SELECT ssl::int FROM pg_stat_ssl WHERE pid = pg_backend_pid()';
 const transports = ['plain', 'encrypted'] as const;
 
+const plain = 'postgres://plain@127.0.0.1:PORT/postgres';
+const clear = uri.replace('tls', 'clear');
+
+const byPsql = (text: string) =>
+  promisify(execFile)('psql', ['-XwAtc', usesTls, filled(text)]).then(
+    ({ stdout }) => transports[Number(stdout)],
+    () => 'refused',
+  );
+
+/** The transport, or why there is none. */
+async function byStore(text: string, isUnattended = false): Promise<string> {
+  await writeFile(stringFile, filled(text));
+  const database = new Database(stringFile, 10_000, { isUnattended });
+  return database
+    .run<{ ssl: number }>(() => usesTls)
+    .then(
+      ([row]) => String(transports[row?.ssl ?? -1]),
+      ({ message }: Error) => message,
+    )
+    .finally(() => database.close());
+}
+
 for (const [text, expected] of [
   [uri, 'encrypted'],
   [`${uri}?sslmode=allow`, 'encrypted'],
@@ -88,12 +124,20 @@ for (const [text, expected] of [
   ['postgresql:///postgres?host=127.0.0.1&port=PORT&user=plain&sslmode=prefer', 'plain'],
   ['postgres://plain@127.0.0.1:PORT/postgres?sslmode=require', 'refused'],
   ['postgres://plain@127.0.0.1:CLOSED,127.0.0.1:PORT/postgres?target_session_attrs=read-write', 'plain'],
+  [
+    `${plain}?target_session_attrs=prefer-standby&connect_timeout=5&keepalives=1&gssencmode=disable&`,
+    'plain',
+  ],
+  [`${plain}?requiressl=1`, 'refused'],
+  [`${plain}?ssl%6dode=require`, 'refused'],
+  [`${plain}?sslmode=bad&sslmode=disable`, 'plain'],
+  [`${uri}?passfile=/dev/null&requirepeer=nobody&client_encoding=UTF8`, 'encrypted'],
+  [`${uri}?ssl_min_protocol_version=tlsv1.2`, 'encrypted'],
+  [`${uri}?ssl_min_protocol_version=TLSv1.3`, 'refused'],
+  [`${uri}?ssl_max_protocol_version=TLSv1.1`, 'refused'],
 ] as const)
   test(`${text} is ${expected} for psql, a heartbeat and a sink`, async () => {
-    const psql = await promisify(execFile)('psql', ['-XwAtc', usesTls, filled(text)]).then(
-      ({ stdout }) => transports[Number(stdout)],
-      () => 'refused',
-    );
+    const psql = await byPsql(text);
     const reply = await pools.ask(new Secret(filled(text)), usesTls);
     const delivery = await writeTable(filled(text), {
       statement: 'SELECT 1',
@@ -108,6 +152,51 @@ for (const [text, expected] of [
     );
     assert.doesNotMatch(JSON.stringify([reply, delivery]), /hunter2/);
   });
+
+for (const [text, keyword, forController] of [
+  [`DATABASE_URL=${uri}`, 'DATABASE_URL'],
+  ['PGHOST=127.0.0.1\nPGPASSWORD=hunter2', 'PGHOST'],
+  ['Server=127.0.0.1;Password=hunter2', 'Server'],
+  [`hots=127.0.0.1 ${keywords}`, 'hots'],
+  [`host=127.0.0.1 ${keywords} prot=PORT`, 'prot'],
+  [`host=127.0.0.1 ${keywords} port=PORT,PORT`, 'port'],
+  ['host=127.0.0.1 sslmode= password=hunter2', 'sslmode'],
+  [`${plain}?tls=true`, 'tls'],
+  [`${plain}?gssencmode=require`, 'gssencmode'],
+  [`${plain}?channel_binding=required`, 'channel_binding'],
+  [`${plain}?channel_binding=require`, 'channel_binding'],
+  [`${clear}?channel_binding=require`, 'channel_binding'],
+  [`${clear}?require_auth=scram-sha-256`, 'require_auth'],
+  [`${clear}?require_auth=!md5,!password`, 'require_auth'],
+  [`${plain}?require_auth=scram-sha-256`, 'require_auth'],
+  [`${uri}?sslmode=verify-ca&sslrootcert=OUR_CA&sslcrldir=OUR_CA`, 'sslcrldir'],
+  [`${uri}?sslmode=require&ssl_root_cert=OTHER_CA`, 'ssl_root_cert'],
+  [`${uri}?ssl_min_protocol_version=1.3`, 'ssl_min_protocol_version'],
+  [`${clear}?ssl_mode=verify-full`, 'ssl_mode', 'certificate'],
+  [`${clear}?sslMode=require`, 'sslMode', '^encrypted'],
+  [`${clear}?ssl-mode=disable`, 'ssl-mode', '^encrypted'],
+  [`${uri}?sslmode=`, 'sslmode', '^encrypted'],
+  [`${plain}?target_session_attrs=master`, 'target_session_attrs', '^plain'],
+  [`${plain}?connect_timeout=5s`, 'connect_timeout', '^plain'],
+  [`${plain}?pool_max_conns=4`, 'pool_max_conns', '^plain'],
+  [plain.replace('postgres', 'mysql'), 'scheme', '^plain'],
+] as const)
+  test(`psql and a command refuse ${JSON.stringify(text)}, and a controller goes on only if that is safe`, async () => {
+    assert.equal(await byPsql(text), 'refused');
+    const refusal = await byStore(text);
+    assert.match(refusal, new RegExp(`connection string .*${keyword}`));
+    assert.doesNotMatch(refusal, /hunter2/);
+    assert.match(await byStore(text, true), new RegExp(forController ?? keyword));
+  });
+
+test('the keywords of newer libpq releases and of hosting services are accepted', async () => {
+  for (const query of [
+    'require_auth=md5,scram-sha-256',
+    'require_auth=!none',
+    'pgbouncer=true&schema=public',
+  ])
+    assert.equal(await byStore(`${uri}?${query}`), 'encrypted');
+});
 
 test('a wrong password is reported, not the refusal of the plain-text attempt after it', async () => {
   const reply = await pools.ask(new Secret(filled(uri.replace('hunter2', 'wrong'))), usesTls);
@@ -136,4 +225,23 @@ test('the unit of the virtual IP needs no row in the table of programs', async (
     kind: 'delivered',
     detail: '1 row',
   });
+});
+
+test('errors in German mean the same', async (t) => {
+  await server.speakGerman();
+  assert.match(await byStore(`${uri.replace('hunter2', 'wrong')}?sslmode=allow`), /Passwort/);
+  await server.query('REVOKE SELECT ON pg_db_role_setting FROM public');
+  assert.equal((await pools.ask(new Secret(filled(clear)), usesTls)).kind, 'done');
+  await writeFile(stringFile, server.socketUrl);
+  const database = new Database(stringFile, 10_000);
+  t.after(() => database.close());
+  await assert.rejects(new Table(database).list(), NoSchema);
+  await assert.rejects(
+    database.run(() => 'SELECT 1/0'),
+    { isUnknown: false },
+  );
+  await assert.rejects(
+    database.run(() => 'SELECT pg_terminate_backend(pg_backend_pid())'),
+    { isUnknown: true },
+  );
 });

@@ -1,7 +1,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
-import { chown, mkdtemp, rm } from 'node:fs/promises';
+import { chown, cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -40,7 +40,18 @@ export class PostgresServer {
 
   static async start(): Promise<PostgresServer> {
     const folder = await newFolder();
-    const words = ['-D', join(folder, 'data'), '-U', 'postgres', '-A', 'trust', '--no-sync', '-E', 'UTF8'];
+    const words = [
+      '-D',
+      join(folder, 'data'),
+      '-U',
+      'postgres',
+      '-A',
+      'trust',
+      '--no-sync',
+      '-E',
+      'UTF8',
+      '--no-locale',
+    ];
     await promisify(execFile)(program('initdb'), words, { cwd: folder, ...nobody });
     const server = new PostgresServer(folder, await freePort());
     await server.launch();
@@ -67,6 +78,14 @@ export class PostgresServer {
     });
   }
 
+  /** Restarts it with German messages. The name of a locale selects them, whatever it holds. */
+  async speakGerman(): Promise<void> {
+    await cp('/usr/lib/locale/C.utf8', join(this.#folder, 'de_DE.utf8'), { recursive: true });
+    await this.halt();
+    await this.launch({ ...process.env, LOCPATH: this.#folder });
+    await this.set('lc_messages', 'de_DE.utf8');
+  }
+
   get url(): string {
     return `postgres://postgres:secret-of-the-reader@127.0.0.1:${this.port}/postgres`;
   }
@@ -76,10 +95,11 @@ export class PostgresServer {
     return `postgres://postgres@${encodeURIComponent(this.#folder)}:${this.port}/postgres`;
   }
 
-  async launch(): Promise<void> {
+  async launch(env = process.env): Promise<void> {
     const words = ['-D', join(this.#folder, 'data'), '-h', '127.0.0.1', '-p', String(this.port)];
     const child = spawn(program('postgres'), [...words, '-k', this.#folder, '-F'], {
       cwd: this.#folder,
+      env,
       stdio: 'ignore',
       ...nobody,
     });

@@ -1,0 +1,45 @@
+import type { Client, ClientConfig, Connection } from 'pg';
+import { invalidString } from './connection-string.ts';
+import type { ConnectionParameters } from './keywords.ts';
+
+/** A client that enforces require_auth and channel_binding=require, which node-postgres does not. */
+export async function clientClassFor(parameters: ConnectionParameters): Promise<typeof Client> {
+  const { default: pg } = await import('pg');
+  return class extends pg.Client {
+    constructor(config?: string | ClientConfig) {
+      super(config);
+      checkLogin(this.connection, parameters);
+    }
+  };
+}
+
+/** These listeners precede the library's, so a refused server never gets the password. */
+function checkLogin(
+  connection: Connection,
+  { require_auth: methods, channel_binding: binding }: ConnectionParameters,
+): void {
+  const refuse = (why: string): void => {
+    // The rest of the server's greeting may have arrived already.
+    connection.removeAllListeners('readyForQuery');
+    connection.stream.destroy(invalidString(why));
+  };
+  const check = (method: string, canBind = false): void => {
+    if (binding === 'require' && !canBind)
+      refuse('has channel_binding=require, but the server does not offer SCRAM with channel binding.');
+    else if (methods !== undefined && methods.split(/[,!]/).includes(method) === methods.startsWith('!'))
+      refuse(`has a require_auth that excludes the server's method of authentication (${method}).`);
+  };
+  let isAuthenticated = false;
+  for (const last of ['CleartextPassword', 'MD5Password', 'SASLFinal'])
+    connection.on(`authentication${last}`, () => {
+      isAuthenticated = true;
+    });
+  connection
+    .on('authenticationCleartextPassword', () => check('password'))
+    .on('authenticationMD5Password', () => check('md5'))
+    .on('authenticationSASL', ({ mechanisms }: { mechanisms: string[] }) =>
+      check('scram-sha-256', 'encrypted' in connection.stream && mechanisms.includes('SCRAM-SHA-256-PLUS')),
+    )
+    .once('readyForQuery', () => isAuthenticated || check('none'))
+    .on('authenticationOk', () => isAuthenticated || check('none'));
+}

@@ -1,0 +1,107 @@
+import { nearest } from '../../../crd/nearest-name.ts';
+
+/** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
+export type ConnectionParameters = Readonly<Record<string, string | undefined>>;
+
+/** A part of a connection string that cannot be honoured. */
+export interface Flaw {
+  /** Follows "the connection string". It quotes no value, since a missing one makes the password the value. */
+  readonly why: string;
+  /** Going on without it could reach another server, or protect the login less than was asked. */
+  readonly isUnsafe: boolean;
+}
+
+/** Returns what to write instead of a value that cannot be honoured. */
+type Rule = (value: string, all: ConnectionParameters) => string | undefined;
+
+const matching =
+  (pattern: RegExp, wanted: string): Rule =>
+  (value) =>
+    pattern.test(value) ? undefined : `Use ${wanted}.`;
+const oneOf = (...values: string[]): Rule =>
+  matching(new RegExp(`^(${values.join('|')})$`), values.join(', ').replace(/, (?=\S+$)/, ' or '));
+const each = (keywords: string, rule: Rule = () => undefined) =>
+  Object.fromEntries(keywords.split(' ').map((keyword) => [keyword, rule]));
+const countOf = (list = ''): number => list.split(',').length;
+
+const method = '(password|md5|gss|sspi|scram-sha-256|oauth|none)';
+
+/** Where to connect, as whom, and how safely. */
+const safetyRules: Readonly<Record<string, Rule>> = {
+  ...each('host dbname user password sslcert sslkey sslpassword sslrootcert sslcrl sslcrldir'),
+  ...each(
+    'ssl_min_protocol_version ssl_max_protocol_version',
+    matching(/^(TLSv1(\.[123])?)?$/i, 'TLSv1.2 or TLSv1.3'),
+  ),
+  hostaddr: (value, { host }) =>
+    host && value && countOf(host) !== countOf(value) ? 'Give one for each host.' : undefined,
+  port: (value, { host, hostaddr }) =>
+    [1, countOf(host ?? hostaddr ?? value)].includes(countOf(value))
+      ? undefined
+      : 'Give one port, or one for each host.',
+  service: () => 'Write the parameters of that service into the string.',
+  sslmode: oneOf('disable', 'allow', 'prefer', 'require', 'no-verify', 'verify-ca', 'verify-full'),
+  ssl: matching(/^(true|false|0|1|disable|allow|prefer|require|no-verify|verify-(ca|full))$/, 'sslmode'),
+  requiressl: oneOf('0', '1'),
+  sslnegotiation: oneOf('postgres', 'direct'),
+  channel_binding: oneOf('disable', 'prefer', 'require'),
+  gssencmode: oneOf('disable', 'prefer'),
+  require_auth: matching(
+    new RegExp(`^((!?)${method}(,\\2${method})*)?$`),
+    'a list of methods, such as scram-sha-256 or !password,!md5',
+  ),
+};
+
+const rules: Readonly<Record<string, Rule>> = {
+  ...safetyRules,
+  ...each('options application_name fallback_application_name client_encoding sslcompression'),
+  // These matter only to methods of authentication that fail anyway.
+  ...each('krbsrvname gsslib gssdelegation oauth_issuer oauth_client_id oauth_client_secret oauth_scope'),
+  // Each attempt and query has a short timeout of its own.
+  ...each(
+    'connect_timeout tcp_user_timeout keepalives keepalives_idle keepalives_interval keepalives_count',
+    matching(/^\s*[+-]?\d+\s*$/, 'a whole number'),
+  ),
+  target_session_attrs: oneOf('any', 'read-write', 'read-only', 'primary', 'standby', 'prefer-standby'),
+  load_balance_hosts: oneOf('disable', 'random'),
+  min_protocol_version: oneOf('3.0'),
+  max_protocol_version: oneOf('3.0', '3.2', 'latest'),
+  replication: oneOf('0', 'false', 'off', 'no'),
+  sslsni: oneOf('1'),
+  sslcertmode: oneOf('disable', 'allow'),
+  passfile: (_file, { password }) => (password ? undefined : 'Write the password into the string.'),
+  requirepeer: (_user, { host = '/' }) => (host.includes('/') ? 'Remove it.' : undefined),
+  ...each('sslkeylogfile scram_client_key scram_server_key', () => 'Remove it.'),
+  // Not libpq's: node-postgres's timeouts, and the hints for connection pools in the URLs that hosting services hand out.
+  ...each(
+    'statement_timeout lock_timeout idle_in_transaction_session_timeout query_timeout',
+    matching(/^\d+(ms)?$/, 'a number of milliseconds'),
+  ),
+  ...each('uselibpqcompat pgbouncer connection_limit pool_timeout supa'),
+  schema: matching(/^public$/, "the role's search_path"),
+};
+
+/** The keyword that an unknown one resembles. */
+export const meantKeyword = (keyword: string): string | undefined =>
+  nearest(keyword.toLowerCase(), Object.keys(rules));
+
+export function flawOf(keyword: string, value: string, all: ConnectionParameters): Flaw | undefined {
+  if (Object.hasOwn(rules, keyword)) {
+    const remedy = rules[keyword]?.(value, all);
+    const isUnsafe = keyword in safetyRules && value !== '';
+    return remedy === undefined
+      ? undefined
+      : { why: `has a value for ${keyword} that is invalid or not supported. ${remedy}`, isUnsafe };
+  }
+  // Anything but a word may be the rest of a password.
+  const name = /^[A-Za-z_.-]{1,40}$/.test(keyword) ? `the unknown keyword ${keyword}` : 'an unknown keyword';
+  if (/^"?([\w+:]+:\/\/|host=)/.test(value))
+    return { why: `has ${name}. Keep only what follows the =, without quotes.`, isUnsafe: true };
+  const meant = meantKeyword(keyword);
+  const isUnsafe =
+    (all.host ?? all.hostaddr) === undefined ||
+    (meant !== undefined && meant in safetyRules) ||
+    /ssl|tls|cert|crypt|secur|verif|requir|auth|^(db|database)$/i.test(keyword) ||
+    /^(require|verify)/i.test(value);
+  return { why: `has ${name}. ${meant === undefined ? 'Remove it.' : `Did you mean ${meant}?`}`, isUnsafe };
+}
