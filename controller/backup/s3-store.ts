@@ -1,6 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { createHash } from 'node:crypto';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { S3mini } from 's3mini';
 import { backoffMs } from '../../reconcilers/backoff.ts';
+import { attempt } from '../ports/error-code.ts';
 import { terminalText } from '../ports/terminal-text.ts';
 import type { BackupStore } from './backup-store.ts';
 import { inBlocks } from './chunks.ts';
@@ -34,7 +36,7 @@ export class S3Store implements BackupStore {
     this.#bucket = new S3mini({ ...terms, fetch: s3Fetch(silenceMs) });
     this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;
-    this.place = `${terms.endpoint}/${prefix}`;
+    this.place = `${terms.endpoint.replace(/\/$/, '')}/${prefix}`;
   }
 
   async names(): Promise<readonly string[]> {
@@ -46,6 +48,8 @@ export class S3Store implements BackupStore {
     // Some stores, such as R2, require parts of equal size.
     const parts = inBlocks(content, partBytes);
     try {
+      // If the host name has no bucket after all, the store would take the group's name for one.
+      if (this.#bucket.endpoint.pathname === '/') await this.names();
       await this.#send(this.#prefix + name, parts);
     } catch (cause) {
       throw failureAt(this.place, cause);
@@ -59,13 +63,18 @@ export class S3Store implements BackupStore {
     const first = await parts.next();
     const second = await parts.next();
     if (second.done === true) {
-      await this.#retried(() => this.#bucket.putObject(key, first.value ?? Buffer.alloc(0), fileType));
+      const whole = first.value ?? Buffer.alloc(0);
+      await this.#retried(async () =>
+        this.#bucket.putObject(key, whole, fileType, undefined, await checksumOf(whole)),
+      );
       return;
     }
     const upload = await this.#retried(() => this.#bucket.getMultipartUploadId(key, fileType));
     try {
       const send = (part: Buffer, number: number) =>
-        this.#retried(() => this.#bucket.uploadPart(key, upload, part, number));
+        this.#retried(async () =>
+          this.#bucket.uploadPart(key, upload, part, number, {}, undefined, await checksumOf(part)),
+        );
       const sent = [await send(first.value ?? Buffer.alloc(0), 1), await send(second.value, 2)];
       for await (const part of parts) sent.push(await send(part, sent.length + 1));
       await this.#retried(() => this.#bucket.completeMultipartUpload(key, upload, sent));
@@ -134,6 +143,19 @@ export class S3Store implements BackupStore {
   }
 }
 
+/** Hashing this much holds up the event loop for about 2 ms. */
+const hashedBytes = 1_048_576;
+
+/** A bucket with Object Lock refuses an upload without this header. */
+async function checksumOf(body: Buffer): Promise<Record<string, string>> {
+  // In FIPS mode there is no MD5.
+  const hash = attempt(() => createHash('md5'));
+  if (hash === undefined) return {};
+  for (let at = 0; at < body.length; at += hashedBytes)
+    await nextTurn(hash.update(body.subarray(at, at + hashedBytes)));
+  return { 'content-md5': hash.digest('base64') };
+}
+
 /** An error that the store reported. */
 class S3Refusal extends Error {
   readonly status: number;
@@ -155,6 +177,9 @@ class S3Refusal extends Error {
 /** S3 may send status 200 first and fail afterwards. */
 const isErrorDocument = (body: string): boolean => /^\s*(?:<\?xml[^>]*>\s*)?<Error[\s>]/.test(body);
 
+const noBucket =
+  '<Code>NoSuchBucket</Code><Message>the endpoint names no bucket. Add /BUCKET to it</Message>';
+
 const uploadBlockBytes = 65_536;
 
 /** A fetch for the S3 library that throws on every error reply, and times out only when no byte moves for `silenceMs`. */
@@ -166,6 +191,7 @@ const s3Fetch =
     if (response.ok && isDownload) return response;
     const body = await response.text();
     if (!response.ok || isErrorDocument(body)) throw new S3Refusal(response.status, body);
+    if (body.includes('<ListAllMyBucketsResult')) throw new S3Refusal(404, noBucket);
     return new Response(body === '' ? null : body, response);
   };
 

@@ -26,10 +26,10 @@ const target = checkAcross(
           .string()
           .max(512)
           .regex(
-            /^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?\/[a-z0-9][a-z0-9.-]+$/,
+            /^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?(\/[a-z0-9][a-z0-9.-]+)?\/?$/,
             'must be the URL of the store with the name of the bucket, such as https://s3.eu-central-1.amazonaws.com/backups',
           )
-          .describe('URL of the store, ending with the name of the bucket.')
+          .describe('URL of the bucket, with its name as the path or at the start of the host name.')
           .meta({ example: 'https://s3.eu-central-1.amazonaws.com/backups' }),
         region: z
           .string()

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -7,6 +8,7 @@ import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { inBlocks, oneChunk } from '../../../controller/backup/chunks.ts';
 import { S3Store } from '../../../controller/backup/s3-store.ts';
+import { backupSpec } from '../../../crd/spec/backup-spec.ts';
 
 type Reply = (response: ServerResponse, request: IncomingMessage) => unknown;
 
@@ -24,15 +26,23 @@ async function scripted(
   t: TestContext,
   replies: readonly Reply[],
   silenceMs = 60_000,
+  path = '/bucket',
 ): Promise<{ store: S3Store; requests: IncomingMessage[] }> {
   const requests: IncomingMessage[] = [];
   const server = createServer((request, response) => {
     const reply = replies[requests.push(request) - 1] ?? replies.at(-1);
-    void buffer(request).then(() => reply?.(response, request));
+    void buffer(request).then((body) => {
+      // As a bucket with Object Lock does.
+      const isRefused =
+        request.method === 'PUT' && request.headers['content-md5'] !== hash('md5', body, 'base64');
+      (isRefused ? error(400, 'InvalidDigest') : reply)?.(response, request);
+    });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
-  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}/bucket`;
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`;
+  const key = { env: 'KEY' };
+  backupSpec.parse({ to: { s3: { endpoint, accessKeyIdFrom: key, secretAccessKeyFrom: key } } });
   const terms = { endpoint, region: 'auto', accessKeyId: 'id', secretAccessKey: 'key', prefix: 'group/' };
   return { store: new S3Store(terms, { silenceMs, firstRetryMs: 1 }), requests };
 }
@@ -60,6 +70,20 @@ test('a large upload has parts of one declared size, and repeats a completion th
     method === 'PUT' ? Number(headers['content-length']) : method,
   );
   assert.deepEqual(seen, ['POST', 2 ** 24, 2 ** 24, 5, 'POST', 'POST']);
+});
+
+test('an endpoint without a path is written to only if its host is a bucket', async (t) => {
+  const bucket = await scripted(
+    t,
+    [ok('<ListBucketResult><KeyCount>0</KeyCount></ListBucketResult>')],
+    60_000,
+    '/',
+  );
+  await bucket.store.write('file', oneChunk('data'));
+  assert.equal(bucket.requests.at(-1)?.url, '/group/file');
+  const service = await scripted(t, [ok('<ListAllMyBucketsResult></ListAllMyBucketsResult>')], 60_000, '');
+  await assert.rejects(service.store.write('file', oneChunk('data')), /names no bucket/);
+  assert.equal(service.requests.length, 1);
 });
 
 describe('a download', { concurrency: true }, () => {
