@@ -9,7 +9,7 @@ const [firstBatch, largestBatch] = [8, 2_000];
 
 /** The controller's own commands. Knowing them spares the permission for COMMAND INFO on a server that nobody else uses. */
 const ownCommands =
-  /^(acl|auth|client|command|config|hello|info|ping|psync|pubsub|replconf|replicaof|role|bgsave|script)(\||$)/;
+  /^(acl|auth|client|command|config|hello|info|ping|p?sync|pubsub|replconf|replicaof|role|bgsave|script)(\||$)/;
 
 export interface Values {
   readonly payloads: readonly BulkReply[];

@@ -163,7 +163,8 @@ describe('the ACL user of docs/redis-acl.md', () => {
   });
 
   it('needs every right that it has, and is told by name which one is missing', async () => {
-    for (const right of rules) {
+    // Only Valkey sends SYNC: test/e2e/servers/documented-acl.test.ts
+    for (const right of rules.filter((rule) => rule !== '+sync')) {
       const command = right.slice(1);
       await trial.grant(rules.filter((rule) => rule !== right));
       if (replicaAsks.includes(command)) {

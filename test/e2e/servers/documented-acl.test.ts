@@ -4,8 +4,9 @@ import { test } from 'node:test';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 
-test('the server accepts every ACL rule in the guide, and that user can read a heartbeat', async (t) => {
+test('the server accepts every ACL rule in the guide, and that user can read a heartbeat and replicate', async (t) => {
   const guide = await readFile(new URL('../../../docs/redis-acl.md', import.meta.url), 'utf8');
   const server = await RedisServer.start();
   const admin = await server.admin();
@@ -36,4 +37,15 @@ test('the server accepts every ACL rule in the guide, and that user can read a h
       await admin.acl('SETUSER', 'understudy', ...(required ?? optional).replaceAll('\\|', '|').split(' '));
   await admin.set('KEY', Math.floor(Date.now() / 1000));
   assert.equal((await node.signOfLife('KEY')).kind, 'done');
+  const replica = await RedisServer.start();
+  t.after(() => replica.stop());
+  const standby = await replica.admin();
+  const dualChannel = 'dual-channel-replication-enabled';
+  if ((await admin.info('server')).includes('valkey_version'))
+    for (const one of [admin, standby]) await one.config('SET', dualChannel, 'yes');
+  await admin.config('SET', 'repl-diskless-sync-delay', '0');
+  await standby.config('SET', 'masteruser', 'understudy');
+  await standby.config('SET', 'masterauth', 'PASSWORD');
+  await standby.replicaof(host, port);
+  await until('a full resync', async () => (await standby.info('replication')).includes('link_status:up'));
 });
