@@ -86,10 +86,16 @@ async function* entriesOf(keys: LiveKeys): AsyncGenerator<readonly Buffer[], num
       const [payload, expiry = noKey] = [payloads[at], expiries[at]];
       // The key has expired since the scan.
       if (!(payload instanceof Buffer) || expiry === noKey) return [];
-      const { type, body } = fromPayload(payload);
+      const { metadata, type, body } = fromPayload(payload);
       if (type >= Opcode.lowest) throw new Error(`a value has the unknown format ${type}`);
       if (expiry === noExpiry) persistent += 1;
-      return rdbEntry({ key, type, body, expiresAt: expiry === noExpiry ? undefined : BigInt(expiry) });
+      return rdbEntry({
+        key,
+        metadata,
+        type,
+        body,
+        expiresAt: expiry === noExpiry ? undefined : BigInt(expiry),
+      });
     });
   }
   return persistent;

@@ -2,7 +2,7 @@ import { Damaged } from '../failures.ts';
 import { Crc64 } from './crc64.ts';
 import { type Grammar, Scanner, Token } from './scanner.ts';
 import { hasOnlyExpiredFields, type StoredValue } from './stored-value.ts';
-import { moduleData, typeOf, ValueType, value } from './value-grammar.ts';
+import { keyMetadata, keyMetadataOpcode, moduleData, typeOf, ValueType, value } from './value-grammar.ts';
 
 export interface RdbSummary {
   readonly flavor: 'Redis' | 'Valkey';
@@ -33,6 +33,7 @@ export const hasExpired = (entry: Entry, now: number): boolean =>
 export const Opcode = {
   /** Value types are below this. */
   lowest: 240,
+  slotInfo: 244,
   library: 245,
   moduleAux: 247,
   idle: 248,
@@ -45,6 +46,7 @@ export const Opcode = {
 } as const;
 
 const skipped: Readonly<Record<number, readonly number[]>> = {
+  [Opcode.slotInfo]: [Token.length, Token.length, Token.length],
   [Opcode.idle]: [Token.length],
   [Opcode.frequency]: [Token.byte],
   [Opcode.resize]: [Token.length, Token.length],
@@ -121,6 +123,7 @@ export class RdbReader {
     const version = this.#version;
     let database = 0;
     let expiresAt: bigint | undefined;
+    let metadata: Buffer | undefined;
     for (let type = yield Token.byte; type !== Opcode.end; type = yield Token.byte) {
       const tokens = skipped[type];
       if (tokens !== undefined) for (const token of tokens) yield token;
@@ -137,6 +140,10 @@ export class RdbReader {
       } else if (type === Opcode.expiry) {
         yield 8;
         expiresAt = input.bytes.readBigInt64LE();
+      } else if (typeOf(type, version) === keyMetadataOpcode) {
+        input.record();
+        yield* keyMetadata(input, this.#modules);
+        metadata = Buffer.concat([Buffer.of(type), input.recorded()]);
       } else {
         if (type > ValueType.array) throw new RangeError(`unknown type ${type}`);
         // Keys and strings are read here, because a generator for each costs more than reading them.
@@ -156,11 +163,13 @@ export class RdbReader {
             key,
             expiresAt,
             memoryBytes,
+            metadata,
             type,
             version,
             body: input.recorded(),
           });
         expiresAt = undefined;
+        metadata = undefined;
       }
     }
     yield checksumBytes;

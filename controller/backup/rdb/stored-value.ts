@@ -1,11 +1,14 @@
 import { createHash, hash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
+import { attempt } from '../../ports/error-code.ts';
 import { Crc64 } from './crc64.ts';
 import { type Grammar, Scanner, Token } from './scanner.ts';
-import { typeOf, ValueType, type Visit, value } from './value-grammar.ts';
+import { keyMetadata, keyMetadataOpcode, typeOf, ValueType, type Visit, value } from './value-grammar.ts';
 
 /** A serialized value. RDB files, DUMP and RESTORE share this form. */
 export interface StoredValue {
+  /** What modules have attached to the key, with its opcode. */
+  readonly metadata?: Buffer | undefined;
   readonly type: number;
   readonly body: Buffer;
   /** The RDB version. */
@@ -15,21 +18,35 @@ export interface StoredValue {
 /** A payload ends with the RDB version and a checksum. */
 export const footerBytes = 10;
 
-export const fromPayload = (payload: Buffer): StoredValue => ({
-  type: payload.readUInt8(),
-  body: payload.subarray(1, -footerBytes),
-  version: payload.readUInt16LE(payload.length - footerBytes),
-});
+const none: Buffer = Buffer.alloc(0);
 
-export function toPayload({ type, body, version }: StoredValue): Buffer {
-  const payload = Buffer.allocUnsafe(1 + body.length + footerBytes);
-  payload[0] = type;
-  payload.set(body, 1);
-  payload.writeUInt16LE(version, 1 + body.length);
+export function fromPayload(payload: Buffer): StoredValue {
+  const metadata = payload[0] === keyMetadataOpcode ? attempt(() => metadataOf(payload)) : undefined;
+  const at = metadata?.length ?? 0;
+  return {
+    metadata,
+    type: payload.readUInt8(at),
+    body: payload.subarray(at + 1, -footerBytes),
+    version: payload.readUInt16LE(payload.length - footerBytes),
+  };
+}
+
+function metadataOf(payload: Buffer): Buffer | undefined {
+  const scanner = new Scanner(keyMetadata);
+  scanner.feed(payload.subarray(1));
+  return scanner.pendingBytes > footerBytes ? payload.subarray(0, -scanner.pendingBytes) : undefined;
+}
+
+export function toPayload({ metadata = none, type, body, version }: StoredValue): Buffer {
+  const payload = Buffer.allocUnsafe(metadata.length + 1 + body.length + footerBytes);
+  payload.set(metadata);
+  payload[metadata.length] = type;
+  payload.set(body, metadata.length + 1);
+  payload.writeUInt16LE(version, payload.length - footerBytes);
   return new Crc64().update(payload, payload.length - 8).seal(payload);
 }
 
-/** Ignores encodings, and hash fields that have expired by `now`. Module types and unknown types are compared by their bytes. */
+/** Ignores encodings, and hash fields that have expired by `now`. Module data and unknown types are compared by their bytes. */
 export function isSameValue(one: StoredValue, other: StoredValue, now: number): boolean {
   return finished(comparing(one, other, now));
 }
@@ -54,6 +71,7 @@ function finished<T>(steps: Steps<T>): T {
 }
 
 function* comparing(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
+  if (one.metadata !== other.metadata && !one.metadata?.equals(other.metadata ?? none)) return false;
   if (one.type === other.type && one.body.equals(other.body)) return true;
   // The largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
   if (one.type === ValueType.string || other.type === ValueType.string)

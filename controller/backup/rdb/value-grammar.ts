@@ -159,11 +159,29 @@ const moduleFields = [undefined, Token.length, Token.length, 4, 8, Token.skipped
 export function* moduleData(input: Scanner): Grammar<string> {
   const id = Buffer.alloc(8);
   id.writeBigUInt64BE(input.exact(yield Token.length));
+  yield* moduleValue(input);
+  return id.toString('base64url').slice(0, 9);
+}
+
+/** From Redis 8.6 on, what modules have attached to a key precedes its type. */
+export const keyMetadataOpcode = 243;
+
+/** Reads what follows that opcode. The name of each class that a server must know is added to `required`. */
+export function* keyMetadata(input: Scanner, required?: Set<string>): Grammar {
+  for (let left = yield Token.length; left > 0; left -= 1) {
+    yield 4;
+    // 24 bits of name, 5 of version and 3 of flags. The lowest flag lets a server ignore the class.
+    const spec = Buffer.from(input.bytes).reverse();
+    if ((spec.readUInt8(3) & 1) === 0) required?.add(`META-${spec.toString('base64url', 0, 3)}`);
+    yield* moduleValue(input);
+  }
+}
+
+function* moduleValue(input: Scanner): Grammar {
   for (let opcode = yield Token.length; opcode !== 0; opcode = yield Token.length) {
     const field = moduleFields[opcode];
     if (field === undefined) throw new RangeError(`unknown module opcode ${opcode}`);
     input.memoryBytes += 8;
     yield field;
   }
-  return id.toString('base64url').slice(0, 9);
 }

@@ -33,11 +33,13 @@ export const rdbDatabase = (database: number): Buffer[] => [Buffer.of(Opcode.sel
 
 export function rdbEntry({
   key,
+  metadata,
   type,
   body,
   expiresAt,
-}: Pick<Entry, 'key' | 'type' | 'body' | 'expiresAt'>): Buffer[] {
+}: Pick<Entry, 'key' | 'metadata' | 'type' | 'body' | 'expiresAt'>): Buffer[] {
   const entry = [Buffer.of(type), ...encodeString(key), body];
+  if (metadata !== undefined) entry.unshift(metadata);
   if (expiresAt === undefined) return entry;
   const expiry = Buffer.alloc(9, Opcode.expiry);
   expiry.writeBigInt64LE(expiresAt, 1);
