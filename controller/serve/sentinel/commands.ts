@@ -2,8 +2,9 @@ import { timingSafeEqual } from 'node:crypto';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type Directory, findWithPrimary, type ListedGroup } from '../clients/directory.ts';
+import { answerClient, type SentinelClient } from './client-command.ts';
 import { idOf, peerFields, primaryFields, primaryOf, replicaFields } from './groups.ts';
-import type { Protocol, Reply } from './resp-reply.ts';
+import type { Reply } from './resp-reply.ts';
 
 /** What a Sentinel answers from. */
 export interface SentinelDesk {
@@ -14,16 +15,6 @@ export interface SentinelDesk {
   readonly password: () => Promise<string | undefined>;
   /** Moves the primary of a group without loss. Throws UnderstudyError. */
   readonly failover: (group: ListedGroup) => Promise<void>;
-}
-
-/** One client, and what it has said so far. */
-export interface SentinelClient {
-  readonly id: number;
-  protocol: Protocol;
-  hasPassword: boolean;
-  name?: string | undefined;
-  readonly channels: Set<string>;
-  readonly patterns: Set<string>;
 }
 
 type Words = readonly string[];
@@ -87,6 +78,8 @@ const info: Answer = ({ directory, version, peers }) => {
     '# Server',
     `redis_version:${version}`,
     'redis_mode:sentinel',
+    `run_id:${idOf('understudy')}`,
+    `uptime_in_seconds:${Math.floor(process.uptime())}`,
     '',
     '# Sentinel',
     `sentinel_masters:${groups.length}`,
@@ -190,13 +183,13 @@ const commands: Readonly<Record<string, Answer>> = {
   INFO: info,
   ROLE: ({ directory }) => ['sentinel', directory.groups().map(({ name }) => name)],
   TIME: () => [String(Math.floor(Date.now() / 1000)), '0'],
-  COMMAND: () => [],
-  CLIENT: (_desk, client, [word = '', name]) => {
-    const subcommand = word.toUpperCase();
-    if (subcommand === 'SETNAME') client.name = name || undefined;
-    const reply = { ID: client.id, SETNAME: ok, SETINFO: ok, GETNAME: { optional: client.name } }[subcommand];
-    return reply ?? error(`ERR unknown subcommand '${word.slice(0, 32)}'`);
-  },
+  COMMAND: (_desk, _client, [word = '', ...names]) =>
+    ({ COUNT: 0, DOCS: { fields: {} }, INFO: names.map(() => ({ optional: undefined })) })[
+      word.toUpperCase()
+    ] ?? [],
+  ACL: (_desk, _client, [word = '']) =>
+    word.toUpperCase() === 'WHOAMI' ? 'default' : withoutAnswer(['ACL', word], ['WHOAMI']),
+  CLIENT: (_desk, client, words) => answerClient(client, words),
   SENTINEL: (desk, client, [word = '', ...more]) => {
     const answer = ofSentinel[word.toUpperCase()];
     return answer === undefined

@@ -12,6 +12,16 @@ export const idOf = (name: string): string => createHash('sha1').update(name).di
 export const primaryOf = ({ nodes, primary }: ListedGroup): NodeSpec | undefined =>
   nodes.find(({ name }) => name === primary);
 
+/** A Sentinel says these of every instance. */
+const linkFields: Fields = {
+  'link-pending-commands': '0',
+  'link-refcount': '1',
+  'last-ping-sent': '0',
+  'last-ok-ping-reply': '0',
+  'last-ping-reply': '0',
+  'down-after-milliseconds': '1000',
+};
+
 /** What a Sentinel says of a primary. All values are texts, as clients expect them. */
 export const primaryFields = (group: ListedGroup, node: NodeSpec, peers: number): Fields => ({
   name: group.name,
@@ -19,12 +29,7 @@ export const primaryFields = (group: ListedGroup, node: NodeSpec, peers: number)
   port: String(node.redis.port),
   runid: idOf(`${group.key} ${node.name}`),
   flags: 'master',
-  'link-pending-commands': '0',
-  'link-refcount': '1',
-  'last-ping-sent': '0',
-  'last-ok-ping-reply': '0',
-  'last-ping-reply': '0',
-  'down-after-milliseconds': '1000',
+  ...linkFields,
   'info-refresh': '0',
   'role-reported': 'master',
   'role-reported-time': '0',
@@ -47,12 +52,17 @@ export function replicaFields(group: ListedGroup, node: NodeSpec): Fields {
     port: String(port),
     runid: idOf(`${group.key} ${node.name}`),
     flags: isUp ? 'slave' : 'slave,s_down',
+    ...linkFields,
+    'info-refresh': '0',
     'role-reported': 'slave',
+    'role-reported-time': '0',
+    'master-link-down-time': '0',
     'master-link-status': seen?.linkStatus === 'up' ? 'ok' : 'err',
     'master-host': primary?.redis.host ?? '?',
     'master-port': String(primary?.redis.port ?? 0),
     'slave-priority': '100',
     'slave-repl-offset': '0',
+    'replica-announced': '1',
   };
 }
 
@@ -62,6 +72,10 @@ export const peerFields = ({ host, port }: Endpoint): Fields => ({
   port: String(port),
   runid: idOf(`${host}:${port}`),
   flags: 'sentinel',
+  ...linkFields,
+  'last-hello-message': '0',
+  'voted-leader': '?',
+  'voted-leader-epoch': '0',
 });
 
 /** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */

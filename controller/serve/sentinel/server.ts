@@ -7,7 +7,8 @@ import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { requests } from '../../redis/transport/resp-request.ts';
 import { limitConnections } from '../clients/connection-limit.ts';
-import { answerCommand, isLockedOut, type SentinelClient, type SentinelDesk } from './commands.ts';
+import type { SentinelClient } from './client-command.ts';
+import { answerCommand, isLockedOut, type SentinelDesk } from './commands.ts';
 import { matchesGlob } from './glob.ts';
 import { type MoveNews, moveNews, replicaNews } from './groups.ts';
 import { encodeReply, type Reply } from './resp-reply.ts';
@@ -63,6 +64,8 @@ export class SentinelServer {
     const client: Connected = {
       id: ++this.#lastId,
       socket,
+      address: `${socket.remoteAddress}:${socket.remotePort}`,
+      muted: 0,
       protocol: 2,
       hasPassword: false,
       channels: new Set(),
@@ -76,7 +79,9 @@ export class SentinelServer {
           socket.end('+OK\r\n');
           return;
         }
-        for (const reply of await this.#answers(client, words)) this.#send(client, reply);
+        for (const reply of await this.#answers(client, words))
+          if (client.muted === 0 || 'push' in Object(reply)) this.#send(client, reply);
+        client.muted = Math.max(0, client.muted - 1);
         // Requests that have arrived already would follow without a pause, and keep the controller from its own work.
         await nextTurn();
         // It may also leave without having read everything.
@@ -106,7 +111,13 @@ export class SentinelServer {
     return named.map((channel) => {
       if (channel !== null && change.adds) set.add(channel);
       else if (channel !== null) set.delete(channel);
-      return { push: [name.toLowerCase(), channel, client.channels.size + client.patterns.size] };
+      return {
+        push: [
+          name.toLowerCase(),
+          { optional: channel ?? undefined },
+          client.channels.size + client.patterns.size,
+        ],
+      };
     });
   }
 

@@ -1,0 +1,67 @@
+import type { Protocol, Reply } from './resp-reply.ts';
+
+/** One client, and what it has said so far. */
+export interface SentinelClient {
+  readonly id: number;
+  /** host:port */
+  readonly address: string;
+  protocol: Protocol;
+  hasPassword: boolean;
+  name?: string | undefined;
+  /** A Sentinel has no keys, so tracking never sends anything. */
+  isTracking?: boolean;
+  /** How many replies CLIENT REPLY still suppresses, its own included. */
+  muted: number;
+  readonly channels: Set<string>;
+  readonly patterns: Set<string>;
+}
+
+type Answer = (client: SentinelClient, argument: string | undefined) => Reply;
+
+const ok: Reply = { plain: 'OK' };
+
+/** A subcommand whose first argument is one of some words, each of which changes the client. */
+const setting =
+  (changes: Readonly<Record<string, Partial<SentinelClient>>>): Answer =>
+  (client, word = '') => {
+    const change = changes[word.toUpperCase()];
+    Object.assign(client, change);
+    return change === undefined ? { error: 'ERR syntax error' } : ok;
+  };
+
+/** Libraries such as redis-py expect every one of these numbers. */
+const zeros = 'fd age idle db ssub qbuf qbuf-free argv-mem multi-mem rbs rbp obl oll omem tot-mem'.replace(
+  /\S+/g,
+  '$&=0',
+);
+
+const info: Answer = ({ id, address, name = '', channels, patterns, protocol }) =>
+  `id=${id} addr=${address} name=${name} flags=N sub=${channels.size} psub=${patterns.size} multi=-1 ${zeros} events=r cmd=client user=default redir=-1 resp=${protocol}\n`;
+
+const subcommands: Readonly<Record<string, Answer>> = {
+  ID: ({ id }) => id,
+  GETNAME: ({ name }) => ({ optional: name }),
+  SETNAME: (client, name) => {
+    client.name = name || undefined;
+    return ok;
+  },
+  SETINFO: () => ok,
+  CAPA: () => ok,
+  INFO: info,
+  LIST: info,
+  'NO-EVICT': setting({ ON: {}, OFF: {} }),
+  'NO-TOUCH': setting({ ON: {}, OFF: {} }),
+  CACHING: setting({ YES: {}, NO: {} }),
+  TRACKING: setting({ ON: { isTracking: true }, OFF: { isTracking: false } }),
+  GETREDIR: ({ isTracking }) => (isTracking ? 0 : -1),
+  TRACKINGINFO: ({ isTracking }) => ({
+    fields: { flags: [isTracking ? 'on' : 'off'], redirect: isTracking ? 0 : -1, prefixes: [] },
+  }),
+  REPLY: setting({ ON: { muted: 0 }, SKIP: { muted: 2 }, OFF: { muted: Number.POSITIVE_INFINITY } }),
+};
+
+/** CLIENT, as far as it concerns the connection that sends it. */
+export const answerClient = (client: SentinelClient, [word = '', argument]: readonly string[]): Reply =>
+  subcommands[word.toUpperCase()]?.(client, argument) ?? {
+    error: `ERR unknown subcommand '${word.slice(0, 32)}'`,
+  };
