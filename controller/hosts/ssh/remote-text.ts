@@ -1,9 +1,12 @@
+import { stripVTControlCharacters } from 'node:util';
+
 const longest = 300;
 
-/** A text that another machine wrote, as one line for a message: no control characters, not endless. */
+/** A text that another machine wrote, as one line for a message: no colours or control characters, not endless. */
 export function remoteText(text: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is taken out
-  const plain = text.replace(/[\x00-\x1f\x7f-\x9f]+/g, ' ').trim();
+  const plain = stripVTControlCharacters(text)
+    .replace(/\p{Cc}+/gu, ' ')
+    .trim();
   return plain.length > longest ? `${plain.slice(0, longest)}…` : plain;
 }
 
