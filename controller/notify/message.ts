@@ -1,4 +1,6 @@
+import { stripVTControlCharacters } from 'node:util';
 import type { Notice } from '../../crd/notice-status.ts';
+import { terminalOutput } from '../ports/terminal-text.ts';
 
 /** A notice as it goes out. Its id is the same however often it is sent. */
 export interface Message extends Omit<Notice, 'id' | 'to'> {
@@ -6,9 +8,19 @@ export interface Message extends Omit<Notice, 'id' | 'to'> {
   readonly group: string;
 }
 
+/** A notice may quote a program's log, which was written for a terminal. */
+const plain = (text: string): string =>
+  terminalOutput(stripVTControlCharacters(text).replace(/\r\n?/g, '\n'), false);
+
 /** With its time: when a lost status file lets the numbers begin again, no id is used twice. */
 export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Message {
-  return { ...notice, id: `${group}-${Math.floor(Date.parse(notice.time) / 1000)}-${id}`, group };
+  return {
+    ...notice,
+    title: plain(notice.title),
+    text: plain(notice.text),
+    id: `${group}-${Math.floor(Date.parse(notice.time) / 1000)}-${id}`,
+    group,
+  };
 }
 
 /** The title with the group's name: people have several. */

@@ -3,6 +3,7 @@ import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { stripVTControlCharacters } from 'node:util';
 import type { CheckView } from '../../../reconcilers/facts/observation.ts';
 import { uptimeSeconds } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
@@ -25,7 +26,7 @@ export async function checkIn(place: UnitPlace): Promise<CheckView> {
 
 function lastWords(log: string): string {
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-5);
-  return lines.join(' / ').slice(-longestLog);
+  return stripVTControlCharacters(lines.join(' / ')).slice(-longestLog);
 }
 
 /** The hash of a file, or of all files in a folder with their names; null when there is none. */
