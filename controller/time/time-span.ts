@@ -16,6 +16,9 @@ const unitSeconds: Readonly<Record<string, number>> = {
   hr: 3600,
   hour: 3600,
   hours: 3600,
+  d: 86_400,
+  day: 86_400,
+  days: 86_400,
 };
 
 /** The longest time span (s). `infinity` means the same here. */

@@ -57,6 +57,10 @@ function readWord(text: string): { word: string; rest: string } | { problem: str
 function readEscape(text: string): { value: string; length: number } | undefined {
   const simple = escapes[text.charAt(0)];
   if (simple !== undefined) return { value: simple, length: 1 };
+  // Several escaped bytes make one character of UTF-8.
+  const [bytes] = /^x[c-fC-F][\da-fA-F](?:\\x[89abAB][\da-fA-F])+/.exec(text) ?? [];
+  if (bytes !== undefined)
+    return { value: Buffer.from(bytes.replace(/\\?x/g, ''), 'hex').toString(), length: bytes.length };
   const coded = /^(?:x([0-9A-Fa-f]{2})|u([0-9A-Fa-f]{4})|([0-3][0-7]{2}))/.exec(text);
   if (coded === null) return undefined;
   const [all, byte, point, octal] = coded;

@@ -50,8 +50,8 @@ const serviceKeys: Readonly<Record<string, Take>> = {
   Environment: takeEnvironment,
   EnvironmentFile: takeEnvironmentFile,
   WorkingDirectory: takeWorkingDirectory,
-  TimeoutStopSec: (draft, value) => takeSeconds(value, (seconds) => ({ stopSeconds: seconds }), draft),
-  TimeoutSec: (draft, value) => takeSeconds(value, (seconds) => ({ stopSeconds: seconds }), draft),
+  TimeoutStopSec: takeStopTimeout,
+  TimeoutSec: takeStopTimeout,
   RestartSec: (draft, value) => takeSeconds(value, (seconds) => ({ restartSeconds: seconds }), draft),
   KillSignal: takeKillSignal,
   Restart: takeRestart,
@@ -115,7 +115,7 @@ function logicalLines(text: string): { line: number; content: string }[] {
   for (const [index, raw] of text.split(/\r?\n/).entries()) {
     const content = raw.trim();
     if (/^[#;]/.test(content) || (content === '' && open === undefined)) continue;
-    const goesOn = content.endsWith('\\');
+    const goesOn = content.replaceAll('\\\\', '').endsWith('\\');
     const part = goesOn ? content.slice(0, -1) : content;
     open =
       open === undefined
@@ -192,6 +192,15 @@ function takeWorkingDirectory(draft: Draft, value: string): string | undefined {
   if (value !== '' && !value.startsWith('/')) return `${value}: must be an absolute path`;
   draft.workingDirectory = value === '' ? '/' : value;
   return undefined;
+}
+
+/** To systemd, 0 means no timeout. */
+function takeStopTimeout(draft: Draft, value: string): string | undefined {
+  return takeSeconds(
+    parseTimeSpan(value) === 0 ? 'infinity' : value,
+    (stopSeconds) => ({ stopSeconds }),
+    draft,
+  );
 }
 
 function takeSeconds(

@@ -4,11 +4,11 @@ import { userInfo } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { wordsOf } from '../../ports/error-code.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
+import { parseEnvironmentFile } from './environment-file.ts';
 import { holdingFolder } from './folder-lock.ts';
 import { HostFault } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
 import { applyStartRecord } from './redis/start-record.ts';
-import { unquoted } from './split-words.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
@@ -184,13 +184,7 @@ function readEnvironmentFile(path: string, optional: boolean): [string, string][
     if (optional && (cause as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw new HostFault('UnitInvalid', `EnvironmentFile=${path}: ${wordsOf(cause)}`, { cause });
   }
-  return text.split(/\r?\n/).flatMap((raw, index): [string, string][] => {
-    const line = raw.trim();
-    if (line === '' || /^[#;]/.test(line)) return [];
-    const pair = /^(?:export\s+)?([A-Za-z_][A-Za-z0-9_]*)\s*=\s*(.*)$/.exec(line);
-    if (pair === null) throw new HostFault('UnitInvalid', `${path}:${index + 1}: is not NAME=value`);
-    return [[pair[1] ?? '', unquoted(pair[2] ?? '')]];
-  });
+  return parseEnvironmentFile(text, path);
 }
 
 /** Like `systemctl start`: for a person, without an epoch. Resolves when the unit runs; rejects with a HostFault. */

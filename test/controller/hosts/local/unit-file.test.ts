@@ -125,3 +125,12 @@ test('time spans', () => {
   for (const text of ['', 'soon', '-1', '5 parsecs', '5constructor'])
     assert.equal(parseTimeSpan(text), undefined, text);
 });
+
+test('a stop timeout of zero means none, and escaped bytes and backslashes are read as systemd does', () => {
+  const unit = (lines: string) => parseUnitFile(`[Service]\n${lines}\nExecStart=/bin/bot\n`, 'bot.service');
+  for (const line of ['TimeoutStopSec=0', 'TimeoutSec=0s', 'TimeoutStopSec=1d'])
+    assert.deepEqual(unit(line), unit('TimeoutStopSec=infinity'));
+  assert.partialDeepStrictEqual(unit(String.raw`Environment=A=\xc3\xa9\\`), {
+    definition: { environment: [['A', 'é\\']] },
+  });
+});
