@@ -22,7 +22,7 @@ export interface SecretSurroundings {
   readonly masker?: Masker | undefined;
 }
 
-/** Reads a secret; one trailing newline of a file is cut off. Throws UnderstudyError. */
+/** Reads a secret; the empty lines around a file's text are cut off. Throws UnderstudyError. */
 export async function resolveSecret(
   source: SecretSource,
   place: SecretPlace,
@@ -38,9 +38,9 @@ export async function resolveSecret(
   );
 }
 
-/** Editors and `echo` end a file with a newline that is no part of the secret. */
+/** The last line end and the blank lines around a secret are no part of it. Spaces on its own line may be. */
 export function withoutNewline(text: string): string {
-  return text.replace(/\r?\n$/, '');
+  return text.replace(/^(\ufeff?)\s*\n/, '$1').replace(/(\S[^\S\r\n]*)[\r\n]\s*$/, '$1');
 }
 
 async function fromFile(

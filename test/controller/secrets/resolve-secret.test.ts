@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { resolveSecret, usable } from '../../../controller/secrets/resolve-secret.ts';
+import { resolveSecret, usable, withoutNewline } from '../../../controller/secrets/resolve-secret.ts';
 
 const file = '/run/credentials/other.service/redis-password';
 const place = { field: 'spec.redis.auth.passwordFrom', isPassword: true };
@@ -44,4 +44,10 @@ LoadCredential=redis-password:${origin}
   await assert.rejects(resolveSecret({ file }, place, { folder: '/', env: {}, unitText: none }), {
     message: /exists only while other\.service runs/,
   });
+});
+
+test('blank lines around a secret are no part of it, but spaces on its line and further lines are', () => {
+  for (const saved of [' a \n\n', ' a \r\n\r\n', ' a \n \t\n', ' a \r', '\r\n a '])
+    assert.equal(withoutNewline(saved), ' a ');
+  assert.equal(withoutNewline('\ufeffa\n\nb\n'), '\ufeffa\n\nb');
 });
