@@ -31,6 +31,7 @@ import { monotonicClock } from '../time/monotonic-clock.ts';
 import { certificateFindings } from './certificate-file.ts';
 import { checkPortOptions, openPorts, type PortOptions } from './open-ports.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
+import { settingFindings } from './setting-findings.ts';
 import { StoreAlarm, whyNotWritable } from './store-alarm.ts';
 
 export interface RunOptions extends PortOptions, GitOptions {
@@ -39,6 +40,8 @@ export interface RunOptions extends PortOptions, GitOptions {
   readonly probeMs: number;
   readonly logLevel: LogLevel;
   readonly logFormat?: LogFormat;
+  /** What is wrong with the variables that these options come from, by name. */
+  readonly slips?: ReadonlyMap<string, string>;
 }
 
 /** Manages the groups of a file or folder until SIGTERM. Throws UnderstudyError when it cannot start. */
@@ -93,6 +96,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     performTask: (task, context) => performTask(task, context, { stateDir: async () => dirs.current }),
     findingSources: [
       skippedFileFindings,
+      settingFindings(log, options.slips),
       stateDiskFindings(dirs.current),
       ({ group }) => passwordFindings(group, secrets),
       ...(await certificateFindings(options)),

@@ -21,6 +21,11 @@ reasons:
     repaired:
       ground: choice
       detail: the edit may be a mistake
+  SettingIgnored:
+    title: A setting has a mistake
+    meaning: A variable of the controller, a keyword of its connection string or a schedule cannot be used as written. Failover still works.
+    remedy: Correct it as the message says.
+    repaired: { ground: reach }
   CertificateExpiring:
     title: A TLS certificate needs renewal
     meaning: A TLS certificate has less than 14 days, and less than a fifth of its lifetime, left.

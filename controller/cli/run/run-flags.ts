@@ -6,7 +6,6 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type LogFormat, type LogLevel, logFormats, logLevels } from '../../telemetry/log.ts';
 import { withGitFlags } from '../git-flags.ts';
 import { type Frame, milliseconds } from '../program-frame.ts';
-import type { Terminal } from '../terminal.ts';
 
 interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions>, GitOptions {
   readonly probeMs: number;
@@ -19,11 +18,12 @@ interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions>, GitOp
   readonly context?: string;
   readonly leaseNamespace?: string;
   readonly identity?: string;
+  readonly slips: ReadonlyMap<string, string>;
 }
 
 /** The command that is the controller. */
 export function addRunCommand(program: Command, { terminal, choice }: Frame): void {
-  const command = withGitFlags(program.command('run'))
+  withGitFlags(program.command('run'))
     .description('run the controller until it is stopped (SIGTERM); it logs to stderr')
     .option('--kubernetes', 'manage the groups in a Kubernetes cluster, with leader election among replicas')
     .option('-n, --namespace <name>', 'with --kubernetes: only the groups in this namespace')
@@ -73,8 +73,18 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
         .choices(logFormats)
         .default('json'),
     )
+    .addHelpText('after', help)
+    .hook('preAction', async (command) => {
+      const slips = (await import('./environment-options.ts')).applyEnvironment(command);
+      // The controller may fail before it has a log.
+      for (const text of slips.values()) terminal.err(`${text}\n`);
+      command.setOptionValue('slips', slips);
+    })
     .action(async ({ kubernetes, ...flags }: RunFlags) => {
-      if (flags.git === undefined && Object.keys(flags).some((key) => key.startsWith('git')))
+      if (
+        flags.git === undefined &&
+        Object.entries(flags).some(([key, value]) => key.startsWith('git') && value !== undefined)
+      )
         terminal.err('The --git-… options have no effect, because --git is not set.\n');
       if (kubernetes === true) {
         if (flags.git !== undefined)
@@ -89,12 +99,11 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
       const { runService } = await import('../../daemon/run-service.ts');
       await runService({ ...flags, ...choice() });
     });
-  bindEnvironment(command, terminal);
 }
 
 const place = (text: string): string => placeAt(text, '127.0.0.1');
 const placeForAll = (text: string): string => placeAt(text, '0.0.0.0');
-const places = (text: string): readonly string[] => text.split(',').map(place);
+const places = (text: string): readonly string[] => text.split(',').map((one) => place(one.trim()));
 
 /** The API server checks the syntax. An unset shell variable must not select every group. */
 function selector(text: string): string {
@@ -117,35 +126,3 @@ function placeAt(text: string, usual: string): string {
 const help = `
 A variable can set each option that takes a value, such as UNDERSTUDY_HTTP for --http.
 The service reads them from /etc/default/understudy.`;
-
-const variableOf = (option: Option): string =>
-  `UNDERSTUDY_${option.name().toUpperCase().replaceAll('-', '_')}`;
-
-/** Fills the options that the command line omits from the environment. An empty variable counts as unset. */
-function bindEnvironment(command: Command, terminal: Terminal): void {
-  command.addHelpText('after', help).hook('preAction', async () => {
-    const options = command.options.filter(({ required }) => required);
-    for (const option of options) {
-      const [key, text] = [option.attributeName(), process.env[variableOf(option)]];
-      if (text && command.getOptionValueSource(key) !== 'cli')
-        command.setOptionValueWithSource(key, parsed(option, text), 'env');
-    }
-    const { closest, distance } = await import('fastest-levenshtein');
-    const names = options.map(variableOf);
-    for (const name of Object.keys(process.env).filter((key) => !names.includes(key))) {
-      const meant = closest(name, names);
-      if (distance(name, meant) <= 2) terminal.err(`${name} is not an option. Did you mean ${meant}?\n`);
-    }
-  });
-}
-
-function parsed(option: Option, text: string): unknown {
-  try {
-    if (option.parseArg !== undefined) return option.parseArg(text, option.defaultValue);
-    return option.variadic ? text.split(/\s+/) : text;
-  } catch (cause) {
-    if (!(cause instanceof InvalidArgumentError)) throw cause;
-    const message = `${variableOf(option)}=${text} is invalid: ${cause.message} The service reads it from /etc/default/understudy.`;
-    throw new UnderstudyError('BadUsage', message, { cause });
-  }
-}

@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { databaseDestination } from '../../git/destinations.ts';
 import { GitFollower } from '../../git/follower.ts';
 import { checkGitOptions } from '../../git/git-options.ts';
+import { toleratedFlaw } from '../../heartbeats/postgres/connection-string.ts';
 import { nodeElectionTimes } from '../../leadership/succession.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
@@ -23,6 +24,7 @@ import { certificateFindings } from '../certificate-file.ts';
 import { checkPortOptions, openPorts } from '../open-ports.ts';
 import { endSignal, exitOnFault } from '../own-process.ts';
 import type { RunOptions } from '../run-with-files.ts';
+import { settingFindings } from '../setting-findings.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
 import { DatabaseWatch } from './database-watch.ts';
 import { type ContenderOptions, GroupContender } from './group-contender.ts';
@@ -44,7 +46,9 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     mustWrite: true,
     isUnattended: true,
   });
-  await database.readConnectionString();
+  const flaw = toleratedFlaw(await database.readConnectionString());
+  const slips = new Map(options.slips);
+  if (flaw !== undefined) slips.set('database', `Commands refuse ${databaseFrom}, because ${flaw}`);
   const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
   const copyFile = await ownCopyFile(databaseFrom, stateDir);
@@ -99,7 +103,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   };
   const shared: ContenderOptions = {
     ...{ mirror, store, find, log, probeMs, identity, over, note },
-    findingSources: await certificateFindings(options),
+    findingSources: [settingFindings(log, slips), ...(await certificateFindings(options))],
     specSource: follower,
     hasDatabase: () => watch.isHere,
     flapping: () => outage.flapping,

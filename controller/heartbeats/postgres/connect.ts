@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Client, ClientConfig, DatabaseError } from 'pg';
+import type { Client, ClientConfig } from 'pg';
 import { clientClassFor } from './checked-login.ts';
 import { invalidString, parseConnectionString, requestedSslMode, tlsAttempts } from './connection-string.ts';
 import type { ConnectionParameters } from './keywords.ts';
@@ -97,7 +97,7 @@ async function connect(
 }
 
 /** pg_hba.conf has no entry for it, or node-postgres reports a server without TLS. */
-const refusesTransport = ({ code, routine, message }: Error & Partial<DatabaseError>): boolean =>
+const refusesTransport = ({ code, routine, message }: Error & { code?: string; routine?: string }): boolean =>
   (code === '28000' && routine === 'ClientAuthentication') || message.includes('does not support SSL');
 
 /** `required` and `preferred` are values of target_session_attrs. */

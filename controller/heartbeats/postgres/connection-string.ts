@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { type ConnectionOptions, checkServerIdentity, type SecureVersion } from 'node:tls';
-import { codeOf } from '../../ports/error-code.ts';
+import { attempt, codeOf, wordsOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type ConnectionParameters, type Flaw, flawOf, meantKeyword } from './keywords.ts';
 
@@ -42,6 +42,16 @@ export function parseConnectionString(written: string, isUnattended = false): Co
   ].find((one) => one !== undefined && (one.isUnsafe || !isUnattended));
   if (flaw !== undefined) throw invalidString(flaw.why);
   return parameters;
+}
+
+/** Why commands refuse a string that a controller accepts. */
+export function toleratedFlaw(written: string): string | undefined {
+  try {
+    parseConnectionString(written);
+    return undefined;
+  } catch (cause) {
+    return attempt(() => parseConnectionString(written, true)) && wordsOf(cause);
+  }
 }
 
 const hasValue = ([, value]: Entry): boolean => value !== '';

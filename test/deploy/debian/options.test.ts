@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseEnv } from 'node:util';
 import { describeProgram } from '../../../controller/cli/program.ts';
 import { processTerminal } from '../../../controller/cli/terminal.ts';
+import { parseEnvironmentFile } from '../../../controller/hosts/local/environment-file.ts';
 import { source } from '../../../deploy/release/project.ts';
 
 const terminal = await processTerminal();
@@ -24,7 +24,7 @@ async function optionsOf(file: string, ...args: string[]): Promise<Record<string
     ?.action((options) => {
       Object.assign(found, options);
     });
-  const variables = parseEnv(file);
+  const variables = Object.fromEntries(parseEnvironmentFile(file, 'default'));
   Object.assign(process.env, variables);
   try {
     await program.parseAsync(['run', ...args], { from: 'user' });
@@ -48,7 +48,32 @@ test('the command line overrides a variable, and an empty variable is unset', as
   assert.deepEqual([http, sentinel], ['127.0.0.1:2', undefined]);
 });
 
-test('a bad value and a misspelled variable are reported by name', async () => {
-  await assert.rejects(optionsOf('UNDERSTUDY_LOG_LEVEL=loud'), /UNDERSTUDY_LOG_LEVEL=loud is invalid/);
+test('a bad value stops a controller in Kubernetes, and a misspelled variable is reported by name', async () => {
+  await assert.rejects(
+    optionsOf('UNDERSTUDY_LOG_LEVEL=loud', '--kubernetes'),
+    /UNDERSTUDY_LOG_LEVEL=loud is invalid/,
+  );
   assert.match(String((await optionsOf('UNDERSTUDY_SENTINAL=1')).warnings), /mean UNDERSTUDY_SENTINEL\?/);
 });
+
+for (const [lines, expected, warning] of [
+  ['LOG_LEVEL=DEBUG', { logLevel: 'debug' }, /^$/],
+  ['LOG_LEVEL=loud', { logLevel: 'info' }, /UNDERSTUDY_LOG_LEVEL=loud is invalid.*default applies/],
+  ['PROBE_MS=1s', { probeMs: 1000 }, /PROBE_MS=1s is invalid/],
+  ['HTTP=8080 # the UI', { http: '127.0.0.1:8080' }, /HTTP ends in a comment/],
+  ['SENTINEL="26379" # clients', { sentinel: '0.0.0.0:26379' }, /SENTINEL ends in a comment/],
+  ['SENTINEL=1\nSENTINEL_PASSWORD_FROM=/a #new', { sentinelPasswordFrom: '/a' }, /comment/],
+  ['SENTINEL=1\nSENTINEL_PASSWORD_FROM= # later', { sentinelPasswordFrom: '# later' }, /^$/],
+  ['SENTINEL=:1\nSENTINEL_PEERS=a:1, b:1', { sentinel: undefined, sentinelPeers: undefined }, /=:1 .*closed/],
+  ['HTTP_TOKEN_FROM=/a', { httpTokenFrom: undefined }, /without UNDERSTUDY_HTTP\./],
+  ['GIT=/repo\nGIT_BRANCH=a b', { git: undefined }, /GIT_BRANCH must be.*stay in force/],
+  ['GIT=https://me:hunter2@example.org/a', { git: undefined }, /^(?!.*hunter2).*no password/],
+  ['GIT=/repo\nGIT_INTERVAL=5m', { git: '/repo', gitInterval: undefined }, /INTERVAL=5m/],
+  ['SENTINEL_PASSWORD=hunter2', {}, /^(?!.*hunter2).*SENTINEL_PASSWORD_FROM/],
+  ['IDENTITY=one # a', { identity: 'one # a' }, /^$/],
+] as const)
+  test(`the controller starts with ${JSON.stringify(lines)}`, async () => {
+    const options = await optionsOf(lines.replace(/^/gm, 'UNDERSTUDY_'));
+    assert.partialDeepStrictEqual(options, expected);
+    assert.match(String(options.warnings), warning);
+  });
