@@ -7,13 +7,19 @@ import { mapStrings, maskText, maskValue } from './mask.ts';
 import { listAt, valueAt } from './partial-check.ts';
 import { formatPath, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
+import { datedSchedules } from './spec/schedule-spec.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
 export { formatProblem } from './problem.ts';
 
 export type ParsedGroup =
-  | { readonly ok: true; readonly group: FailoverGroup }
+  /** `slips`: mistakes that earlier releases stored. They refuse a new document, but cost no group its failover. */
+  | { readonly ok: true; readonly group: FailoverGroup; readonly slips?: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
+
+/** Everything that is wrong with a document that somebody submits. */
+export const problemsOf = (parsed: ParsedGroup): readonly Problem[] =>
+  parsed.ok ? (parsed.slips ?? []) : parsed.problems;
 
 type Checked =
   | { readonly ok: true; readonly group: FailoverGroup }
@@ -82,10 +88,10 @@ function parseText(text: string, file: string): ParsedGroup {
   return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }));
 }
 
-/** A file may have numbers in quotes, and its annotations are checked too. */
+/** A file may have quoted values and empty sections, and its annotations are checked too. */
 function checkAsInFile(document: unknown): Checked {
   const strict = check(document);
-  const checked = strict.ok ? strict : check(withNumbersUnquoted(document, failoverGroupSchema));
+  const checked = strict.ok ? strict : check(asMeant(document, failoverGroupSchema));
   const explanations = [...explanationsOf(checked), ...annotationExplanations(document)];
   return explanations.length === 0 ? checked : { ok: false, explanations };
 }
@@ -106,7 +112,14 @@ function parseValue(
   placeOf: (path: Path) => Pick<Problem, 'file' | 'line' | 'column'>,
 ): ParsedGroup {
   const checked = checkOf(document);
-  if (checked.ok) return checked;
+  if (checked.ok) {
+    const slips = datedSchedules(checked.group.spec).map(({ path, message }) => ({
+      ...placeOf(path),
+      path: formatPath(path),
+      message,
+    }));
+    return slips.length === 0 ? checked : { ...checked, slips };
+  }
   const copy = mapStrings(document, maskValue);
   const byPath = (result: Checked) => Map.groupBy(explanationsOf(result), ({ path }) => formatPath(path));
   const masked = byPath(copy === document ? checked : checkOf(copy));
@@ -121,17 +134,33 @@ function parseValue(
   return { ok: false, problems: sortProblems(problems) };
 }
 
-/** Reads `port: "6379"`, as templates write it, as a number wherever the schema wants one. */
-function withNumbersUnquoted(document: unknown, schema: z.ZodType): unknown {
+/** An empty `tls` switches TLS on, and an absent `on` or `days` means all, so nothing says which was meant. */
+const ambiguousIfEmpty: readonly PropertyKey[] = ['tls', 'on', 'true', 'days'];
+
+/** Reads `port: "6379"` and `paused: "false"`, as templates write them, and drops a section whose lines are all comments. */
+function asMeant(document: unknown, schema: z.ZodType): unknown {
   let copy: unknown;
   for (const issue of schema.safeParse(document).error?.issues ?? []) {
-    if (issue.code !== 'invalid_type' || !['number', 'int'].includes(issue.expected)) continue;
+    const key = issue.path.at(-1);
+    if (issue.code !== 'invalid_type' || key === undefined) continue;
     const value = valueAt(document, ...issue.path);
-    // A leading zero may mean octal.
-    if (typeof value !== 'string' || !/^-?(0|[1-9]\d*)(\.\d+)?$/.test(value)) continue;
+    const isSection = typeof key === 'string' && ['object', 'record', 'array'].includes(issue.expected);
+    const isDropped = value === null && isSection && !ambiguousIfEmpty.includes(key);
+    const isQuoted = typeof value === 'string' && quotable[issue.expected]?.test(value) === true;
+    if (!isDropped && !isQuoted) continue;
     // Aliases share objects, which this copy separates.
     copy ??= JSON.parse(JSON.stringify(document));
-    Reflect.set(valueAt(copy, ...issue.path.slice(0, -1)) as object, issue.path.at(-1) ?? '', Number(value));
+    const parent = valueAt(copy, ...issue.path.slice(0, -1)) as object;
+    if (isQuoted) Reflect.set(parent, key, JSON.parse(value.toLowerCase()));
+    else Reflect.deleteProperty(parent, key);
   }
   return copy ?? document;
 }
+
+/** A leading zero may mean octal. */
+const decimal = /^-?(0|[1-9]\d*)(\.\d+)?$/;
+const quotable: Readonly<Record<string, RegExp>> = {
+  number: decimal,
+  int: decimal,
+  boolean: /^(true|false)$/i,
+};

@@ -63,7 +63,7 @@ async function documentsAt(path: string) {
     const text = await readGroupText(file).catch((cause: unknown) =>
       Promise.reject(unreadablePath(file, cause)),
     );
-    const group = validGroup(text, file);
+    const group = validGroup(text, file, { isNew: true });
     checkPortable(group, file);
     return { file, text, group };
   });

@@ -1,6 +1,6 @@
 import { Cron } from 'croner';
 import { z } from 'zod';
-import { checkAcross } from '../partial-check.ts';
+import { checkAcross, type Fault, valueAt } from '../partial-check.ts';
 
 /** When something is done by itself. */
 export interface Schedule {
@@ -19,6 +19,8 @@ const faultOf = (words: string, timeZone = 'UTC'): string | undefined => {
   }
 };
 
+const wanted = 'must be minute, hour, day, month and weekday, such as "0 6 * * SAT"';
+
 const checked = (shape: z.ZodString, why: (value: string) => string | undefined) =>
   checkAcross(shape, (value) => {
     const message = typeof value === 'string' ? why(value) : undefined;
@@ -34,9 +36,7 @@ export const timeZoneName = checked(z.string().max(64), (value) =>
 export const scheduleFields = {
   schedule: checked(z.string().max(100), (value) => {
     const fault = faultOf(value);
-    return fault === undefined
-      ? undefined
-      : `must be minute, hour, day, month and weekday, such as "0 6 * * SAT": ${fault}`;
+    return fault === undefined ? undefined : `${wanted}: ${fault}`;
   })
     .describe('Five-field cron expression: minute, hour, day, month and weekday.')
     .meta({ example: '0 6 * * SAT' }),
@@ -45,6 +45,15 @@ export const scheduleFields = {
     .describe('IANA time zone of the schedule.')
     .meta({ example: 'Europe/Berlin' }),
 };
+
+/** The schedules of a spec that the library takes for a date, since they have a colon. They are never due. */
+export const datedSchedules = (spec: unknown): readonly Fault[] =>
+  ['backup', 'drill']
+    .filter((section) => String(valueAt(spec, section, 'schedule')).includes(':'))
+    .map((section) => ({
+      path: ['spec', section, 'schedule'],
+      message: `${wanted}: with a date, no ${section} ever starts`,
+    }));
 
 /** The last time that it was due, the time before that, and the next one (ms). */
 export interface Due {

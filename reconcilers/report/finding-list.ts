@@ -23,7 +23,7 @@ import { everyObstacle } from './failover-readiness.ts';
 import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import { aboutNode, changeInProgress, pausedChange, whyNotAsRequested } from './primary-as-requested.ts';
-import { whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
+import { neverDue, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
 
 interface Check {
@@ -45,6 +45,7 @@ const checks: readonly Check[] = [
   { keeps: 'ResyncGuarded', find: ({ group }) => guardFindings(group) },
   { keeps: 'DrillsPass', find: ({ group }) => whyNotDrilled(group) },
   { keeps: 'BackupsGood', find: ({ group }) => whyNoBackup(group) },
+  { find: ({ group }) => neverDue(group) },
   { keeps: 'NotificationsDelivered', find: ({ group }) => failingSinks(group) },
   { keeps: 'ReplicaInSync', find: replicasOutOfSync },
   { keeps: 'PrimaryAsRequested', find: whyNotAsRequested },

@@ -1,3 +1,4 @@
+import { datedSchedules } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
@@ -47,3 +48,10 @@ export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   const advice = say`No drill has passed since ${formatTime(from)}. One of the schedule begins only while the group is healthy and FailoverReady. To hold one now, run: ${again}`;
   return { reason: Reason.DrillOverdue, ...advice };
 }
+
+export const neverDue = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] =>
+  datedSchedules(spec).map(({ path, message }) => ({
+    reason: Reason.SettingIgnored,
+    subject: path.join('.'),
+    message: `${path.join('.')} ${message}.`,
+  }));

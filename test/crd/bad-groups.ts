@@ -792,12 +792,12 @@ const rows: readonly Row[] = [
     /whole number/,
   ],
   [
-    'a section that is empty',
+    'a section that is a word',
     'paused: false',
-    'failback:',
+    'failback: manual',
     34,
     'spec.failback',
-    /must be a map, but is empty/,
+    /must be a map, but is the text/,
   ],
   [
     'an unknown failback',

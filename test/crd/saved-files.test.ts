@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { formatProblem, parseFailoverGroup } from '../../crd/parse.ts';
+import { formatProblem, parseFailoverGroup, problemsOf } from '../../crd/parse.ts';
 import { EditError, setPaused, setSpecPrimary } from '../../crd/yaml/edit.ts';
 import { decodeText, editBytes } from '../../crd/yaml/encoding.ts';
 import { goodGroup } from './bad-groups.ts';
@@ -18,6 +18,8 @@ const forms: Readonly<Record<string, (text: string) => string>> = {
       .replace('ssh: {host: 10.92.3.27', 'ssh: &ssh {host: 10.92.3.27')
       .replace('{host: 10.92.3.28, user: root}', '{<<: *ssh, host: 10.92.3.28}'),
   'quoted numbers': (text) => text.replaceAll(/: (6379|15|5)\b/g, ': "$1"'),
+  'sections that are commented out': (text) =>
+    text.replace('spec:\n', '  annotations:\nspec:\n  notify:\n  # - ntfy: {}\n  failback:\n  backup: ~\n'),
   'a long comment': (text) => `${'# primary: x \t\n'.repeat(20)}${text}`,
   'kind: List': (text) => list(text),
   CRLF: (text) => text.replaceAll('\n', '\r\n'),
@@ -58,6 +60,8 @@ const mistakes: readonly (readonly [string, string, RegExp])[] = [
   ['a List of two groups', list(goodGroup, goodGroup), /a List with 2 items/],
   ['a mistake in a List', list(goodGroup.replace('primary: ct100', 'primary: x')), /:8:5 spec\.primary/],
   ['a quoted number out of range', goodGroup.replace('6379', '"70000"'), /at most 65535/],
+  ['an empty tls', goodGroup.replace('\n  redis:\n', '$&    tls:\n'), /spec\.redis\.tls.*is empty/],
+  ['an empty paused', goodGroup.replace('paused: false', 'paused:'), /spec\.paused.*is empty/],
   ['a merge conflict', 'a: 1\n<<<<<<< HEAD\nb: 2\n=======\n', /:2:1: a Git conflict/],
   ['non-breaking spaces', 'a:\n\u00a0\u00a0b: 1\n', /:2:1: a non-breaking space/],
   [
@@ -131,4 +135,16 @@ test('a damaged file gives a group or a located problem, and an edit of it a tex
     }),
     seeded,
   );
+});
+
+test('true and false mean the same in quotes, and can be edited there', () => {
+  const quoted = (word: string) => goodGroup.replace('paused: false', `paused: "${word}"`);
+  assert.deepEqual(parse(quoted('false')), parse(goodGroup));
+  assert.deepEqual(parse(quoted('True')), parse(setPaused(quoted('false'), true)));
+});
+
+test('a date as a schedule is a problem, but leaves the group in force', () => {
+  const parsed = parse(`${goodGroup}  drill:\n    schedule: 2027-01-05 06:00\n`);
+  assert.ok(parsed.ok);
+  assert.match(problemsOf(parsed).map(formatProblem).join(), /:36:\d+ spec\.drill\.schedule.*with a date/);
 });

@@ -1,4 +1,4 @@
-import { formatProblem } from '../../../crd/parse.ts';
+import { formatProblem, problemsOf } from '../../../crd/parse.ts';
 import { listDocuments } from '../../access/open-group.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -12,7 +12,7 @@ export async function validateCommand(
 ): Promise<ExitCode> {
   const { location, documents, whenEmpty } = await listDocuments(options);
   const groups = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
-  const problems = documents.flatMap(({ parsed }) => (parsed.ok ? [] : parsed.problems));
+  const problems = documents.flatMap(({ parsed }) => problemsOf(parsed));
   const end = (code: ExitCode, text: string) =>
     printOutcome(terminal, options, { code, text, document: { groups, problems } });
   if (problems.length > 0) return end(ExitCode.badInput, problems.map(formatProblem).join('\n'));

@@ -83,6 +83,13 @@ const cases: readonly (readonly [string, GroupTerms, ...string[]])[] = [
     },
     oom,
   ],
+  [
+    'a date as a schedule',
+    {
+      spec: { drill: { schedule: '2027-01-05 06:00', timeZone: 'UTC', kind: 'switchover', maxSeconds: 60 } },
+    },
+    'warning SettingIgnored spec.drill.schedule',
+  ],
   ['85 of 100 clients', clients(85)],
   ['90 of 100 clients', clients(90), 'warning MaxClientsNear ct100'],
   ['85 of 100 clients after 95', { ...clients(85), status: wasNear }, 'warning MaxClientsNear ct100'],
