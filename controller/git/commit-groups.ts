@@ -24,11 +24,15 @@ const maxProblems = 3;
 
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
 
+/** Unlike a fault in its files, this passes when the signers change. */
+export class UnsignedCommit extends UnderstudyError {}
+
 /** Every group of a commit. Throws UnderstudyError, with GroupInvalid if the fault is the commit's. */
 export async function groupsOfCommit(repository: Repository, head: Commit): Promise<CommittedGroup[]> {
   const { path, ...place } = repository.source.place;
   const unsigned = await repository.signatureProblem(head.commit);
-  if (unsigned !== undefined) throw invalid(`It is not signed by a key of --git-signers-from: ${unsigned}.`);
+  if (unsigned !== undefined)
+    throw new UnsignedCommit('GroupInvalid', `It is not signed by a key of --git-signers-from: ${unsigned}.`);
   const groups = new Map<string, CommittedGroup>();
   for (const { kind, blob, bytes, ...entry } of await filesAt(repository, head.commit, path)) {
     const file = terminalText(entry.file);

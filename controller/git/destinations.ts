@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import { originAnnotation } from '../../crd/git-source.ts';
 import { checkPortable } from '../access/database/document-checks.ts';
-import { editGroupFile } from '../access/file/edit-group-file.ts';
+import { editGroupFile, withEditLock } from '../access/file/edit-group-file.ts';
 import type { StorePort } from '../ports/store.ts';
 import { writeDurably } from '../stores/file/durable-write.ts';
 import type { FileStore } from '../stores/file/file-store.ts';
@@ -30,7 +30,7 @@ export const folderDestination = (store: FileStore, folder: string): Destination
     if (!before.includes(originAnnotation)) await writeDurably(`${file}.before-git`, before, mode);
     // An edit keeps the owner and follows links. The service may replace root's file, but not create one.
     if (stats.isFile() && stats.uid === process.getuid?.()) await editGroupFile(file, change);
-    else await writeDurably(file, change(before), mode);
+    else await withEditLock(file, async () => writeDurably(file, change(await readGroupText(file)), mode));
   },
 });
 

@@ -6,7 +6,7 @@ import type { SpecSource, StoredGroup } from '../ports/store.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Log } from '../telemetry/log.ts';
 import { applyCommit, type InForce, lostCommit } from './apply-commit.ts';
-import { type CommittedGroup, groupsOfCommit } from './commit-groups.ts';
+import { type CommittedGroup, groupsOfCommit, UnsignedCommit } from './commit-groups.ts';
 import type { Destination } from './destinations.ts';
 import type { GitSource } from './git-options.ts';
 import { Repository } from './repository.ts';
@@ -34,6 +34,9 @@ const retrySeconds = 60;
 /** The same while there is no group, which `sync` would need for its request. */
 const firstCommitSeconds = 5;
 
+const isRejection = (cause: unknown): cause is UnderstudyError =>
+  cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
+
 /** Keeps a store at the newest good commit of a branch. It works beside the loop, which never waits for it. */
 export class GitFollower implements SpecSource {
   readonly #options: FollowerOptions;
@@ -41,7 +44,7 @@ export class GitFollower implements SpecSource {
   readonly #syncs = new PQueue({ concurrency: 1 });
   readonly #stopping = new AbortController();
   #state: SourceState = {};
-  #validated: { readonly commit: string; readonly groups: readonly CommittedGroup[] } | undefined;
+  #parsed: { readonly commit: string; readonly groups: Promise<readonly CommittedGroup[]> } | undefined;
   #logged = '';
 
   constructor(source: GitSource, options: FollowerOptions) {
@@ -120,17 +123,25 @@ export class GitFollower implements SpecSource {
 
   async #apply(head: Commit, inForce: InForce, force: boolean): Promise<Verdict> {
     try {
-      if (this.#validated?.commit !== head.commit)
-        this.#validated = { commit: head.commit, groups: await groupsOfCommit(this.#repository, head) };
-      const { groups } = this.#validated;
+      const groups = await this.#groupsOf(head);
       const lost = force ? undefined : await lostCommit(this.#repository, groups, inForce);
       if (lost !== undefined) return { kind: 'rewritten', head, lost };
       await applyCommit(this.#options.destination, groups, inForce);
       return { kind: 'applied', head, groups: groups.map(({ group }) => group.metadata.name) };
     } catch (cause) {
-      if (!(cause instanceof UnderstudyError) || cause.code !== 'GroupInvalid') throw cause;
+      if (!isRejection(cause)) throw cause;
       return { kind: 'invalid', head, detail: cause.message };
     }
+  }
+
+  /** The files of a commit are parsed once, whether or not they are valid. */
+  #groupsOf(head: Commit): Promise<readonly CommittedGroup[]> {
+    if (this.#parsed?.commit !== head.commit)
+      this.#parsed = { commit: head.commit, groups: groupsOfCommit(this.#repository, head) };
+    return this.#parsed.groups.catch((cause: unknown) => {
+      if (!isRejection(cause) || cause instanceof UnsignedCommit) this.#parsed = undefined;
+      throw cause;
+    });
   }
 
   #note(result: SyncResult): void {

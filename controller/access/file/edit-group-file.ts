@@ -17,8 +17,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 export async function editGroupFile(file: string, edit: (text: string) => string): Promise<boolean> {
   try {
     const target = await realpath(file);
-    // The controller's watch leaves out names of this form.
-    const temporary = join(dirname(target), `.${basename(target)}.edit.tmp`);
+    const temporary = draftOf(target);
     const draft = await openDraft(temporary).catch(async (cause: unknown) => {
       // A folder that cannot be written does no harm when there is nothing to change.
       const text = decodeText(await readFile(target));
@@ -30,6 +29,20 @@ export async function editGroupFile(file: string, edit: (text: string) => string
     if (cause instanceof UnderstudyError) throw cause;
     const why = cause instanceof EditError ? cause.message : codeOf(cause);
     throw new UnderstudyError('EditFailed', `${file} was not changed: ${why}.`, { cause });
+  }
+}
+
+/** The draft is also the lock. The controller's watch leaves out names of this form. */
+const draftOf = (target: string): string => join(dirname(target), `.${basename(target)}.edit.tmp`);
+
+/** Keeps commands from editing a file during `work`, unless it is a link into a folder that this user cannot write. */
+export async function withEditLock(file: string, work: () => Promise<void>): Promise<void> {
+  const temporary = draftOf(await realpath(file));
+  const draft = await openDraft(temporary).catch(() => undefined);
+  try {
+    await work();
+  } finally {
+    if (draft !== undefined) await Promise.all([draft.close(), rm(temporary, { force: true })]);
   }
 }
 
@@ -61,7 +74,8 @@ async function editInto(
     if (!parseFailoverGroup(decodeText(after), file).ok)
       throw refuse('the edit would make it invalid. Edit it by hand.');
     await write(draft, after, await stat(target));
-    if (!(await readFile(target)).equals(before))
+    // By its given name, since a link may have been replaced.
+    if (!(await readFile(file)).equals(before))
       throw refuse('somebody else edited it at the same time. Run this again.');
     await rename(temporary, target);
     isReplaced = true;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import {
+  existsSync,
   globSync,
   mkdirSync,
   readFileSync,
@@ -229,4 +230,19 @@ test('a controller that resumes after its fetch does not put back an older commi
   ];
   await push({ 'one.yaml': groupText({ primary: 'c' }) });
   await assert.rejects(applyCommit(destination, groups, inForce), /Another commit was stored/);
+});
+
+test('commands cannot edit a file while a commit replaces it with one of its own', async (t) => {
+  const { origin, folder, destination } = following(t);
+  const [file, lock] = [join(folder, 'one.yaml'), join(origin.root, '.one.yaml.edit.tmp')];
+  symlinkSync(origin.file('one.yaml', groupText()), file);
+  await destination.update('one', () => `locked: ${existsSync(lock)}`);
+  assert.deepEqual([readFileSync(file, 'utf8'), existsSync(lock)], ['locked: true', false]);
+});
+
+test('the files of a rejected commit are read once', async (t) => {
+  const { push, sync } = following(t);
+  const { mock } = t.mock.method(Repository.prototype, 'read');
+  const rejected = await push({ 'one.yaml': 'a: [' });
+  assert.deepEqual([rejected.kind, await sync(), mock.callCount()], ['invalid', rejected, 1]);
 });
