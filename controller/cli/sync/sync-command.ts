@@ -123,13 +123,15 @@ async function followGroups(
 }
 
 /** A later commit or command may overtake this one, so the stored group is read again with every change. */
-async function followGroup(access: GroupAccess, seconds: number, say: Say): Promise<CommandOutcome> {
+export async function followGroup(access: GroupAccess, seconds: number, say: Say): Promise<CommandOutcome> {
   let { group } = access;
   const record: GroupAccess['record'] = async () => {
     group = await access.read();
     return access.record();
   };
-  const end = await followStatus({ ...access, record }, seconds, (status) => {
+  // A copy would not see `controllerAdvice` change when the controller freezes.
+  const followed: GroupAccess = Object.create(access, { record: { value: record } });
+  const end = await followStatus(followed, seconds, (status) => {
     say(moveStep(status, group.spec.primary) ?? 'waiting for the controller');
     return status.source?.commit === gitOriginOf(group)?.commit ? effectOf(status, group.spec) : undefined;
   });

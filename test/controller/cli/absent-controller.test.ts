@@ -4,6 +4,7 @@ import { openFileGroup, readRecordedStatus } from '../../../controller/access/fi
 import { withFreezeCheck } from '../../../controller/access/frozen-controller.ts';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import { drainCommand } from '../../../controller/cli/drain/drain-command.ts';
+import { followGroup } from '../../../controller/cli/sync/sync-command.ts';
 import { closeNodes, connectNodes } from '../../../controller/operations/connect-nodes.ts';
 import { examineGroup } from '../../../controller/operations/doctor/examine-group.ts';
 import { untilTrue } from '../../../controller/operations/follow-status.ts';
@@ -102,9 +103,17 @@ test('no command trusts a stopped controller or waits for it, even while no Redi
       untilTrue(access, 600, () => false),
       { code: 'ControllerStuck' },
     );
+    const sync = withGroup({ file: stage.file }, (syncing) => {
+      // As after a commit that moves the primary.
+      const read = async () => ({ ...access.group, spec: { ...access.group.spec, primary: 'c' } });
+      return assert.rejects(
+        followGroup(Object.assign(syncing, { read }), 40, () => undefined),
+        { code: 'ControllerStuck' },
+      );
+    });
     const { headline } = verdictOf(await new Looker(access, []).look());
     assert.match(headline, /^The controller is stuck.*systemctl restart understudy/);
-    await wait;
+    await Promise.all([wait, sync]);
   });
   for (const [at, { out, err }] of (await ended).entries())
     assert.match(out + err, /The controller is stuck.*systemctl restart understudy/s, lines[at]);
