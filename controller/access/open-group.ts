@@ -1,5 +1,5 @@
 import type { GroupAccess, GroupChoice, KubeChoice, ListedDocument, Listing } from '../ports/group-access.ts';
-import { databaseFileOf } from './database/choose-database.ts';
+import { databaseOf } from './database/choose-database.ts';
 import { listFiles, openFileGroup } from './file/file-access.ts';
 import { withFreezeCheck } from './frozen-controller.ts';
 
@@ -10,7 +10,7 @@ export const openGroup = (choice: GroupChoice): Promise<GroupAccess> =>
 /** Only this file chooses an adapter. */
 async function openAdapter(choice: GroupChoice): Promise<GroupAccess> {
   const { namespace } = choice;
-  const databaseFrom = namespace === undefined ? databaseFileOf(choice) : undefined;
+  const databaseFrom = databaseOf(choice);
   if (databaseFrom !== undefined)
     return (await import('./database/database-access.ts')).openDatabaseGroup({ ...choice, databaseFrom });
   if (namespace === undefined) return openFileGroup(choice);
@@ -35,7 +35,7 @@ export async function withGroup<T>(
 /** Lists documents without requiring them to be valid. Throws UnderstudyError. */
 export async function listDocuments(choice: GroupChoice): Promise<Listing> {
   const { namespace } = choice;
-  const databaseFrom = namespace === undefined ? databaseFileOf(choice) : undefined;
+  const databaseFrom = databaseOf(choice);
   if (databaseFrom !== undefined)
     return (await import('./database/database-access.ts')).listDatabase({ ...choice, databaseFrom });
   if (namespace === undefined) return listFiles(choice);

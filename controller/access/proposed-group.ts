@@ -1,10 +1,9 @@
 import { resolve } from 'node:path';
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import { keptEdits } from '../../crd/git-source.ts';
-import { formatProblem, parseFailoverGroup } from '../../crd/parse.ts';
 import { valueAt } from '../../crd/partial-check.ts';
 import { readYaml } from '../../crd/yaml/yaml-source.ts';
-import { attempt, codeOf } from '../ports/error-code.ts';
+import { codeOf } from '../ports/error-code.ts';
 import type { GroupAccess, GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { groupFilesIn, isLink, readGroupText } from '../stores/file/group-text.ts';
@@ -12,7 +11,9 @@ import { withRequests } from '../stores/file/request-files.ts';
 import { applyOverlay } from '../stores/file/request-overlay.ts';
 import { groupsPath } from '../stores/kubernetes/group-object.ts';
 import { refuseLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
-import { databaseFileOf } from './database/choose-database.ts';
+import { validGroup } from '../stores/postgres/stored-groups.ts';
+import { lastApplied } from './cluster/gitops-tools.ts';
+import { databaseOf } from './database/choose-database.ts';
 
 /** A group that is not in force. Nobody may have reviewed it, so its hosts and secrets must not be used. */
 export interface ProposedGroup {
@@ -60,13 +61,9 @@ async function readOne(file: string): Promise<ProposedGroup> {
   const text = await readGroupText(file).catch((cause: unknown) => {
     throw invalid(`${file} cannot be read (${codeOf(cause)}).`);
   });
-  const [parsed, reading] = [parseFailoverGroup(text, file), readYaml(text)];
-  if (!parsed.ok) throw invalid(parsed.problems.map(formatProblem).join('\n'));
-  return { file, group: parsed.group, written: reading.ok ? reading.source.value : undefined };
+  const [group, reading] = [validGroup(text, file, { isNew: true }), readYaml(text)];
+  return { file, group, written: reading.ok ? reading.source.value : undefined };
 }
-
-const databaseOf = (choice: GroupChoice): string | undefined =>
-  choice.namespace === undefined ? databaseFileOf(choice) : undefined;
 
 export const isInFiles = (choice: GroupChoice): boolean =>
   (choice.namespace ?? databaseOf(choice)) === undefined;
@@ -128,9 +125,7 @@ export function onceApplied(
   { group, written }: Omit<ProposedGroup, 'file'>,
 ): FailoverGroup {
   const { annotations = {}, managedFields = [] } = live.metadata;
-  const last = attempt(() =>
-    JSON.parse(annotations['kubectl.kubernetes.io/last-applied-configuration'] ?? ''),
-  );
+  const last = lastApplied(annotations);
   const applies = managedFields.filter(
     (entry) => valueAt(entry, 'operation') === 'Apply' || /^helm/.test(String(valueAt(entry, 'manager'))),
   );

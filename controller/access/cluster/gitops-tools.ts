@@ -35,7 +35,7 @@ export function revertingTool(object: KubeObject, edit: SpecEdit): string | unde
   const { labels, annotations, managedFields = [] } = object.metadata as Metadata;
   const marked = { ...labels, ...annotations };
   if (isLeftAlone(marked)) return undefined;
-  const applied = lastApplied(annotations?.['kubectl.kubernetes.io/last-applied-configuration']);
+  const applied = lastApplied(annotations)?.spec;
   const live = object.spec as SpecEdit;
   return tools.find(({ marks, managers }) => {
     const entries = managedFields.filter(({ manager = '' }) => managers.test(manager));
@@ -72,7 +72,10 @@ const isLeftAlone = (marked: Readonly<Record<string, string>>): boolean =>
   marked['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' ||
   /^(IfNotPresent|Ignore)$/i.test(marked['kustomize.toolkit.fluxcd.io/ssa'] ?? '');
 
-/** The spec of the last client-side apply. */
-function lastApplied(json: string | undefined): SpecEdit | undefined {
-  return attempt(() => ({ ...(JSON.parse(json ?? '') as { spec?: SpecEdit }).spec }));
+/** The manifest of the last client-side apply. */
+export function lastApplied(annotations: Metadata['annotations']): { spec: SpecEdit } | undefined {
+  return attempt(() => {
+    const manifest = JSON.parse(annotations?.['kubectl.kubernetes.io/last-applied-configuration'] ?? '');
+    return { ...manifest, spec: { ...manifest.spec } };
+  });
 }

@@ -16,6 +16,10 @@ export function databaseFileOf({
   return resolve(file) === serviceFolder && usesDatabase() ? serviceDatabaseFile : undefined;
 }
 
+/** The same for a command, whose --namespace means a cluster. */
+export const databaseOf = (choice: GroupChoice): string | undefined =>
+  choice.namespace === undefined ? databaseFileOf(choice) : undefined;
+
 /** For a command that works only with a database. Throws UnderstudyError. */
 export function requiredDatabase(databaseFrom: string | undefined): string {
   const file = databaseFileOf({ databaseFrom, file: serviceFolder });
