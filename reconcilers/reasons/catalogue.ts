@@ -110,6 +110,7 @@ export const catalogue = {
   OutOfMemory: {"title":"The primary is out of memory"},
   MaxClientsNear: {"title":"Redis is running out of connections"},
   PasswordWhitespace: {},
+  SettingIgnored: {"title":"A setting has a mistake"},
   CertificateExpiring: {"title":"A TLS certificate needs renewal"},
   NoPersistence: {"title":"Redis has no persistence"},
   KeysCollapsed: {"title":"The primary lost most of its keys"},

@@ -933,10 +933,10 @@ spec:
                             - secretAccessKeyFrom
                           properties:
                             endpoint:
-                              description: URL of the store, ending with the name of the bucket.
+                              description: URL of the bucket, with its name as the path or at the start of the host name.
                               type: string
                               maxLength: 512
-                              pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?\/[a-z0-9][a-z0-9.-]+$
+                              pattern: ^https?:\/\/[A-Za-z0-9.-]+(:[1-9][0-9]{0,4})?(\/[a-z0-9][a-z0-9.-]+)?\/?$
                             region:
                               description: Region of the bucket.
                               type: string
