@@ -44,7 +44,7 @@ test('an exit code of its own makes it unknown, with what was last said', () => 
     assert.equal(ended('understudy-node 2\ndone\n', code).kind, 'unknown');
   const reply = ended('', 1, 'first\n\u001b[31mwhy\u0007\n\n');
   assert.ok(reply.kind === 'unknown');
-  assert.equal(reply.message, '[31mwhy');
+  assert.equal(reply.message, 'why');
 });
 
 const facts = [`boot ${bootId}`, 'uptime 12.34', 'epoch 7', 'disk 99', 'lease carrying-on 12.00 abc'];
