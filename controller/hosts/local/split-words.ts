@@ -67,5 +67,3 @@ function readEscape(text: string): { value: string; length: number } | undefined
   const code = octal === undefined ? Number.parseInt(byte ?? point ?? '', 16) : Number.parseInt(octal, 8);
   return code === 0 ? undefined : { value: String.fromCodePoint(code), length: all.length };
 }
-
-export const unquoted = (word: string): string => word.replace(/^(["'])(.*)\1$/, '$2');
