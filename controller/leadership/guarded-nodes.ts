@@ -92,6 +92,7 @@ function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
       return inner.readCopy(path);
     },
     removeCopy: async (path) => refusal() ?? inner.removeCopy?.(path) ?? notAsked,
+    configLeftovers: async (configFile) => inner.configLeftovers?.(configFile),
     reaches: async (peer) => inner.reaches?.(peer) ?? false,
     recordStart: async (record, epoch) => {
       if (refusal() === undefined) await inner.recordStart?.(record, epoch);

@@ -1,5 +1,6 @@
 import type { HostOrder, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
+import type { Leftover } from '../../reconcilers/doctor/patient.ts';
 import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
 import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { Endpoint, Reply } from './redis-node.ts';
@@ -121,6 +122,8 @@ export interface HostPort {
   clients?(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>>;
   /** The last lines that a unit of the group wrote. */
   logOf?(unit: string): Promise<Reply<readonly string[]>>;
+  /** What CONFIG REWRITE has left in this config file, by default that of Redis's unit. undefined: the host cannot say. */
+  configLeftovers?(configFile?: string): Promise<readonly Leftover[] | undefined>;
   /** The content of a copy of diverged data on its disk. Throws UnderstudyError. Hosts of older versions lack this call. */
   readCopy?(path: string): Promise<AsyncIterable<Buffer>>;
   /**

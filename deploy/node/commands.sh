@@ -115,6 +115,12 @@ main() {
       need path "$1" 'the path'
       print_start "$1"
       ;;
+    config-leftovers)
+      case $# in 1) ;; 2) need path "$2" 'the path' ;; *) bad 'config-leftovers needs the unit of Redis, and may name redis.conf' ;; esac
+      need service "$1" 'the unit of Redis'
+      allow_redis "$1"
+      with_config_unit print_leftovers "${2-$(config_file_of "$1")}"
+      ;;
     check)
       [ $# -ge 2 ] || bad 'check needs an epoch and units'
       epoch=$1

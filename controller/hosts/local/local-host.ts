@@ -1,5 +1,6 @@
 import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
 import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
+import type { Leftover } from '../../../reconcilers/doctor/patient.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { attempt, wordsOf } from '../../ports/error-code.ts';
 import type {
@@ -22,7 +23,7 @@ import { checkIn, digestOf } from './local-rehearsal.ts';
 import { answers, touched } from './local-sign.ts';
 import { bootId, uptimeSeconds } from './process-stat.ts';
 import { RecordWatch } from './record-watch.ts';
-import { roleAtStart } from './redis/redis-config.ts';
+import { configLeftovers, roleAtStart } from './redis/redis-config.ts';
 import { LocalStartRecord } from './redis/start-record.ts';
 import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
@@ -232,6 +233,10 @@ export class LocalHost implements HostPort {
 
   async signOfLife(source: HostSource): Promise<Reply<SignOfLife>> {
     return source.kind === 'file' ? touched(source.path) : answers(source.url);
+  }
+
+  configLeftovers(configFile?: string): Promise<readonly Leftover[] | undefined> {
+    return configLeftovers(configFile, this.#redisDefinition());
   }
 
   reaches(peer: Endpoint): Promise<boolean> {

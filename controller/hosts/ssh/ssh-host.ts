@@ -1,4 +1,5 @@
 import { type HostOrder, hostOrders, type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
+import type { Leftover } from '../../../reconcilers/doctor/patient.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 import type {
   ConnectedProgram,
@@ -18,7 +19,7 @@ import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
-import { roleAtStartIn } from './config-report.ts';
+import { leftoversIn, roleAtStartIn } from './config-report.ts';
 import type { RedisAccess } from './lease-order.ts';
 import { NodeCommands } from './node-commands.ts';
 import type { ScriptCall } from './node-script.ts';
@@ -135,6 +136,12 @@ export class SshHost implements HostPort {
   async reaches({ host, port }: Endpoint): Promise<boolean> {
     const asked = await this.#ask('reach', [`${host}:${port}`], limits.reach);
     return asked.kind === 'done' && asked.value.includes(`reaches ${host}:${port} yes`);
+  }
+
+  async configLeftovers(configFile?: string): Promise<readonly Leftover[] | undefined> {
+    const named = configFile !== undefined && isPlainPath(configFile) ? [configFile] : [];
+    const asked = await this.#ask('config-leftovers', [this.#options.redisUnit, ...named], limits.examine);
+    return asked.kind === 'done' ? leftoversIn(asked.value) : undefined;
   }
 
   async clients(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>> {
