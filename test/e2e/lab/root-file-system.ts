@@ -7,7 +7,12 @@ import { attempt, run } from './command.ts';
 import { wrongClockLibrary } from './host-clock.ts';
 import { LabPaths } from './lab-paths.ts';
 
-const suite = 'bookworm';
+/** Hosts like Ubuntu 26.04: Debian 13, which can soft-reboot, with uutils and sudo-rs first on every PATH. */
+const hasUutils = process.env.UNDERSTUDY_LAB_UUTILS === '1';
+const suite = hasUutils ? 'trixie' : 'bookworm';
+const preferUutils = `for name in $(coreutils --list); do ln -s /usr/bin/coreutils "/usr/local/bin/$name"; done
+for name in sudo visudo; do ln -s "$(command -v $name-rs)" /usr/local/bin/$name; done
+`;
 
 /** Debian's package of Redis on each host, so that it can be installed again there. */
 export const redisPackage = '/usr/share/lab/redis-server.deb';
@@ -16,6 +21,7 @@ const packages = [
   ...['systemd', 'systemd-sysv', 'systemd-container', 'dbus', 'libpam-systemd'],
   ...['openssh-server', 'redis-server', 'sudo', 'busybox', 'openssl', 'tcc', 'binutils'],
   ...['iproute2', 'procps', 'iputils-ping', 'git', 'libnss-systemd'],
+  ...(hasUutils ? ['rust-coreutils', 'sudo-rs'] : []),
 ];
 
 /**
@@ -36,7 +42,7 @@ rm -f /etc/ssh/ssh_host_*
 useradd --system --user-group --home-dir /var/lib/quantshift --create-home --shell /usr/sbin/nologin quantshift
 install -d /opt/node/bin /opt/understudy /var/lib/pct-desk /var/log/journal
 ln -sfn /lib/systemd/system/multi-user.target /etc/systemd/system/default.target
-`;
+${hasUutils ? preferUutils : ''}`;
 
 /**
  * The root file system that every host of every lab shares, read-only, below its own disk. Debian, made by
