@@ -8,7 +8,7 @@
 # It uses what is known of how Redis starts: $config_directory, $config_options (a directive per line), and $config_pid or
 # $config_user.
 read_config() ( # FILE
-  rights=$(config_rights "$root$1") || exit 1
+  [ -f "$root$1" ] && rights=$(config_rights "$root$1") || exit 1
   directives=$($limiter 3 env -i PATH="$PATH" LC_ALL=C ROOT="$root" FILE="$1" DIRECTORY="${config_directory-}" \
     $rights awk "$(config_parser)" 2>/dev/null 9>&- <<END
 ${config_options-}
@@ -54,4 +54,18 @@ find_config_unit() { # FILE UNIT_PATTERN...
     case $argv in '' | *'$'*) echo '"#unread" -' ;; esac
     printf '%s\n' "${argv#*"-server $file"}" | awk '{ gsub(/ --/, "\n"); print }'
   )
+}
+
+# Prints the config file on a unit's command line, also behind a wrapper.
+config_file_of() ( # UNIT
+  previous=''
+  for word in $($limiter 3 systemctl show --property=ExecStart -- "$1" 2>/dev/null | sed 's/[$]{UNDERSTUDY_REDIS_ROOT}//'); do
+    case "$previous $word" in *'-server /'* | *' /'*.conf) [ ! -f "$root$word" ] || { printf '%s\n' "$word"; exit; } ;; esac
+    previous=$word
+  done
+)
+
+# Prints the last requirepass of the directives on stdin. systemd shows a variable on the command line unexpanded.
+requirepass_in() {
+  decoded "$(awk '$4 == "requirepass" && !($1 == "-" && index($5, "$")) { last = $5 } END { print last }')"
 }

@@ -1,6 +1,10 @@
+import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
+import { asAilment } from '../doctor/examine.ts';
 import type { Ailment } from '../doctor/patient.ts';
 import { theController } from '../facts/advice.ts';
 import { commandLine, shellWord } from '../facts/shell-word.ts';
+import { wholeGroup } from '../findings/reported.ts';
+import { Reason } from '../reasons.ts';
 import { programObstacles } from './program-obstacles.ts';
 import {
   isLocal,
@@ -41,8 +45,20 @@ const severalServers: Obstacle = ({ name, ports }, _hosts, again) =>
 
 const isKnown = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
 
-const noAnswer: Obstacle = ({ name, redis }, _hosts, again) => {
-  if (redis === undefined || isKnown(redis)) return undefined;
+/** Redis is open, or rejects the password of its own config file. */
+const overriddenPassword: Obstacle = ({ name, redis }) => {
+  if (redis === undefined) return undefined;
+  const cause = leftoverFindings(name, redis).find(
+    ({ reason, severity }) =>
+      reason === Reason.PasswordOverridden &&
+      (severity === 'critical' || (severity === 'warning' && !isKnown(redis))),
+  );
+  return cause && asAilment({ ...cause, subject: name });
+};
+
+const noAnswer: Obstacle = (host, hosts, again) => {
+  const { name, redis } = host;
+  if (redis === undefined || isKnown(redis) || overriddenPassword(host, hosts, again)) return undefined;
   const { answer, unit } = redis;
   if (answer === '')
     return {
@@ -200,7 +216,14 @@ const obstacles: readonly Obstacle[] = [
 ];
 
 /** Without these answers there is nothing to write into the group's file. */
-const blocking: readonly Obstacle[] = [noRedis, severalServers, noAnswer, otherMode, followsStranger];
+const blocking: readonly Obstacle[] = [
+  noRedis,
+  severalServers,
+  overriddenPassword,
+  noAnswer,
+  otherMode,
+  followsStranger,
+];
 
 const found = (checks: readonly Obstacle[], hosts: readonly SurveyedHost[], again: Again): Ailment[] =>
   hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, again) ?? []));
@@ -212,4 +235,13 @@ export const blockingObstacles = (hosts: readonly SurveyedHost[], again: Again):
 export function obstaclesOf(hosts: readonly SurveyedHost[], again: Again): readonly Ailment[] {
   const all = found([...blocking, ...obstacles], hosts, again);
   return [...all, ...programObstacles(hosts)].sort((one, other) => one.urgency - other.urgency);
+}
+
+/** What CONFIG REWRITE has done to the config files of these machines, or will do. None of it prevents a failover. */
+export function configNotes(hosts: readonly SurveyedHost[]): readonly Ailment[] {
+  const unhooked = hosts.filter(({ redis }) => redis?.lacksStartHook).map(({ name }) => name);
+  return [
+    ...hosts.flatMap(({ name, redis }) => leftoverFindings(name, redis ?? {})),
+    ...rewriteNotes(unhooked, 'the start hook needs a unit that runs the server directly'),
+  ].map((one) => asAilment({ subject: wholeGroup, ...one }));
 }

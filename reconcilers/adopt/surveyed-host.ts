@@ -1,3 +1,5 @@
+import type { ConfigState } from '../doctor/patient.ts';
+
 /** A program on a host that is connected to a Redis, there or elsewhere. */
 export interface SurveyedProgram {
   /** Where the kernel counts it: `/system.slice/quantshift-equity.service`, a session, a container. */
@@ -16,10 +18,12 @@ export interface SurveyedInfo {
   readonly follows?: string;
 }
 
-export interface SurveyedRedis {
+export interface SurveyedRedis extends ConfigState {
   readonly port: number;
   /** Empty: it was started by hand. */
   readonly unit: string;
+  /** No unit runs the server directly, so the controller has to use CONFIG REWRITE. */
+  readonly lacksStartHook?: boolean;
   readonly listens: readonly string[];
   readonly restart: string;
   /** To PING. */

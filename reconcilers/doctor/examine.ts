@@ -4,6 +4,7 @@ import { noPersistence } from '../findings/redis-limits.ts';
 import { isAcknowledged, wholeGroup } from '../findings/reported.ts';
 import { rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { Reason } from '../reasons.ts';
+import { rewriteFindings } from './config-leftovers.ts';
 import { groupFindings } from './group-checks.ts';
 import { machineFindings } from './machine-checks.ts';
 import type { Ailment, DoctorFinding, Patient } from './patient.ts';
@@ -19,7 +20,7 @@ export interface Examination {
   readonly findings: readonly ReportedFinding[];
 }
 
-type Listed = ReportedFinding & Pick<DoctorFinding, 'on'>;
+type Listed = ReportedFinding & Pick<DoctorFinding, 'on' | 'isNote'>;
 
 const noController = { subject: 'no-controller', reason: 'no-controller' };
 
@@ -43,7 +44,7 @@ const sameFault: Readonly<Record<string, Reason>> = {
 const urgencies: Readonly<Record<Severity, Ailment['urgency']>> = { critical: 1, warning: 2, info: 3 };
 const reasonOf = ({ reason }: Listed): string => sameFault[reason] ?? reason;
 
-function asAilment(finding: Listed): Ailment {
+export function asAilment(finding: Listed): Ailment {
   const { reason, severity, subject, condition, message, remedies, on } = finding;
   const urgency = condition === 'FailoverReady' ? 1 : urgencies[severity];
   const [first] = remedies ?? [];
@@ -65,8 +66,8 @@ export function examination(findings: readonly ReportedFinding[], own: readonly 
       reason !== Reason.RestoreInProgress &&
       released[reason] === undefined,
   );
-  const lists = Object.groupBy([...others, ...own], (one) =>
-    one.acknowledged === true ? 'acknowledged' : notes.includes(one) ? 'notes' : 'ailments',
+  const lists = Object.groupBy([...others, ...own], (one: Listed) =>
+    one.acknowledged === true ? 'acknowledged' : one.isNote || notes.includes(one) ? 'notes' : 'ailments',
   );
   return {
     ailments: (lists.ailments ?? []).map(asAilment).sort((one, other) => one.urgency - other.urgency),
@@ -103,7 +104,7 @@ export function examine(
   findings: readonly ReportedFinding[],
   more: readonly DoctorFinding[] = [],
 ): Examination {
-  const checks = [groupFindings, machineFindings, redisFindings];
+  const checks = [groupFindings, machineFindings, redisFindings, rewriteFindings];
   const own = [...withLogs(findings, patient), ...checks.flatMap((check) => check(patient)), ...more].map(
     (one) => {
       const finding = { subject: wholeGroup, ...one };

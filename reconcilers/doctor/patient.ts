@@ -20,7 +20,33 @@ export interface MachineExam {
   readonly cutOffFrom: readonly string[];
 }
 
-export interface ExaminedNode {
+/**
+ * A `user default` line leaves Redis `open` or overrides its `password`, or has `pinned` the current one. A setting from an
+ * included file is `copied` below it, or is `overriding` it with another value. A password is `readable` by every user.
+ */
+export const leftoverKinds = ['open', 'password', 'pinned', 'copied', 'overriding', 'readable'] as const;
+
+export interface ConfigLine {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** An effect of CONFIG REWRITE on a directive. It holds no value, since that may be a secret. */
+export interface Leftover {
+  readonly kind: (typeof leftoverKinds)[number];
+  readonly name: string;
+  readonly at: ConfigLine;
+  readonly overrides: ConfigLine | undefined;
+}
+
+export interface ConfigState {
+  /** undefined: the config file could not be read. */
+  readonly leftovers?: readonly Leftover[] | undefined;
+  /** Redis shows its requirepass to a client without a password. */
+  readonly ignoresRequirepass?: boolean;
+}
+
+export interface ExaminedNode extends ConfigState {
   readonly facts: NodeFacts;
   /** undefined: the host could not be asked. */
   readonly machine: MachineExam | undefined;
@@ -46,9 +72,10 @@ export interface Patient {
   readonly openSecrets: readonly string[];
 }
 
-/** The result of a check that is too costly for every pass. It needs fixing, whatever its severity. */
+/** The result of a check that is too costly for every pass. It needs fixing, whatever its severity, unless it is a note. */
 export interface DoctorFinding extends Pick<ReportedFinding, 'reason' | 'severity' | 'message' | 'remedies'> {
   readonly subject?: string;
+  readonly isNote?: boolean;
   /** Where to fix it, if no command does. */
   readonly on?: string;
 }

@@ -1,5 +1,26 @@
 title: Setup and maintenance
 reasons:
+  PasswordOverridden:
+    meaning: A `user default` line, as CONFIG REWRITE adds it, overrides `requirepass`. With `nopass`, Redis is open. Only `doctor`, `adopt` and `setup` check this.
+    remedy: Delete the line that the message names, and restart Redis.
+    repaired:
+      ground: choice
+      detail: clients may lack the password
+  IncludeOverridden:
+    meaning: CONFIG REWRITE has copied a setting below the `include` that sets it, so the included file no longer decides. Only `doctor` and `adopt` check this.
+    remedy: Delete the copy that the message names.
+    repaired:
+      ground: choice
+      detail: either value may be the right one
+  ConfigFileReadable:
+    meaning: Every user of the node can read a password in a config file of Redis. Only `doctor` and `adopt` check this.
+    remedy: Run `chmod o-rwx FILE`, and run Redis with umask 007, since CONFIG REWRITE resets the mode.
+    repaired: { ground: reach }
+  ConfigFileRewritten:
+    severity: info
+    meaning: A note of `doctor` and `adopt` that the controller runs CONFIG REWRITE on a node. That pins the password, copies included values, resets the file's mode and replaces a symlink.
+    remedy: Give the node host access and the start hook, or take the precautions in the message.
+    repaired: { ground: reach }
   UnitEnabledAtBoot:
     meaning: A program would start at boot even on a standby.
     remedy: Run `systemctl disable UNIT` on every node.

@@ -3,7 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { dnsLabel, dnsSubdomain } from '../../../crd/field-formats.ts';
 import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
-import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
+import { blockingObstacles, configNotes, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
 import { foundPrograms, isSingle } from '../../../reconcilers/adopt/programs.ts';
 import { isReplica, type SurveyedHost } from '../../../reconcilers/adopt/surveyed-host.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
@@ -66,15 +66,17 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
   const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;
   const obstacles = obstaclesOf(hosts, again);
+  const notes = configNotes(hosts);
   const text = [
     ...hosts.map(whatIsThere),
     `Written to ${written}. Nothing was changed on the machines.`,
     ...(kept === undefined ? [] : [kept]),
     ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...ailmentLines(obstacles, terminal)]),
+    ...(notes.length === 0 ? [] : ['', 'Notes:', ...ailmentLines(notes, terminal)]),
     '',
     nextStep(options, written),
   ].join('\n');
-  return printOutcome(terminal, options, done(text, { group: name, file: written, obstacles }));
+  return printOutcome(terminal, options, done(text, { group: name, file: written, obstacles, notes }));
 }
 
 function nextStep({ namespace, kubeconfig, context }: AdoptOptions, file: string): string {

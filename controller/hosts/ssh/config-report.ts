@@ -1,3 +1,4 @@
+import { type Leftover, leftoverKinds } from '../../../reconcilers/doctor/patient.ts';
 import { type Declaration, declarationKinds } from '../../../reconcilers/plan/settings/config-rewrite.ts';
 import type { RoleAtStart } from '../../ports/host.ts';
 import { remoteText } from './remote-text.ts';
@@ -30,4 +31,16 @@ export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined
     replicaOf: text(replicaOf),
     ...(lines.includes('declarations') ? { declared } : {}),
   };
+}
+
+/** Parses the output of deploy/node/redis-leftovers.sh. undefined: the config file could not be read. */
+export function leftoversIn(lines: readonly string[]): Leftover[] | undefined {
+  if (!lines.includes('leftovers')) return undefined;
+  return lines.flatMap((line): Leftover[] => {
+    const [first, word, name = '', file = '', number, other, otherNumber] = line.split(' ').map(text);
+    const kind = leftoverKinds.find((one) => one === word);
+    if (first !== 'leftover' || kind === undefined) return [];
+    const overrides = other === undefined ? undefined : { file: other, line: Number(otherNumber) };
+    return [{ kind, name, at: { file, line: Number(number) }, overrides }];
+  });
 }

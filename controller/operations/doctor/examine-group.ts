@@ -2,7 +2,12 @@ import { stat } from 'node:fs/promises';
 import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { type Examination, examination, examine } from '../../../reconcilers/doctor/examine.ts';
-import type { DoctorFinding, ExaminedNode, Patient } from '../../../reconcilers/doctor/patient.ts';
+import type {
+  ConfigState,
+  DoctorFinding,
+  ExaminedNode,
+  Patient,
+} from '../../../reconcilers/doctor/patient.ts';
 import { examinedSettings } from '../../../reconcilers/doctor/redis-checks.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
@@ -19,6 +24,7 @@ import type { ControllerAdvice } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { anonymousAccess } from '../../redis/probe/anonymous-access.ts';
 import { accountOf } from '../../render/conditions.ts';
 import { fileAdvice } from '../../render/controller-advice.ts';
 import { Looker } from '../look.ts';
@@ -118,22 +124,30 @@ async function examined(
   const others = all.filter(({ name }) => name !== node.name);
   const peers = new Map(others.map(({ name, endpoint }) => [`${endpoint.host}:${endpoint.port}`, name]));
   const nowSeconds = Date.now() / 1000;
-  const [told, settings, off, config] = await Promise.all([
+  const [told, settings, off, config, configState] = await Promise.all([
     node.host?.examine?.(others.map(({ endpoint }) => endpoint)),
     settingsOf(node),
     askFence(node),
     startupConfig(node),
+    configStateOf(node, facts),
   ]);
   return {
     facts,
     machine: told?.kind === 'done' ? machineExam(told.value, { nowSeconds, script, peers }) : undefined,
     ...(told === undefined || told.kind === 'done' ? {} : { examFailure: told }),
     settings,
+    ...configState,
     ...(config?.kind === 'done' ? { config: config.value } : {}),
     logs: node.name === primary ? await logsOf(node, facts, group) : {},
     // refused: it is not off, as it should be.
     ...(off?.kind === 'unknown' ? { fenceProblem: off.message } : {}),
   };
+}
+
+async function configStateOf(node: GroupNode, { redis }: NodeFacts): Promise<ConfigState> {
+  const { configFile, ignoresRequirepass } = await anonymousAccess(node);
+  const file = redis.state === 'answers' ? redis.configFile : configFile;
+  return { ignoresRequirepass, leftovers: await node.host?.configLeftovers?.(file) };
 }
 
 /** A slow login outlasts the first questions, and a later one uses it. */

@@ -3,6 +3,7 @@ import { isIPv6 } from 'node:net';
 import { dnsLabel } from '../../../crd/field-formats.ts';
 import { foundPrograms } from '../../../reconcilers/adopt/programs.ts';
 import type { SurveyedHost, SurveyedRedis, SurveyedUnit } from '../../../reconcilers/adopt/surveyed-host.ts';
+import { leftoversIn } from '../../hosts/ssh/config-report.ts';
 import { NodeScript, type ScriptCall } from '../../hosts/ssh/node-script.ts';
 import { connectedPrograms } from '../../hosts/ssh/script-reply.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -183,6 +184,9 @@ const redisOf = (told: Told, port: number): SurveyedRedis => ({
   settings: told.named('config'),
   clients: told.all('client').map((line) => addressOf(line.split(' ')[0] ?? '')),
   after: told.all('after'),
+  leftovers: leftoversIn(told.lines),
+  ignoresRequirepass: told.one('requirepass') === 'ignored',
+  lacksStartHook: told.one('start-hook') === 'impossible',
 });
 
 /** Without the port; IPv6 without its brackets. */

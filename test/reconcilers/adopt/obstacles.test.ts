@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
-import { obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
+import { configNotes, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
 import type {
   SurveyedHost,
   SurveyedInfo,
@@ -166,4 +166,18 @@ test('the draft lists the timer of a job that uses Redis, not the job', () => {
   ];
   assert.deepEqual(obstaclesOf(hosts, again), []);
   assert.match(groupDraft('shop', hosts, schema), /units:\n {4}- \{name: nightly\.timer\}\n$/);
+});
+
+test('a Redis that ignores its requirepass is named with the cause, instead of asking for the password', () => {
+  const found = obstaclesOf(onA({ ignoresRequirepass: true, answer: 'AUTH failed' }), again);
+  assert.deepEqual(
+    found.map(({ subject }) => subject),
+    ['PasswordOverridden'],
+  );
+});
+
+test('the effects of CONFIG REWRITE are a note where no start hook is possible', () => {
+  const hosts = onA({ lacksStartHook: true });
+  assert.deepEqual([configNotes([a, b]), obstaclesOf(hosts, again)], [[], []]);
+  assert.match(configNotes(hosts)[0]?.message ?? '', /on a with.*requirepass.*include.*644.*symlink/);
 });

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import type { Leftover } from '../../../../reconcilers/doctor/patient.ts';
 import type { RoleAtStart } from '../../../ports/host.ts';
 import { shippedFile } from '../../../ports/shipped-files.ts';
-import { decodedWord, roleAtStartIn } from '../../ssh/config-report.ts';
+import { decodedWord, leftoversIn, roleAtStartIn } from '../../ssh/config-report.ts';
 import type { UnitDefinition } from '../unit-file.ts';
 
 export interface Directive {
@@ -31,8 +32,15 @@ export async function roleAtStart(file: string, unit?: RedisUnit): Promise<RoleA
   return roleAtStartIn((await runReader('print_declarations', file, unit)) ?? []);
 }
 
+export async function configLeftovers(named?: string, unit?: RedisUnit): Promise<Leftover[] | undefined> {
+  const file =
+    named ??
+    unit?.command.find((word, at, all) => all[at - 1]?.endsWith('-server') || word.endsWith('.conf'));
+  return file === undefined ? undefined : leftoversIn((await runReader('print_leftovers', file, unit)) ?? []);
+}
+
 const script = `set -uf; root='' limiter='timeout -k 1' parts=$0
-. "$parts/redis-config.sh"; . "$parts/redis-declarations.sh"; "$@"`;
+for part in config declarations leftovers; do . "$parts/redis-$part.sh"; done; "$@"`;
 
 /** Runs a function of the node script, so that both kinds of host read a file alike. */
 async function runReader(name: string, file: string, unit?: RedisUnit): Promise<string[] | undefined> {

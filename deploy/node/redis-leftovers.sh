@@ -1,0 +1,72 @@
+# Finds what CONFIG REWRITE leaves behind in Redis's config files (reconcilers/doctor/config-leftovers.ts).
+
+# Prints "leftover KIND NAME FILE LINE [FILE LINE]", encoded as by read_config. The second place is the line that is
+# overridden. Values are compared here, and never printed.
+print_leftovers() ( # CONFIG_FILE
+  directives=$(read_config "$1") || exit 0
+  echo leftovers
+  printf '%s\n' "$directives" | default_user_leftover "$(printf '%s\n' "$directives" | requirepass_in | sha256sum)"
+  printf '%s\n' "$directives" | copied_settings
+  printf '%s\n' "$directives" | password_lines | while read -r name file line; do
+    ! is_world_readable "$root$(decoded "$file")" || printf 'leftover readable %s %s %s\n' "$name" "$file" "$line"
+  done
+)
+
+# Redis applies user lines after all settings, wherever they stand.
+default_user_leftover() { # SHA256_OF_REQUIREPASS
+  HASH="#${1%% *}" awk '
+    $4 == "requirepass" { password = $5; overridden = $5 == "\\c" || ($1 == "-" && index($5, "$")) ? "" : " " $1 " " $2 }
+    $4 == "user" && $5 == "default" { user = $0 }
+    END {
+      count = split(user, words, " ")
+      for (at = 6; at <= count; at++) {
+        rule = tolower(words[at])
+        if (rule ~ /^(on|off|reset)$/) enabled = rule == "on"
+        if (rule ~ /^([+]@all|allcommands)$/) unrestricted = 1
+        if (rule ~ /^(nopass$|reset$|resetpass$|[>#])/) nopass = rule == "nopass"
+        if (rule ~ /^(nopass|reset|resetpass)$/) accepted = 0
+        if (words[at] == ">" password || rule == ENVIRON["HASH"]) accepted = 1
+      }
+      kind = overridden == "" || accepted ? "pinned" : nopass && unrestricted ? "open" : "password"
+      if (enabled && (kind != "pinned" || words[3] == "generated")) print "leftover", kind, "user", words[1], words[2] overridden
+    }'
+}
+
+# Redis writes names and sizes in a spelling of its own. Some values it also reorders, so those are not compared.
+copied_settings() {
+  awk '
+    function plain(word,   unit) {
+      if ($4 ~ /pass|auth/) return word
+      unit = word = tolower(word)
+      if (word !~ /^[0-9]+([kmg]?b|[kmg])?$/) return word
+      sub(/^[0-9]+/, "", unit)
+      size = unit ~ /b/ ? 1024 : 1000
+      return sprintf("%.0f", word * (unit ~ /k/ ? size : unit ~ /m/ ? size * size : unit ~ /g/ ? size * size * size : 1))
+    }
+    NR == 1 { main = $1 }
+    $4 ~ /^(user|loadmodule|include|rename-command|#unread)$/ { next }
+    {
+      name = $4; value = ""
+      sub(/slave/, "replica", name); sub(/ziplist/, "listpack", name); sub(/primary/, "master", name)
+      if (name !~ /^(save|dir|client-output-buffer-limit|notify-keyspace-events)$/) for (at = 5; at <= NF; at++) value = value " " plain($at)
+      if (!(name in found)) names[++count] = name
+      found[name] = ""
+      if ($1 != main) { place[name] = $1 " " $2; included[name] = value }
+      else if ($3 != "generated") delete place[name]
+      else if (name in place) found[name] = (value == included[name] ? "copied " : "overriding ") $4 " " $1 " " $2 " " place[name]
+    }
+    END { for (at = 1; at <= count; at++) if (found[names[at]] != "") print "leftover", found[names[at]] }'
+}
+
+# Prints "NAME FILE LINE" for the first password in plain text of each file.
+password_lines() {
+  awk '$1 == "-" || $5 == "\\c" || $5 == "understudy-no-password" { next }
+    ($4 ~ /^(requirepass|masterauth|primaryauth|tls-.*-pass)$/ || ($4 == "user" && / >/)) && !seen[$1]++ { print $4, $1, $2 }'
+}
+is_world_readable() ( # FILE
+  path=$(readlink -f -- "$1") || exit 1
+  case $(stat -c %a -- "$path") in *[4-7]) ;; *) exit 1 ;; esac
+  while path=${path%/*} && [ -n "$path" ]; do
+    case $(stat -c %a -- "$path") in *[1357]) ;; *) exit 1 ;; esac
+  done
+)

@@ -1,0 +1,127 @@
+import { runOn } from '../facts/advice.ts';
+import { commandLine, rewriteHazard } from '../plan/settings/config-rewrite.ts';
+import { implicitSettings } from '../plan/settings/redis-config.ts';
+import { Reason } from '../reasons.ts';
+import type { ConfigLine, ConfigState, DoctorFinding, ExaminedNode, Leftover, Patient } from './patient.ts';
+
+/** The controller sets these, so a copy that differs from an included file is intended. */
+const managedAlways = [
+  ...implicitSettings,
+  'replicaof',
+  'masteruser',
+  'masterauth',
+  'primaryuser',
+  'primaryauth',
+];
+
+const placeOf = (place: ConfigLine | undefined): string =>
+  place === undefined || place.file === commandLine ? "Redis's command line" : `${place.file}:${place.line}`;
+
+type Text = Omit<DoctorFinding, 'subject' | 'on'>;
+
+function described(node: string, { kind, name, at, overrides }: Leftover): Text {
+  const [here, there] = [placeOf(at), placeOf(overrides)];
+  const remedy =
+    'Delete that line, or give it the new password if its other rules are yours. Then restart Redis.';
+  switch (kind) {
+    case 'open':
+      return {
+        reason: Reason.PasswordOverridden,
+        severity: 'critical',
+        message: `Redis on ${node} starts without a password: 'user default on nopass' in ${here} overrides requirepass in ${there}. CONFIG REWRITE adds such a line. ${remedy}`,
+      };
+    case 'password':
+      return {
+        reason: Reason.PasswordOverridden,
+        severity: 'warning',
+        message: `Redis on ${node} ignores requirepass in ${there}, because 'user default' in ${here} overrides it. CONFIG REWRITE adds such a line. ${remedy}`,
+      };
+    case 'pinned':
+      return {
+        reason: Reason.PasswordOverridden,
+        ...note,
+        message: `CONFIG REWRITE has added 'user default' in ${here} on ${node}, so Redis would ignore a new requirepass. Delete that line when you set one.`,
+      };
+    case 'overriding':
+      return {
+        reason: Reason.IncludeOverridden,
+        severity: 'warning',
+        message: `Redis on ${node} ignores ${name} in ${there}, because CONFIG REWRITE has put another value in ${here}. Delete the line in ${here}; the included value applies from the next restart.`,
+      };
+    case 'copied':
+      return {
+        reason: Reason.IncludeOverridden,
+        ...note,
+        message: `CONFIG REWRITE has repeated ${name} in ${here} on ${node}, below ${there}. Delete the copy when you edit the included file.`,
+      };
+    case 'readable':
+      return {
+        reason: Reason.ConfigFileReadable,
+        severity: 'warning',
+        message: `Every user of ${node} can read the password in ${here} (${name}). CONFIG REWRITE resets a file's mode, so run Redis with umask 007. Check that Redis's user or group owns the file, and make it private.`,
+        remedies: [runOn(node, 'chmod', 'o-rwx', at.file)],
+      };
+  }
+}
+
+const note = { severity: 'info', isNote: true } as const;
+
+/** What CONFIG REWRITE has done to a node. `managed`: the settings that the spec makes the controller change. */
+export function leftoverFindings(
+  node: string,
+  { leftovers = [], ignoresRequirepass }: ConfigState,
+  managed: readonly string[] = [],
+): DoctorFinding[] {
+  const isIntended = ({ kind, name }: Leftover): boolean =>
+    kind === 'overriding' && [...managedAlways, ...managed].includes(name);
+  const found = leftovers.map((one) => described(node, isIntended(one) ? { ...one, kind: 'copied' } : one));
+  const isUnexplained = ignoresRequirepass === true && !leftovers.some(({ kind }) => kind === 'open');
+  return [...(isUnexplained ? [openRedis(node)] : []), ...found].map((one) => ({
+    ...one,
+    subject: node,
+    on: node,
+  }));
+}
+
+const openRedis = (node: string): Text => ({
+  reason: Reason.PasswordOverridden,
+  severity: 'critical',
+  message: `Redis on ${node} accepts commands without a password although requirepass is set, because 'user default on nopass' overrides it. CONFIG REWRITE adds that line to redis.conf: delete it, or give the default user the password in the aclfile if there is one. Then restart Redis.`,
+});
+
+/** `why`: the reason that the controller has no other way to save their roles. */
+export const rewriteNotes = (nodes: readonly string[], why: string): DoctorFinding[] =>
+  nodes.length === 0
+    ? []
+    : [
+        {
+          reason: Reason.ConfigFileRewritten,
+          ...note,
+          message: [
+            `The controller saves roles on ${nodes.join(', ')} with CONFIG REWRITE, because ${why}.`,
+            "That adds a 'user default' line to redis.conf, which overrides any later requirepass: delete it when you set one.",
+            'It copies values from included files below the include, where they win: delete the copy when you edit one.',
+            "It resets the file's mode, from 600 to 644 under the usual umask, with the passwords inside: run Redis with umask 007.",
+            'It replaces a symlink with a regular file: start Redis with the real path.',
+          ].join(' '),
+        },
+      ];
+
+/** A Redis that rejects the controller does not name its config file. */
+function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): DoctorFinding[] {
+  if (facts.redis.state !== 'unauthorised' || leftovers !== undefined || ignoresRequirepass) return [];
+  const message = `The config file of Redis on ${facts.name} could not be checked. If its requirepass is right, look for a 'user default' line from CONFIG REWRITE, which overrides it. Delete that line and restart Redis.`;
+  return [{ reason: Reason.PasswordOverridden, ...note, subject: facts.name, message }];
+}
+
+const isRewrittenUnseen = ({ facts: { spec }, config }: ExaminedNode): boolean =>
+  (spec?.ssh ?? spec?.local) === undefined && config?.loaded.file !== undefined && !rewriteHazard(config);
+
+export function rewriteFindings({ group, nodes }: Patient): DoctorFinding[] {
+  const managed = Object.keys(group.spec.redis.config);
+  const unseen = nodes.filter(isRewrittenUnseen).map(({ facts }) => facts.name);
+  return [
+    ...nodes.flatMap((node) => [...leftoverFindings(node.facts.name, node, managed), ...possibleCause(node)]),
+    ...rewriteNotes(unseen, 'it has no host access there'),
+  ];
+}
