@@ -25,4 +25,5 @@ is_before() {
   [ "$before" -lt "$hundredths" ]
 }
 
-boot_here() { read -r boot <"$root/proc/sys/kernel/random/boot_id"; }
+# A soft reboot keeps the kernel's ID, so install/soft-reboot.sh leaves a new one.
+boot_here() { { [ -r "$run/boot" ] && read -r boot <"$run/boot"; } || read -r boot <"$root/proc/sys/kernel/random/boot_id"; }

@@ -67,6 +67,7 @@ guard_all() { # REDISUNIT DATADIR UNIT...
     put_job_guard "$unit"
   done
   put_keepalive
+  put_reset
   reload_units
   restart_keepalive
   for unit in $(wanted_warm); do
@@ -116,6 +117,7 @@ remove_group() {
   take_keepalive
   take "$conf"
   take_other_guards
+  take_reset
   reload_units
   rm -f "$root$conf.begun"
   [ ! -d "$root/var/lib/understudy/$group" ] || say "kept: /var/lib/understudy/$group (epoch, copies)"

@@ -14,6 +14,14 @@ const epochFile = `root/var/lib/understudy/${group}/epoch`;
 const epochNow = `root/run/understudy/${group}/epoch`;
 
 onShells('epochs', (stage) => {
+  it('an order from before a soft reboot is too late', async () => {
+    await stage().unit(unit);
+    const stop = async () => verdict(await stage().run(['stop', group, `1/2000/${bootId}`, unit]));
+    assert.equal(await stop(), 'done');
+    await stage().put(`root/run/understudy/${group}/boot`, `${bootId.replace('0', '1')}\n`);
+    assert.match(await stop(), /^refused TooLate/);
+  });
+
   it('the highest is kept, and a lower one is refused by every verb that changes something', async () => {
     await stage().unit(unit);
     await stage().put('root/dump.rdb', 'data');

@@ -1,0 +1,38 @@
+# The unit that makes `systemctl soft-reboot` a reboot for the group. That command keeps /run, with the permits, gates and
+# lease in it, and the kernel's boot ID.
+
+reset_unit() { echo "understudy-reset-$group.service"; }
+reset_drop_in() { echo "/etc/systemd/system/soft-reboot.target.d/understudy-$group.conf"; }
+
+# It runs only after the programs, Redis and the watchdog have stopped: a watchdog that loses its terms exits.
+put_reset() {
+  local folder="/run/understudy/$group"
+  put "/etc/systemd/system/$(reset_unit)" 644 <<END_OF_UNIT
+# Made by understudy-node-install.
+[Unit]
+Description=Understudy: removes start permits at a soft reboot ($group)
+DefaultDependencies=no
+RefuseManualStart=yes
+After=shutdown.target
+Before=final.target systemd-soft-reboot.service
+
+[Service]
+Type=oneshot
+UMask=077
+TimeoutStartSec=30
+ExecStart=/bin/sh -c 'rm -rf $folder /run/understudy-gates/$group /run/systemd/system/*.d/$no_restart_file'
+ExecStart=/bin/sh -c 'mkdir -p $folder && cat /proc/sys/kernel/random/uuid >$folder/boot'
+END_OF_UNIT
+  [ $changed = no ] || label "/etc/systemd/system/$(reset_unit)"
+  put "$(reset_drop_in)" 644 <<END_OF_UNIT
+# Made by understudy-node-install.
+[Unit]
+Wants=$(reset_unit)
+END_OF_UNIT
+  [ $changed = no ] || label "$(reset_drop_in)"
+}
+take_reset() {
+  take "$(reset_drop_in)"
+  take "/etc/systemd/system/$(reset_unit)"
+  rmdir "$root/etc/systemd/system/soft-reboot.target.d" 2>/dev/null || :
+}
