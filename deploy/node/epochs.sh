@@ -15,7 +15,6 @@ read_epoch() {
 save_epoch() { # EPOCH
   echo "$1" >"$lib/epoch.new" && durable "$lib/epoch.new" && mv "$lib/epoch.new" "$lib/epoch" && durable "$lib"
 }
-durable() { sync "$1" 2>/dev/null || sync; }
 # Orders run one at a time. An order under an old epoch is refused, and so is one that arrives too late: a controller
 # that was frozen and continues may have been replaced by then.
 under() { # EPOCH[/UNTIL/BOOT]

@@ -47,7 +47,7 @@ stop_redis() { # UNIT
   look_at "$1"
   if ! is_ended "${actives# }"; then
     systemd kill -s KILL -- "$1"
-    timeout 2 systemctl stop -- "$1" >/dev/null 2>&1 9>&-
+    $limiter 2 systemctl stop -- "$1" >/dev/null 2>&1 9>&-
     look_at "$1"
   fi
   is_ended "${actives# }" || unknown "$1 is still stopping"

@@ -108,7 +108,8 @@ ask_role() {
   set -- -h "$host" -p "$port" ${user:+--user "$user"} --no-auth-warning role
   [ ! -s "$run/ca" ] || set -- --cacert "$run/ca" "$@"
   [ ! -e "$run/ca" ] || set -- --tls "$@"
-  timeout 1 "$client" "$@" 2>/dev/null
+  # The timeout of uutils adds up to 100 ms.
+  "$(command -v gnutimeout || echo timeout)" 1 "$client" "$@" 2>/dev/null
 }
 # Before a planned move this host is told that it will be next (expect-address): then the address comes with the role.
 is_expected() { [ -e "$run/expects-address" ]; }

@@ -53,7 +53,8 @@ start_units() { # UNIT...
     case $word in
       active | reloading | refreshing) ;;
       inactive | failed)
-        [ $code != 124 ] || unknown "$unit is still starting"
+        # 125 is from the timeout of uutils.
+        case $code in 124 | 125) unknown "$unit is still starting" ;; esac
         withdraw "$unit"
         nth $n $results
         refuse UnitNotStarted "$unit: ${said:-it ended at once ($word), or one of its conditions is not met}"

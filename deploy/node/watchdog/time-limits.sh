@@ -7,7 +7,7 @@ status_mark='understudy: exit status '
 within() { # SECONDS COMMAND...: prints the command's output; returns its status, or 124
   (race_timers "$@" &) | relay_until_status
 }
-# The two timers share no program.
+# The two timers share no program. All of uutils is one program.
 race_timers() { # SECONDS COMMAND...
   local seconds="$1" job timers status
   exec </dev/null 2>/dev/null
@@ -16,7 +16,8 @@ race_timers() { # SECONDS COMMAND...
   job=$!
   kill_after "$job" /bin/sleep "$seconds" &
   timers=$!
-  kill_after "$job" timeout -k 1 "$seconds" tail -f /dev/null &
+  # With -k, uutils reports a timeout as its own failure.
+  kill_after "$job" "${gnu}timeout" "$seconds" "${gnu}tail" -f /dev/null &
   timers="$timers $!"
   wait "$job"
   status=$?
@@ -26,7 +27,8 @@ race_timers() { # SECONDS COMMAND...
 kill_after() { # PID TIMER...
   local job="$1"
   shift
-  trap 'kill $!; exit' TERM
+  # The timeout of uutils passes no signal on, but its command is in its process group.
+  trap 'kill $!; kill -9 -$!; exit' TERM
   "$@" &
   wait $!
   # 143 is from the timeout of busybox. Any other status means that the timer itself has failed.
@@ -48,5 +50,5 @@ relay_until_status() {
 
 pause() { # SECONDS, at most 1
   case $1 in 1) within 1.2 sleep 1 ;; *) within 0.9 sleep "$1" ;; esac
-  case $? in 0 | 124) ;; *) within "$1" tail -f /dev/null ;; esac
+  case $? in 0 | 124) ;; *) within "$1" "${gnu}tail" -f /dev/null ;; esac
 }

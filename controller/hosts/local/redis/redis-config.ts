@@ -39,7 +39,7 @@ export async function configLeftovers(named?: string, unit?: RedisUnit): Promise
   return file === undefined ? undefined : leftoversIn((await runReader('print_leftovers', file, unit)) ?? []);
 }
 
-const script = `set -uf; root='' limiter='timeout -k 1' parts=$0
+const script = `set -uf; root='' parts=$0; . "$parts/coreutils.sh"
 for part in config declarations leftovers; do . "$parts/redis-$part.sh"; done; "$@"`;
 
 /** Runs a function of the node script, so that both kinds of host read a file alike. */

@@ -1,0 +1,10 @@
+# Where the coreutils of GNU, uutils (Ubuntu since 25.10) and busybox differ.
+
+# The timeout of uutils polls, which adds up to 100 ms to every command. Ubuntu keeps GNU's programs under this prefix.
+gnu=''
+! command -v gnutimeout >/dev/null || gnu=gnu
+# Runs a command with a time limit: $limiter SECONDS COMMAND...
+limiter="${gnu}timeout -k 1"
+
+# Without -d, uutils flushes every disk of the machine. That remains the last resort.
+durable() { sync -d "$1" 2>/dev/null || sync; } # FILE_OR_FOLDER
