@@ -13,6 +13,6 @@ save_password() { # FILE_NAME REDIS_PORT; stdin: user and password
   find_redis
   [ "$(REDISCLI_AUTH=$password && export REDISCLI_AUTH && $redis_client "$user" ping 2>/dev/null)" = PONG ] ||
     refuse NotAllowed 'Redis on this node does not accept that password'
-  { cp -p "$file" "$file.new" && printf '%s\n' "$password" >"$file.new" && sync "$file.new" && mv "$file.new" "$file" &&
-    sync "${file%/*}"; } || refuse NotAllowed "/etc/understudy/$1 cannot be written"
+  { cp -p "$file" "$file.new" && printf '%s\n' "$password" >"$file.new" && sync -d "$file.new" && mv "$file.new" "$file" &&
+    sync -d "${file%/*}"; } || refuse NotAllowed "/etc/understudy/$1 cannot be written"
 }

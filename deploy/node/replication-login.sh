@@ -9,7 +9,7 @@ forget_start() {
   local folder="$root/var/lib/understudy/$group"
   [ -d "$folder/start" ] || return 0
   rm -rf "$folder/start"
-  sync "$folder" 2>/dev/null || :
+  sync -d "$folder" 2>/dev/null || :
 }
 
 # The caller saves the result for the next start.

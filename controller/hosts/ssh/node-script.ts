@@ -21,7 +21,7 @@ export interface ScriptCall {
 
 /** Keeps the script's text from the command line, which other users of the host can read. */
 const loader =
-  'n=$1 t=$2; shift 2; S=$(head -c "$n") && export UNDERSTUDY_NODE_TEXT="$S" && exec timeout -k 1 "$t" sh -c "$S" understudy-node "$@"';
+  'n=$1 t=$2; shift 2; S=$(head -c "$n") && export UNDERSTUDY_NODE_TEXT="$S" && exec "$(command -v gnutimeout || echo timeout)" -k 1 "$t" sh -c "$S" understudy-node "$@"';
 
 /** Each script is assembled once, however many groups use it. */
 const assembled = new Map<string, Promise<string>>();

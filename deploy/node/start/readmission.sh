@@ -50,6 +50,6 @@ readmit_in_background() {
   readmit_unless_controlled &
 }
 readmit_unless_controlled() {
-  local limiter='timeout -k 1' redis_seconds=1 login_folder="$lib/start"
+  local limiter="${gnu}timeout -k 1" redis_seconds=1 login_folder="$lib/start"
   read_record && [ "$own_user" != - ] && ! controller_asks && readmit_replicas ''
 }
