@@ -4,7 +4,7 @@
 sign_in_file() { # PATH
   local touched now
   if ! touched=$(LC_ALL=C stat -L -c %Y -- "$root$1" 2>&1); then
-    case $touched in *'No such file or directory') return 0 ;; esac
+    case $touched in *'No such file or directory' | *'(os error 2)') return 0 ;; esac
     refuse HeartbeatUnreadable "$1 cannot be read: ${touched##*: }"
   fi
   now=$(date +%s)
