@@ -1,4 +1,5 @@
 import type { GroupNode } from '../../ports/group-nodes.ts';
+import { realConfigFile } from './info.ts';
 
 interface AnonymousAccess {
   readonly configFile: string | undefined;
@@ -13,8 +14,9 @@ export async function anonymousAccess(node: Pick<GroupNode, 'direct'>): Promise<
     client?.callBuffer('CONFIG', 'GET', 'requirepass').catch(() => undefined),
   ]);
   client?.disconnect();
+  const file = /^config_file:(.+)$/m.exec(String(info))?.[1];
   return {
-    configFile: /^config_file:(.+)$/m.exec(String(info))?.[1],
+    configFile: file && realConfigFile(file),
     ignoresRequirepass: Array.isArray(setting) && setting[1]?.length > 0,
   };
 }
