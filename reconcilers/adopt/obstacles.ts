@@ -242,6 +242,6 @@ export function configNotes(hosts: readonly SurveyedHost[]): readonly Ailment[] 
   const unhooked = hosts.filter(({ redis }) => redis?.lacksStartHook).map(({ name }) => name);
   return [
     ...hosts.flatMap(({ name, redis }) => leftoverFindings(name, redis ?? {})),
-    ...rewriteNotes(unhooked, 'the start hook needs a unit that runs the server directly'),
+    ...rewriteNotes(unhooked),
   ].map((one) => asAilment({ subject: wholeGroup, ...one }));
 }

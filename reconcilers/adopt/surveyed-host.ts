@@ -22,8 +22,6 @@ export interface SurveyedRedis extends ConfigState {
   readonly port: number;
   /** Empty: it was started by hand. */
   readonly unit: string;
-  /** No unit runs the server directly, so the controller has to use CONFIG REWRITE. */
-  readonly lacksStartHook?: boolean;
   readonly listens: readonly string[];
   readonly restart: string;
   /** To PING. */

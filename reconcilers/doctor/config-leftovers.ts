@@ -89,8 +89,7 @@ const openRedis = (node: string): Text => ({
   message: `Redis on ${node} accepts commands without a password although requirepass is set, because 'user default on nopass' overrides it. CONFIG REWRITE adds that line to redis.conf: delete it, or give the default user the password in the aclfile if there is one. Then restart Redis.`,
 });
 
-/** `why`: the reason that the controller has no other way to save their roles. */
-export const rewriteNotes = (nodes: readonly string[], why: string): DoctorFinding[] =>
+export const rewriteNotes = (nodes: readonly string[]): DoctorFinding[] =>
   nodes.length === 0
     ? []
     : [
@@ -98,8 +97,8 @@ export const rewriteNotes = (nodes: readonly string[], why: string): DoctorFindi
           reason: Reason.ConfigFileRewritten,
           ...note,
           message: [
-            `The controller saves roles on ${nodes.join(', ')} with CONFIG REWRITE, because ${why}.`,
-            "That adds a 'user default' line to redis.conf, which overrides any later requirepass: delete it when you set one.",
+            `The controller saves roles on ${nodes.join(', ')} with CONFIG REWRITE, because there is no start hook, which needs host access and a unit that runs Redis directly.`,
+            "A rewrite adds a 'user default' line to redis.conf, which overrides any later requirepass: delete it when you set one.",
             'It copies values from included files below the include, where they win: delete the copy when you edit one.',
             "It resets the file's mode, from 600 to 644 under the usual umask, with the passwords inside: run Redis with umask 007.",
             'It replaces a symlink with a regular file: start Redis with the real path.',
@@ -114,14 +113,14 @@ function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): 
   return [{ reason: Reason.PasswordOverridden, ...note, subject: facts.name, message }];
 }
 
-const isRewrittenUnseen = ({ facts: { spec }, config }: ExaminedNode): boolean =>
-  (spec?.ssh ?? spec?.local) === undefined && config?.loaded.file !== undefined && !rewriteHazard(config);
+const isRewritten = ({ lacksStartHook, config }: ExaminedNode): boolean =>
+  lacksStartHook === true && config?.loaded.file !== undefined && !rewriteHazard(config);
 
 export function rewriteFindings({ group, nodes }: Patient): DoctorFinding[] {
   const managed = Object.keys(group.spec.redis.config);
-  const unseen = nodes.filter(isRewrittenUnseen).map(({ facts }) => facts.name);
+  const rewritten = nodes.filter(isRewritten).map(({ facts }) => facts.name);
   return [
     ...nodes.flatMap((node) => [...leftoverFindings(node.facts.name, node, managed), ...possibleCause(node)]),
-    ...rewriteNotes(unseen, 'it has no host access there'),
+    ...rewriteNotes(rewritten),
   ];
 }

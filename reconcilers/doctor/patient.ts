@@ -44,6 +44,8 @@ export interface ConfigState {
   readonly leftovers?: readonly Leftover[] | undefined;
   /** Redis shows its requirepass to a client without a password. */
   readonly ignoresRequirepass?: boolean;
+  /** The controller then has to use CONFIG REWRITE. */
+  readonly lacksStartHook?: boolean;
 }
 
 export interface ExaminedNode extends ConfigState {

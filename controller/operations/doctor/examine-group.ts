@@ -147,7 +147,8 @@ async function examined(
 async function configStateOf(node: GroupNode, { redis }: NodeFacts): Promise<ConfigState> {
   const { configFile, ignoresRequirepass } = await anonymousAccess(node);
   const file = redis.state === 'answers' ? redis.configFile : configFile;
-  return { ignoresRequirepass, leftovers: await node.host?.configLeftovers?.(file) };
+  const lacksStartHook = node.host?.startHook?.() === undefined;
+  return { ignoresRequirepass, lacksStartHook, leftovers: await node.host?.configLeftovers?.(file) };
 }
 
 /** A slow login outlasts the first questions, and a later one uses it. */
