@@ -75,7 +75,7 @@ for (const tools of ['uutils alone', "GNU's timeout beside it"])
 
 test('the tests of the node script pass', async (t) => {
   const report = await on(
-    'env -u NODE_TEST_CONTEXT UNDERSTUDY_PROPERTY_RUNS=500 node --test --test-concurrency=2 test/deploy/node-script/*.test.ts',
+    'env -u NODE_TEST_CONTEXT UNDERSTUDY_PROPERTY_RUNS=500 node --test --test-concurrency=3 test/deploy/node-script/*.test.ts',
   );
   t.diagnostic(report.split('\n').slice(-8).join(' '));
 });
