@@ -454,6 +454,8 @@ onShells('the installer', (stage) => {
       'restorecon -R /var/lib/understudy-login/.ssh',
       `restorecon -R /etc/systemd/system/${equity}.d/understudy.conf`,
       `restorecon -R /etc/systemd/system/${crypto}.d/understudy.conf`,
+      `restorecon -R /etc/systemd/system/understudy-reset-${group}.service`,
+      `restorecon -R /etc/systemd/system/soft-reboot.target.d/understudy-${group}.conf`,
       `restorecon -R /etc/systemd/system-generators/understudy-${group}`,
     ]);
     await install(['--remove', ...words]);
