@@ -74,7 +74,10 @@ export async function startPrepared(unit: StartableUnit): Promise<void> {
   // First stop what is left of an earlier run, such as a supervisor that waits to restart the unit.
   if (processesOf(place, recordOf(place)).length > 0) await stopProcesses(place, unit.definition);
   // The supervisor would repeat these options at each restart, however old they are by then.
-  const options = unit.definition.restart === 'no' ? applyStartRecord(place.startRecord, unit.command) : [];
+  const options =
+    unit.definition.restart === 'no'
+      ? await applyStartRecord(place.startRecord, { ...unit.definition, command: unit.command })
+      : [];
   await untilLaunched(place, launch({ ...unit, command: [...unit.command, ...options] }));
 }
 

@@ -18,7 +18,7 @@ export interface Directive {
 }
 
 /** Absent where something else runs Redis. */
-type RedisUnit = Pick<UnitDefinition, 'command' | 'workingDirectory'>;
+export type RedisUnit = Pick<UnitDefinition, 'command' | 'workingDirectory'>;
 
 /** Every directive in Redis's order, passwords included. undefined: the file cannot be read. */
 export async function readRedisConfig(file: string, unit?: RedisUnit): Promise<Directive[] | undefined> {
