@@ -58,7 +58,7 @@ const wordsPerLine: ReadonlyMap<string, number> = new Map([
   ['shutdown-on-sigterm', Number.POSITIVE_INFINITY],
 ]);
 
-export function linesOf(name: string, value: string): string[] {
+function linesOf(name: string, value: string): string[] {
   const size = wordsPerLine.get(name);
   if (size === undefined || value === '') return [`${name} "${value.replace(/["\\]/g, '\\$&')}"`];
   // Save points add up, unless the earlier ones are cleared.

@@ -134,10 +134,10 @@ function trapFinding(trap: Trap, node: ExaminedNode, patient: Patient): DoctorFi
 
 /** Config files that Redis cannot start from, or that cannot be checked for that. */
 const configFindings = ({ nodes }: Patient): DoctorFinding[] =>
-  nodes.flatMap(({ facts: { name }, config }) => {
+  nodes.flatMap(({ facts: { name }, config, lacksStartHook }) => {
     if (config === undefined) return [];
     const damage = [...duplicates(name, config), ...usersBesideAclFile(name, config)];
-    return damage.length > 0 ? damage : unsafeRewrite(name, config);
+    return damage.length > 0 || lacksStartHook === false ? damage : unsafeRewrite(name, config);
   });
 
 function duplicates(node: string, { loaded, declared = [] }: StartupConfig): DoctorFinding[] {

@@ -14,13 +14,19 @@ before_redis_start() { # CONFIG_FILE OPTION...
   [ "$primary" = - ] || options="$options --replicaof ${primary%:*} ${primary##*:}"
   shift
   local config_directory="$PWD" config_user="${USER-}" config_options
-  config_options=$(for word; do case $word in --*) printf '\n%s' "${word#--}" ;; *) printf %s "$(quoted_line '' "$word")" ;; esac; done)
+  config_options=$(options_as_lines "$@")
   directives=$(read_config "$file") || directives='- 0 written #unread -'
   stage_config "$file" || {
     echo "Redis starts without the settings and passwords in $lib/start: they could not be handed to it."
     [ "$own_user" = - ] || options="$options --masterauth $placeholder"
   }
   replace "$run/redis-options" "UNDERSTUDY_REDIS_OPTIONS=$options${newline}UNDERSTUDY_REDIS_ROOT=$config_root"
+}
+options_as_lines() { # OPTION...
+  local word
+  for word; do
+    case $word in --*) printf '\n%s' "${word#--}" ;; *) printf %s "$(quoted_line '' "$word")" ;; esac
+  done
 }
 
 # Brings the record up to date, since roles may have changed while no controller ran.
@@ -53,7 +59,7 @@ record_running() { # needs read_record; $info: INFO replication
 # Keeps a change at the console, where the guard is turned off, for the next start.
 save_for_restart() {
   local own_user primary fence redis_port="$redis_port" named_peers info value
-  { has_start_hook && read_record; } || { rewrite_config; return; }
+  { has_start_hook && read_record; } || { forget_start; rewrite_config; return; }
   store directives "$(grep -v "^user $guard_prefix" "$lib/start/directives"; ask_redis acl list | grep "^user ${guard_prefix}[^ ]* on ")" &&
     record_running && return
   echo "warning: $lib/start was not updated, so a crash of Redis would bring back its former role."

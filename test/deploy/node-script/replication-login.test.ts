@@ -42,6 +42,20 @@ onShells('leaving the controller', (stage) => {
       assert.equal(await stage().get(record), undefined);
     });
 
+  for (const verb of ['take-over', 'release'])
+    it(`under the start hook, ${verb} saves to the record and not to the config file`, async (t) => {
+      const redis = await RedisServer.start({ settings: { masteruser: 'understudy-replica-a' } });
+      t.after(() => redis.stop());
+      await redis.call('ACL', 'SETUSER', 'understudy-replica-b', 'off');
+      await stage().useReal('redis-cli');
+      await stage().put(`root/run/systemd/generator/understudy-redis-${group}.service`, '');
+      await stage().put(record, `understudy-replica-a b:1 0 ${redis.port} -\n`);
+      await atConsole(verb)(redis);
+      assert.equal(await stage().get(record), `- - 0 ${redis.port} -\n`);
+      assert.match((await stage().get(`${record}/../directives`)) ?? '', /^user understudy-replica-b on /m);
+      assert.doesNotMatch(String(await redis.call('INFO', 'commandstats')), /rewrite/);
+    });
+
   it('uninstall goes on when Redis is down, and says what is left to do', async () => {
     const { code, stdout } = await uninstall({ port: 1, password: 'secret' });
     assert.equal(code, 0);
