@@ -29,7 +29,7 @@ export async function dismissCommand(
   if (snapshots.length === 0)
     return done('There is no preserved snapshot.', { runBy: 'command', dismissed: [], failed: [] });
   const plan = `This deletes ${terminalText(snapshots.join(', '))}. Writes that exist nowhere else are then lost for good.`;
-  if (options.yes !== true && !(await agreed(terminal, plan)))
+  if (options.yes !== true && !(await agreed(terminal, plan, 'delete this data')))
     throw new UnderstudyError('BadUsage', 'Nothing was deleted.');
   const { result, runBy } = await runTask(terminal, access, { kind: 'dismiss', snapshots });
   const { dismissed, failed: kept } = result;

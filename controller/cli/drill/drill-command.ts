@@ -47,7 +47,7 @@ export async function drillCommand(
   const why = (await whyNobodyActs(access)) ?? obstacle((await recordedAfterBackup(terminal, access)).status);
   if (why !== undefined) return refusedRequest('drill', why);
   const plan = planText(kind, (await access.record()).status);
-  if (options.yes !== true && !(await agreed(terminal, plan, 'hold it without a question')))
+  if (options.yes !== true && !(await agreed(terminal, plan, 'run the drill')))
     return refusedRequest('drill', notConfirmed);
   const request = formatDrillRequest({ kind, at: Date.now() });
   let endedAt: number | undefined;

@@ -149,7 +149,8 @@ async function confirmedBackup(
   const name =
     copy === undefined ? (id ?? 'the backup before the last restore') : `${copy.id} (${copy.about})`;
   const plan = `All data of ${group.metadata.name} is replaced by that of ${name}. The programs stop meanwhile, and ${node ?? 'a standby'} is primary afterwards. Today's data is backed up first. To undo it, run: ${storeCommand(access, to, 'restore', '--undo')}`;
-  if (!(await agreed(terminal, plan))) throw new UnderstudyError('BadUsage', 'Nothing was changed.');
+  if (!(await agreed(terminal, plan, 'restore this data')))
+    throw new UnderstudyError('BadUsage', 'Nothing was changed.');
   return copy?.id ?? id;
 }
 

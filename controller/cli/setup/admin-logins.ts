@@ -93,7 +93,7 @@ export async function confirmNewKeys(
   const onlyLists = flags.dryRun === true || !terminal.isInteractive;
   if (onlyLists && flags.passwordFrom === undefined) return;
   const question = [advice, ...lines].join('\n  ');
-  if (!(await agreed(terminal, question, 'trust them')))
+  if (!(await agreed(terminal, question, 'trust these host keys')))
     throw new UnderstudyError('EditFailed', 'The host keys were not confirmed. Nothing was changed.');
 }
 

@@ -75,7 +75,7 @@ export async function review(
   const impact = changes.some(({ isDisruptive }) => isDisruptive)
     ? 'This may move the primary or stop a program, as listed above.'
     : 'Redis and the working programs are not restarted.';
-  const isConfirmed = await confirmed(terminal, impact);
+  const isConfirmed = await confirmed(terminal, impact, 'make these changes');
   return isConfirmed ? undefined : stop(ExitCode.refused, 'refused', 'Nothing was changed.');
 }
 

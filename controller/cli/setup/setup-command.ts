@@ -255,7 +255,10 @@ async function resumeAfterPlan(
     return stayPaused(`the plan is incomplete: Redis or SSH is unreachable on ${unreachable.join(', ')}`);
   if (look.decision.actions.some((action) => hasTrait(action, 'disruptive')))
     return stayPaused('this plan stops a program or moves the primary');
-  if (flags.yes !== true && !(await confirmed(terminal, 'The controller will carry out this plan.')))
+  if (
+    flags.yes !== true &&
+    !(await confirmed(terminal, 'The controller will carry out this plan.', 'resume the group'))
+  )
     return stayPaused('the plan was not confirmed');
   await access.editSpec({ paused: false });
   return undefined;
