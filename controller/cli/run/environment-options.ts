@@ -6,11 +6,10 @@ import { checkGitOptions } from '../../git/git-options.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { readablePath } from '../../secrets/secret-path.ts';
+import { variableOf } from '../option-variable.ts';
 
 /** What is wrong, and what the controller does about it, by variable. */
 type Slips = Map<string, string>;
-
-const variableOf = (name: string): string => `UNDERSTUDY_${name.toUpperCase().replaceAll('-', '_')}`;
 
 /** Variables that are read where they are used. */
 const others = ['file', 'state-dir', 'database-from', 'restore-address'].map(variableOf);

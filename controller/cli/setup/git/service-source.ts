@@ -2,6 +2,7 @@ import { isDeepStrictEqual, parseEnv } from 'node:util';
 import { commandLine, shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { flagOf, type GitOptions, transportOf } from '../../../git/git-options.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { variableOf } from '../../option-variable.ts';
 import type { Change } from '../changes.ts';
 import { type Machine, readFiles, writeFiles } from '../database/machines.ts';
 import { secretsFolder } from '../local-files.ts';
@@ -31,8 +32,6 @@ export const installedFile = (key: (typeof fileKeys)[number]): string =>
 
 export const isMirrored = (file: string | undefined): file is string =>
   file?.startsWith(`${secretsFolder}/`) === true;
-
-const variableOf = (key: string): string => `UNDERSTUDY_${key.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
 
 export function optionsIn(text: string): GitOptions {
   const variables = parseEnv(text);
