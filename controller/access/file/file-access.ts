@@ -37,7 +37,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
   return {
     ...(await stored(file, path, group.metadata.name)),
-    ...(gitOriginOf(group) && { controllerAdvice: gitAdvice(path) }),
+    ...((await followsGit(group, file, choice.stateDir)) && { controllerAdvice: gitAdvice(path) }),
     group,
     secrets,
     stateDir: () => findStateDir(file, choice.stateDir),
@@ -52,6 +52,17 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
     revertedBy: async (edit) => ((await isRevertedByGit(file, edit)) ? 'Git' : undefined),
     close: () => secrets.close(),
   };
+}
+
+/** A group keeps its origin after the controller has stopped following the repository, but status does not. */
+async function followsGit(
+  group: GroupAccess['group'],
+  file: string,
+  stateDir: string | undefined,
+): Promise<boolean> {
+  if (gitOriginOf(group) === undefined) return false;
+  const { status } = await readRecordedStatus(file, stateDir);
+  return status.source !== undefined || status.conditions === undefined;
 }
 
 export async function listFiles(choice: GroupChoice): Promise<Listing> {
