@@ -66,7 +66,7 @@ const specFields = z.strictObject({
   address: addressSpec
     .optional()
     .describe(
-      'A virtual IP that moves with the primary, for clients on other machines (docs/clients.md). After changing it, run understudy node install for each node.',
+      'A virtual IP that moves with the primary, for clients on other machines (docs/clients.md). After changing it, run understudy setup, or node install for each node.',
     ),
   failover: failoverSpec.prefault({}).describe('When and how to fail over.'),
   switchover: switchoverSpec.prefault({}).describe('How to switch over on request.'),

@@ -13,6 +13,7 @@ export interface Dismissal {
 type Node = Pick<GroupNode, 'name' | 'host' | 'pulled'>;
 
 interface Context extends Pick<TaskContext, 'status' | 'commandOptions'> {
+  readonly group?: TaskContext['group'];
   readonly signal?: AbortSignal;
   connect(): Promise<readonly Node[]>;
 }
@@ -44,7 +45,8 @@ async function remove(
   if (outcome === undefined)
     return `This group has no access to ${onController === true ? 'that state directory' : `the host of ${node}`}. Delete ${path} there yourself.`;
   if (outcome.kind === 'done') return undefined;
+  const target = { commandOptions: context.commandOptions, spec: context.group?.spec };
   return outcome.reason === 'NotSupported'
-    ? `The node script on ${node} is too old to delete snapshots. To update it, run: ${printed(installNode(context, node))}`
+    ? `The node script on ${node} is too old to delete snapshots. To update it, run: ${printed(installNode(target, node))}`
     : outcome.message;
 }

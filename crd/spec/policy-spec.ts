@@ -87,7 +87,7 @@ export const switchoverSpec = z.strictObject({
     .max(300)
     .default(30)
     .describe(
-      "Maximum time by which a shutdown of the primary's host or Redis is delayed until another node is primary. 0 disables the delay. After changing it, run understudy node install again.",
+      "Maximum time by which a shutdown of the primary's host or Redis is delayed until another node is primary. 0 disables the delay. After changing it, run understudy setup, or node install for each node.",
     ),
 });
 

@@ -37,7 +37,7 @@ allow_path() {
 
 # What the spec names beside units and Redis.
 allow_more() { # KIND NAME
-  allowed "$1" "$2" || refuse NotAllowed "$2 is not set up for the group $group here. Run: understudy node install --node NAME"
+  allowed "$1" "$2" || refuse NotAllowed "$2 is not set up for the group $group here. Run understudy setup or, without the service: understudy node install --node NAME"
 }
 
 # In one step: the watch may read at any moment.

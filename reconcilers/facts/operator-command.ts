@@ -1,3 +1,4 @@
+import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Remedy } from '../../crd/finding-status.ts';
 import { printed, runOn, theController } from './advice.ts';
 import { commandLine, optionsOf } from './shell-word.ts';
@@ -31,9 +32,17 @@ export const acceptDataOf = (target: Target, node: string): Remedy =>
 /** The operator's word that a node is switched off. */
 export const confirmOff = (target: Target, node: string): Remedy => understudy(target, 'confirm-off', node);
 
+type Installed = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes' | 'ssh'> | undefined };
+
+/** A group of the service needs no option but --group, and has its key where `setup` puts it. */
+export const isForSetup = ({ commandOptions = [], spec }: Installed): boolean =>
+  commandOptions.filter(isOption).every((option) => option === '--group') &&
+  spec?.ssh?.privateKeyFrom.file?.startsWith('/etc/understudy/') === true &&
+  spec.nodes.every(({ ssh }) => ssh !== undefined);
+
 /** Sets a node up again, so that it knows new units, its data folder and the present script. */
-export const installNode = (target: Target, node: string): Remedy =>
-  understudy(target, 'node', 'install', '--node', node);
+export const installNode = (target: Installed, node: string): Remedy =>
+  isForSetup(target) ? understudy(target, 'setup') : understudy(target, 'node', 'install', '--node', node);
 
 /**
  * For root on a node that was away when its group was deleted: ends its lease, and lets Redis take writes without a

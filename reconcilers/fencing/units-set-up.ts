@@ -82,7 +82,7 @@ function scriptTooOld(group: GroupFacts, { name, host }: NodeFacts): Finding | u
 }
 
 function finding(
-  target: Pick<GroupFacts, 'commandOptions'>,
+  target: Pick<GroupFacts, 'commandOptions' | 'spec'>,
   units: readonly Unmanaged[],
   { what, node }: Readonly<Record<'what' | 'node', string>>,
 ): Finding {

@@ -94,13 +94,13 @@ reasons:
   NotAllowed:
     literal: true
     meaning: The node's installation does not cover this group, unit or path.
-    remedy: Run `understudy node install --node NODE`.
+    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
     repaired:
       see: "`UnitNotSetUp`"
   InvalidArgument:
     literal: true
     meaning: The node script rejected a command, usually because it is older than the controller.
-    remedy: Run `understudy node install --node NODE`.
+    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
     repaired:
       ground: reach
       detail: only root may replace the node script

@@ -37,7 +37,7 @@ reasons:
       ground: reach
   UnitNotSetUp:
     meaning: The node's installation does not include a unit that the spec names, or is too old for timers.
-    remedy: Run `understudy node install --node NODE`.
+    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host
@@ -79,7 +79,7 @@ reasons:
     repaired: { ground: command }
   GateMissing:
     meaning: "A `standby: Warm` program has no gate on a node, so it starts cold there."
-    remedy: Run `understudy node install --node NODE`.
+    remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host
@@ -92,7 +92,7 @@ reasons:
       ground: choice
   IgnoresItsGate:
     meaning: "A `standby: Warm` program did not wait at its gate and was stopped on the standby."
-    remedy: Make it [wait at the gate](../programs.md), then run `understudy node install --node NODE`.
+    remedy: Make it [wait at the gate](../programs.md), then run `understudy setup` (without the service, `understudy node install --node NODE`).
     repaired:
       partly: stops it on the standby, and starts it cold in its turn
       left: the program
@@ -107,7 +107,7 @@ reasons:
       ground: reach
   CheckNotRun:
     meaning: The check is not installed on a standby or cannot run there.
-    remedy: Install it and run `understudy node install --node NODE`, or remove `units[].check`.
+    remedy: Install it and run `understudy setup` (without the service, `understudy node install --node NODE`), or remove `units[].check`.
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host

@@ -42,7 +42,7 @@ reasons:
       detail: either the spec or the host is wrong
   HostUnusable:
     meaning: "The host responds but cannot be used: an unknown host key, rejected credentials, no sudo, or an incompatible node script."
-    remedy: Follow the message; usually run `understudy node install --node NODE`.
+    remedy: Follow the message; usually run `understudy setup` (without the service, `understudy node install --node NODE`).
     repaired: { ground: reach }
   LoginWrong:
     meaning: A node rejects the group's password, or has a wrong `masterauth` or `masteruser`.

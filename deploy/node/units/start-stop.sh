@@ -75,7 +75,7 @@ warm_units() { # UNIT...
   local unit
   local ungated=''
   for unit; do
-    is_warm "$unit" || refuse NotAllowed "$unit has no gate here. Run: understudy node install --node NAME"
+    is_warm "$unit" || refuse NotAllowed "$unit has no gate here. Run understudy setup or, without the service: understudy node install --node NAME"
     [ ! -e "$lib/ignored-gates/$unit" ] || refuse GateIgnored "$unit does not wait at its gate"
   done
   allow_restarts "$@"
@@ -93,7 +93,7 @@ warm_units() { # UNIT...
     systemd start --no-block -- "$unit" 2>/dev/null || unknown 'systemd does not answer'
   done
   [ -z "$ungated" ] ||
-    refuse NotAllowed "$ungated was not started: systemd does not show UNDERSTUDY_GATE for it. Run: understudy node install --node NAME"
+    refuse NotAllowed "$ungated was not started: systemd does not show UNDERSTUDY_GATE for it. Run understudy setup or, without the service: understudy node install --node NAME"
 }
 shut_out() { # UNIT...
   local unit
