@@ -74,6 +74,28 @@ stop_all_waiting() { # [KEPT]: but for these units, one a line
     [ ! -p "$gate" ] || printf '%s\n' "$kept" | grep -Fqx -- "${gate##*/}" || stop_waiting "${gate##*/}"
   done
 }
+# For a node that leaves its group. The guard names no permit, so it outlasts the removal; an installation replaces it.
+bar_units() { # UNIT...
+  local unit units=''
+  stop_all_waiting
+  for unit in "$@" $(jobs_of "$@"); do
+    case $unit in understudy-address-*) continue ;; esac
+    put "$(guard_of "$unit")" 644 <<END
+# Made by understudy-node-install: this machine has left the group $group, which runs the unit elsewhere.
+[Unit]
+AssertPathExists=!/
+END
+    label "$(guard_of "$unit")"
+    units="$units $unit"
+  done
+  rm -rf "$run/permits"
+  reload_units
+  for unit in $units; do
+    case $(property ActiveState "$unit") in inactive | failed) continue ;; esac
+    systemd stop -- "$unit" || die "$unit does not stop. Stop it, then run this again: systemctl stop $unit"
+    say "stopped $unit"
+  done
+}
 # The drop-ins name their group, so they are found also when the conf no longer has their units.
 take_other_guards() { # UNIT...: those that keep theirs
   local kept=" $* " file unit

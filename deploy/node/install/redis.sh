@@ -10,6 +10,8 @@ release_redis() {
   { find_redis && restore_replication; } || :
   [ -z "$resets" ] || reset_redis ||
     say "warning: Redis is down or refused a command. Set these yourself:$resets. Then delete its users ${guard_prefix}NAME"
+  correct_config ||
+    say 'warning: Redis is down, or its config file cannot be read or written. Before Redis next starts, check replicaof, requirepass, masterauth, masteruser and appendonly there'
 }
 reset_redis() {
   local setting name
@@ -20,5 +22,5 @@ reset_redis() {
     [ "$(ask_redis acl deluser "$name")" = 1 ] || say "kept: the Redis user $name"
   done
   ask_redis acl save >/dev/null
-  rewrite_config && say 'restored the settings of Redis'
+  say 'restored the settings of Redis'
 }

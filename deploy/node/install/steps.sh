@@ -93,16 +93,21 @@ undo_all() {
   fi
 }
 
-remove_all() {
+remove_all() { # [REDISUNIT DATADIR UNIT...]
+  redis=${1:-redis-server.service}
+  [ "$leaves" = no ] || { read_words "$@" && shift 2; }
   lock_group
   refuse_while_leased
+  [ "$leaves" = no ] || bar_units "$@"
+  # For correct_config, which is too slow to come before the watchdog is stopped.
+  cp "$root/var/lib/understudy/$group/start/record" "$run/last-record" 2>/dev/null || :
   remove_group
   if systemd is-active --quiet -- "understudy-lease-$group.service"; then
     systemd stop -- "understudy-lease-$group.service"
     say "stopped the watch of $group"
   fi
   [ -t 0 ] || release_redis
-  rm -f "$run/terms" "$run/lease" "$run/login" "$run/ca"
+  rm -f "$run/terms" "$run/lease" "$run/login" "$run/ca" "$run/last-record"
   remove_shared
 }
 
