@@ -8,13 +8,15 @@ interface NodeChoice {
   readonly node: string;
   readonly user: string;
   readonly dataFolder?: string | undefined;
+  /** For a node that has left the spec. */
+  readonly redisPort?: number;
 }
 
 /** The installer's arguments for one node of a group. */
 export async function installationOf(
   source: Source,
   how: 'install' | 'remove',
-  { node, user, dataFolder }: NodeChoice,
+  { node, user, dataFolder, redisPort }: NodeChoice,
 ): Promise<Installation> {
   const { metadata, spec } = source.group;
   return {
@@ -24,7 +26,9 @@ export async function installationOf(
     dataFolder,
     units: spec.units.map((unit) => unit.name),
     more: [...moreToUse(spec), ...peersOf(spec, node), `hold=${spec.switchover.shutdownHoldSeconds}`],
-    ...(how === 'remove' ? await redisAccess(source, node) : {}),
+    ...(how === 'remove'
+      ? await redisAccess(source, redisPort ?? spec.nodes.find(({ name }) => name === node)?.redis.port)
+      : {}),
   };
 }
 
@@ -55,9 +59,11 @@ const peersOf = ({ address, nodes }: FailoverGroup['spec'], own: string): string
 export type Source = Pick<GroupAccess, 'group' | 'secrets'>;
 
 /** An uninstallation also works when the secrets are gone: the node then prints what is left to do in Redis. */
-async function redisAccess({ group, secrets }: Source, node: string): Promise<{ redis?: RedisAccess }> {
-  const { nodes, redis } = group.spec;
-  const redisPort = nodes.find(({ name }) => name === node)?.redis.port;
+async function redisAccess(
+  { group, secrets }: Source,
+  redisPort: number | undefined,
+): Promise<{ redis?: RedisAccess }> {
+  const { redis } = group.spec;
   if (redisPort === undefined) return {};
   const { password, authority } = (await readRedisSecrets(group, secrets).catch(() => undefined)) ?? {};
   return {

@@ -14,7 +14,7 @@ import {
 } from '../../hosts/ssh/transport/known-hosts.ts';
 import { identityOptions, type SshConfig, ssh, sshConfigOf } from '../../operations/survey/ssh-program.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { agreed } from '../confirmed.ts';
+import { agreed, confirmed } from '../confirmed.ts';
 import type { Terminal } from '../terminal.ts';
 import type { SetupFlags } from './changes.ts';
 import { textOf } from './local-files.ts';
@@ -23,6 +23,7 @@ import { textOf } from './local-files.ts';
 export interface AdminLogin extends AdminShell {
   /** USER@HOST */
   readonly place: string;
+  readonly destination: Destination;
   readonly options: readonly string[];
   readonly hostKeys: HostKeys;
 }
@@ -62,7 +63,9 @@ export async function destinationOf(place: string, options: readonly string[] = 
   );
 }
 
-/** Has new host keys confirmed, and then tries every login. */
+const showKey = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
+
+/** Has new and changed host keys confirmed, and tries every login. */
 export async function logIn(
   session: Session,
   destinations: readonly Destination[],
@@ -76,10 +79,61 @@ export async function logIn(
   await confirmNewKeys(
     session,
     logins.map(({ hostKeys }) => hostKeys),
-    "Compare these host keys with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on each host's console:",
+    `Compare these host keys with \`${showKey}\` on each host's console:`,
   );
-  await Promise.all(logins.map(checkLogin));
-  return logins;
+  const failures = await Promise.all(logins.map(loginFailure));
+  const checked: AdminLogin[] = [];
+  for (const [index, login] of logins.entries()) {
+    const failure = failures[index];
+    const isRebuilt = hasOtherKey(login, failure) && login.hostKeys.knownFrom === controllerKeys;
+    if (failure !== undefined && !isRebuilt) throw loginError(login, failure);
+    checked.push(isRebuilt ? await withReplacedKey(session, login) : login);
+  }
+  return checked;
+}
+
+/** --yes does not confirm a changed key: an impostor would get the Redis password and all data. */
+async function withReplacedKey(
+  session: Session,
+  { destination, hostKeys: old }: AdminLogin,
+): Promise<AdminLogin> {
+  const { terminal, flags } = session;
+  const hostKeys = { ...(await hostKeysOf(destination.config, old.knownFrom, 'shown')), isReplacement: true };
+  if (!hostKeys.keys.every((key) => flags.newHostKey?.includes(fingerprint(key)))) {
+    const question = [
+      `The host key of ${destination.place} differs from the one in ${old.knownFrom}. Either the node was rebuilt, or another machine has its address.`,
+      ...[old, hostKeys].flatMap(fingerprintLines).map((line) => `  ${line}`),
+      `Compare the new key with \`${showKey}\` on the node's console.`,
+    ].join('\n');
+    if (flags.yes === true || !terminal.isInteractive)
+      throw new UnderstudyError(
+        'BadUsage',
+        `${question}\nNothing was changed. To trust that key, add --new-host-key FINGERPRINT.`,
+      );
+    if (!(await confirmed(terminal, question, 'replace the host key')))
+      throw new UnderstudyError('EditFailed', 'The host key was not confirmed. Nothing was changed.');
+  }
+  const login = await pinnedLogin(session, destination, hostKeys);
+  const failure = await loginFailure(login);
+  if (failure !== undefined) throw loginError(login, failure);
+  return login;
+}
+
+/** For a host that may be gone, or whose address may be another machine's by now. Returns the login, or why there is none. */
+export async function knownLogin(
+  session: Session,
+  destination: Destination,
+  controllerKeys: string | undefined,
+): Promise<AdminLogin | string> {
+  const hostKeys = await hostKeysOf(destination.config, controllerKeys).catch(() => undefined);
+  if (
+    hostKeys?.knownFrom === undefined ||
+    (controllerKeys !== undefined && hostKeys.knownFrom !== controllerKeys)
+  )
+    return 'the controller does not know its host key';
+  const login = await pinnedLogin(session, destination, hostKeys);
+  const failure = await loginFailure(login);
+  return failure === undefined ? login : lastLine(failure).replace(/\.$/, '');
 }
 
 export async function confirmNewKeys(
@@ -125,21 +179,24 @@ async function pinnedLogin(
     if (result.code === 255) return { kind: 'lost', detail: lastLine(result.stderr).replace(/\.$/, '') };
     return { kind: 'ended', ...result, sentAt, heardAt: performance.now() };
   };
-  return { host, port, user, place, options, hostKeys, run };
+  return { host, port, user, place, destination, options, hostKeys, run };
 }
 
-async function checkLogin({
-  place,
-  options,
-  hostKeys: { host, port, knownFrom },
-}: AdminLogin): Promise<void> {
+/** What ssh has printed, if the login fails. */
+async function loginFailure({ place, options }: AdminLogin): Promise<string | undefined> {
   const { code, stderr } = await ssh([...options, '--', place, 'true']);
-  if (code === 0) return;
-  const advice =
-    knownFrom !== undefined && stderr.includes('Host key verification failed')
-      ? `Its key differs from the one in ${knownFrom}. If the host was reinstalled, remove the old key: ssh-keygen -f ${shellWord(knownFrom)} -R ${shellWord(knownHostsName(host, port))}`
-      : `Choose another login with --as or --identity, or make this work without a password: ssh ${place} true`;
-  throw new UnderstudyError(
+  return code === 0 ? undefined : stderr;
+}
+
+const hasOtherKey = ({ hostKeys }: AdminLogin, stderr = ''): boolean =>
+  hostKeys.knownFrom !== undefined && stderr.includes('Host key verification failed');
+
+function loginError(login: AdminLogin, stderr: string): UnderstudyError {
+  const [{ place }, { host, port, knownFrom = '' }] = [login, login.hostKeys];
+  const advice = hasOtherKey(login, stderr)
+    ? `Its key differs from the one in ${knownFrom}. If the host was reinstalled, remove the old key: ssh-keygen -f ${shellWord(knownFrom)} -R ${shellWord(knownHostsName(host, port))}`
+    : `Choose another login with --as or --identity, or make this work without a password: ssh ${place} true`;
+  return new UnderstudyError(
     'BadUsage',
     `Cannot log in as ${place}: ${lastLine(stderr)}\nNothing was changed. ${advice}`,
   );
@@ -165,10 +222,16 @@ export interface HostKeys {
   readonly keys: readonly Buffer[];
   /** The file that has them; undefined for a key that only the host itself vouches for. */
   readonly knownFrom: string | undefined;
+  /** The operator has confirmed them in place of those that the controller trusts. */
+  readonly isReplacement?: boolean;
 }
 
 /** The keys that the controller trusts, else those that the operator's ssh trusts, else the one that the host shows. */
-export async function hostKeysOf(config: SshConfig, controllerFile: string | undefined): Promise<HostKeys> {
+export async function hostKeysOf(
+  config: SshConfig,
+  controllerFile: string | undefined,
+  only?: 'shown',
+): Promise<HostKeys> {
   const { host, port, addresses, hostKeyAlias, knownHostsFiles } = config;
   const names = [host, ...addresses].map((name) => ({ name, port }));
   if (hostKeyAlias !== undefined) names.unshift({ name: hostKeyAlias, port: 22 });
@@ -177,7 +240,7 @@ export async function hostKeysOf(config: SshConfig, controllerFile: string | und
   const all = new KnownHosts(texts.join('\n'));
   const isRevoked = (key: Buffer): boolean =>
     names.some((one) => all.judge(one.name, one.port, key) === 'revoked');
-  for (const [index, text] of texts.entries()) {
+  for (const [index, text] of only === 'shown' ? [] : texts.entries()) {
     const known = new KnownHosts(text);
     for (const one of names) {
       const keys = known

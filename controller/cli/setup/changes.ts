@@ -11,6 +11,8 @@ export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'd
   readonly file?: string | undefined;
   readonly as?: string;
   readonly identity?: string;
+  /** Fingerprints. */
+  readonly newHostKey?: readonly string[];
   readonly yes?: boolean;
   readonly dryRun?: boolean;
   readonly json?: boolean;
@@ -19,6 +21,7 @@ export interface ChangeFlags extends Pick<GroupChoice, 'group' | 'stateDir' | 'd
 export interface SetupFlags extends ChangeFlags, Omit<GitOptions, 'git'> {
   /** false: --no-git */
   readonly git?: string | false;
+  readonly forget?: readonly string[];
   readonly paused?: boolean;
   readonly fileMode?: boolean;
   readonly name?: string;
@@ -43,6 +46,13 @@ export const thisMachine = 'this machine';
 
 export const changeDocuments = (changes: readonly Listed[]): object[] =>
   changes.map(({ on, summary, details = [] }) => ({ on, summary, details }));
+
+/** Adds what is left for the operator to do. */
+export function withAdvice(outcome: CommandOutcome, more: string | undefined): CommandOutcome {
+  if (!more) return outcome;
+  const advice = [outcome.document.advice ?? [], more].flat().join('\n');
+  return { ...outcome, text: `${outcome.text}\n${more}`, document: { ...outcome.document, advice } };
+}
 
 /** With --json, text for people goes to stderr. */
 export const textTerminal = (terminal: Terminal, { json }: ChangeFlags): Terminal =>

@@ -11,24 +11,31 @@ import { installationOf } from '../node/installation.ts';
 import { type AdminLogin, asRoot } from './admin-logins.ts';
 import type { Change } from './changes.ts';
 import { choiceOf, type ServiceGroup } from './service-group.ts';
+import type { RecordedNode, SetupRecord } from './setup-record.ts';
 
 /** A node as setup or teardown finds it. */
 export interface NodeState {
   readonly name: string;
   readonly ssh: SshTarget;
+  readonly redis: RecordedNode['redis'];
   readonly login: AdminLogin;
+  /** Equal for two logins only if they lead to the same machine. */
+  readonly identity: string;
+  /** No setup has been completed on it: it is new to the group, or was rebuilt. */
+  readonly isNew: boolean;
   readonly isInstalled: boolean;
   /** The restricted login that the installer has created or would create. */
   readonly user: string;
   readonly restartsRedis: boolean;
   readonly hasRestartDropIn: boolean;
   readonly enabledUnits: readonly string[];
+  /** Running, or trying to, but not enabled at boot. */
+  readonly startedUnits: readonly string[];
   readonly missingUnits: readonly string[];
 }
 
 const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
-export const restartDropIn = (group: FailoverGroup): string =>
-  `${dropInFolder(group)}/understudy-restart.conf`;
+const restartDropIn = (group: FailoverGroup): string => `${dropInFolder(group)}/understudy-restart.conf`;
 /** Without retries, Redis has to wait for the network at boot. */
 const restartSettings = [
   '[Unit]',
@@ -38,44 +45,66 @@ const restartSettings = [
   'Restart=no',
 ];
 
+/** The installer itself writes and removes the unit of the virtual IP. */
+export const isProgram = (unit: string): boolean => !unit.startsWith('understudy-address-');
+export const programsOf = ({ spec }: FailoverGroup): string[] =>
+  spec.units.map(({ name }) => name).filter(isProgram);
+
+/** Clones share a machine ID, and containers may share a boot ID. */
+export const printIdentity =
+  'echo identity $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/pid)';
+
 /** `logins` are in the order of the spec. Changes nothing. */
 export async function inspectNodes(
   group: FailoverGroup,
   logins: readonly AdminLogin[],
+  record?: SetupRecord,
 ): Promise<NodeState[]> {
-  const { metadata, spec } = group;
-  // The installer writes the unit of the virtual IP.
-  const programs = spec.units
-    .map(({ name }) => name)
-    .filter((name) => !name.startsWith('understudy-address-'));
-  const units = [spec.redis.unit, ...programs];
-  const script = `[ ! -e /etc/understudy/${metadata.name}.conf ] || echo installed
-    [ ! -e ${shellWord(restartDropIn(group))} ] || echo drop-in
-    sed -n 's/^\\([^ ]*\\) ALL=.*/user \\1/p' /etc/sudoers.d/understudy 2>/dev/null || :
-    for unit in ${units.map(shellWord).join(' ')}; do
-      for fact in $(systemctl show -p LoadState,UnitFileState,Restart -- "$unit"); do printf '%s %s\\n' "$unit" "$fact"; done
-    done`;
-  const states = spec.nodes.map(async ({ name, ssh }, index) => {
+  const states = group.spec.nodes.map(({ name, ssh, redis: { host, port } }, index) => {
     const login = logins[index];
-    if (login === undefined || ssh === undefined) return [];
-    const facts = new Set((await asRoot(login, script)).split('\n'));
-    return {
-      name,
-      ssh,
-      login,
-      isInstalled: facts.has('installed'),
-      user: facts.has(`user ${ssh.user}`) ? ssh.user : 'understudy',
-      restartsRedis: !facts.has(`${spec.redis.unit} Restart=no`),
-      hasRestartDropIn: facts.has('drop-in'),
-      enabledUnits: programs.filter((unit) => facts.has(`${unit} UnitFileState=enabled`)),
-      missingUnits: units.filter((unit) => facts.has(`${unit} LoadState=not-found`)),
-    };
+    return login && ssh ? inspectNode(group, { name, ssh, redis: { host, port }, login }, record) : [];
   });
   return (await Promise.all(states)).flat();
 }
 
+export async function inspectNode(
+  group: FailoverGroup,
+  node: Pick<NodeState, 'name' | 'ssh' | 'redis' | 'login'>,
+  record?: SetupRecord,
+): Promise<NodeState> {
+  const [{ metadata, spec }, { name, ssh, login }] = [group, node];
+  const programs = programsOf(group);
+  const units = [spec.redis.unit, ...programs];
+  const script = `${printIdentity}
+    [ ! -e /etc/understudy/${metadata.name}.conf ] || echo installed
+    [ ! -e ${shellWord(restartDropIn(group))} ] || echo drop-in
+    sed -n 's/^\\([^ ]*\\) ALL=.*/user \\1/p' /etc/sudoers.d/understudy 2>/dev/null || :
+    for unit in ${units.map(shellWord).join(' ')}; do
+      for fact in $(systemctl show -p LoadState,ActiveState,UnitFileState,Restart -- "$unit"); do printf '%s %s\\n' "$unit" "$fact"; done
+    done`;
+  const facts = new Set((await asRoot(login, script)).split('\n'));
+  const user = facts.has(`user ${ssh.user}`) ? ssh.user : 'understudy';
+  const isAdded = record !== undefined && record.logins[name] === undefined;
+  return {
+    ...node,
+    identity: [...facts].find((fact) => fact.startsWith('identity ')) ?? '',
+    isNew: needsInstallation({ ssh, user })
+      ? !facts.has('installed')
+      : isAdded || login.hostKeys.isReplacement === true,
+    isInstalled: facts.has('installed'),
+    user,
+    restartsRedis: !facts.has(`${spec.redis.unit} Restart=no`),
+    hasRestartDropIn: facts.has('drop-in'),
+    enabledUnits: programs.filter((unit) => facts.has(`${unit} UnitFileState=enabled`)),
+    startedUnits: programs.filter(
+      (unit) => facts.has(`${unit} UnitFileState=disabled`) && !facts.has(`${unit} ActiveState=inactive`),
+    ),
+    missingUnits: units.filter((unit) => facts.has(`${unit} LoadState=not-found`)),
+  };
+}
+
 /** A node that the controller reaches with an ordinary login has the script piped to it instead. */
-export const needsInstallation = ({ ssh, user }: NodeState): boolean => ssh.user === user;
+const needsInstallation = ({ ssh, user }: Pick<NodeState, 'ssh' | 'user'>): boolean => ssh.user === user;
 
 export function installedParts({ metadata: { name }, spec }: FailoverGroup, { user }: NodeState): string[] {
   const helpers = [
@@ -86,6 +115,7 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
     `the user ${user}, which can run only the node script, and /etc/sudoers.d/understudy`,
     '/usr/local/lib/understudy and /usr/local/bin/understudy-gate',
     `/etc/understudy/${name}.conf`,
+    `the start hook of ${spec.redis.unit}`,
     ...spec.units.map((unit) => `/etc/systemd/system/${unit.name}.d/understudy.conf`),
     ...spec.units
       .filter((unit) => isTimer(unit.name))
@@ -95,28 +125,44 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
   ];
 }
 
-/** Runs `node install`, or with `resets` (Redis settings) removes the node. Returns the installer's changes. */
+/** Runs `node install`, or with `removal` (more arguments) `node uninstall`. Returns the installer's changes. */
 export function runInstaller(
   choice: GroupChoice,
-  { name, ssh, user, login }: NodeState,
-  resets?: Readonly<Record<string, string>>,
+  { name, ssh, redis, user, login }: NodeState,
+  removal?: readonly string[],
 ): Promise<string[]> {
   return withGroup(choice, async (access) => {
     const controller = sshLogins(access.group, access.secrets)(ssh);
-    const installation = await installationOf(access, resets === undefined ? 'install' : 'remove', {
+    const installation = await installationOf(access, removal === undefined ? 'install' : 'remove', {
       node: name,
       user,
+      redisPort: redis.port,
     });
-    const more = Object.entries(resets ?? {}).map(([setting, value]) => `reset=${setting}:${value}`);
-    const result = await (resets === undefined
+    const result = await (removal === undefined
       ? installTried(login, controller, installation)
-      : installNode(login, controller, { ...installation, more }, 'remove'));
+      : installNode(login, controller, { ...installation, more: removal }, 'remove'));
     if (result.kind !== 'done') throw new UnderstudyError('EditFailed', result.message);
     return result.lines.filter((line) => !line.startsWith('unchanged: '));
   });
 }
 
-/** Restart=no is optional, so only the first setup adds it. */
+/** The Redis settings that a node gets back when it is no longer managed. */
+export const originalSettings = ({ settings }: SetupRecord, node: string): [string, string][] =>
+  Object.entries({ 'min-replicas-to-write': '0', ...settings[node] });
+
+export const resetArguments = (record: SetupRecord, node: string): string[] =>
+  originalSettings(record, node).map(([name, value]) => `reset=${name}:${value}`);
+
+export function restartDropInRemoval(
+  group: FailoverGroup,
+  { name: on, login, hasRestartDropIn }: NodeState,
+): Change[] {
+  const file = restartDropIn(group);
+  const script = `rm ${shellWord(file)}; rmdir ${shellWord(dropInFolder(group))} || :; systemctl daemon-reload`;
+  return hasRestartDropIn ? [{ on, summary: `Delete ${file}`, apply: () => asRoot(login, script) }] : [];
+}
+
+/** Restart=no is optional, so only a node's first setup adds it. */
 export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
   const { file, group, database } = found;
   const { name: on, login, enabledUnits, missingUnits } = node;
@@ -126,6 +172,21 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
     );
   const changes: Change[] = [];
+  // First, because the setup after an interrupted one no longer finds an installed node new.
+  if ((isFirstSetup || node.isNew) && node.restartsRedis)
+    changes.push({
+      on,
+      summary: `Set Restart=no for ${group.spec.redis.unit}, so that it cannot come back with old data`,
+      details: [restartDropIn(group)],
+      apply: () =>
+        asRoot(
+          login,
+          `umask 022
+          mkdir -p ${shellWord(dropInFolder(group))}
+          printf '%s\\n' ${restartSettings.map(shellWord).join(' ')} >${shellWord(restartDropIn(group))}
+          systemctl daemon-reload`,
+        ),
+    });
   if (needsInstallation(node))
     changes.push({
       on,
@@ -142,20 +203,6 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       summary: 'Disable the programs at boot, since the controller starts them',
       details: enabledUnits,
       apply: () => asRoot(login, `systemctl disable -- ${enabledUnits.map(shellWord).join(' ')}`),
-    });
-  if (isFirstSetup && node.restartsRedis)
-    changes.push({
-      on,
-      summary: `Set Restart=no for ${group.spec.redis.unit}, so that it cannot come back with old data`,
-      details: [restartDropIn(group)],
-      apply: () =>
-        asRoot(
-          login,
-          `umask 022
-          mkdir -p ${shellWord(dropInFolder(group))}
-          printf '%s\\n' ${restartSettings.map(shellWord).join(' ')} >${shellWord(restartDropIn(group))}
-          systemctl daemon-reload`,
-        ),
     });
   return changes;
 }

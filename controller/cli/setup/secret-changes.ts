@@ -66,14 +66,27 @@ export async function passwordChanges(
   ];
 }
 
+/** The text of a known_hosts file, with no key for that host. A line that serves other hosts too stays valid for them. */
+export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' | 'port'>): string {
+  const lines = text.split('\n').flatMap((line) => {
+    if (new KnownHosts(line).keysOf(host, port).accepted.length === 0) return line;
+    return /^\s*\S*[,*?]/.test(line) ? line.replace(/\S+/, `$&,!${knownHostsName(host, port)}`) : [];
+  });
+  return lines.join('\n');
+}
+
 /** For the nodes, their fences and the backup server. */
 export async function hostKeyChanges(
   spec: FailoverGroupSpec,
   logins: readonly AdminLogin[],
+  fetchedText: (file: string) => string | undefined,
 ): Promise<Change[]> {
   const file = await secretFile(spec.ssh?.knownHostsFrom);
   if (file === undefined) return [];
-  const known = new KnownHosts(await textOf(file));
+  const rebuilt = spec.nodes.flatMap(({ ssh }, index) =>
+    ssh && logins[index]?.hostKeys.isReplacement ? ssh : [],
+  );
+  const known = new KnownHosts(rebuilt.reduce(withoutHost, fetchedText(file) ?? (await textOf(file))));
   const targets = [
     ...spec.nodes.map(({ ssh }) => ssh),
     ...spec.nodes.map(({ fence }) => fence?.ssh),
@@ -96,8 +109,14 @@ export async function hostKeyChanges(
     {
       on: thisMachine,
       summary: `Trust host keys in ${file}`,
-      details: [...missing.values()].flatMap(fingerprintLines),
-      apply: async () => putFile(file, `${(await textOf(file)).trimEnd()}\n${added}`.trimStart(), 0o644),
+      details: [
+        ...[...missing.values()].flatMap(fingerprintLines),
+        ...rebuilt.map(({ host, port }) => `delete the old key of ${knownHostsName(host, port)}`),
+      ],
+      apply: async () => {
+        const kept = rebuilt.reduce(withoutHost, await textOf(file));
+        await putFile(file, `${kept.trimEnd()}\n${added}`.trimStart(), 0o644);
+      },
     },
   ];
 }

@@ -88,7 +88,7 @@ export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
   );
 }
 
-const leadsTo = ({ host, addresses, port }: SshConfig, { ssh }: NodeSpec): boolean =>
+const leadsTo = ({ host, addresses, port }: SshConfig, { ssh }: Pick<NodeSpec, 'ssh'>): boolean =>
   ssh?.port === port && [host, ...addresses].includes(ssh.host);
 
 /** The existing group of these hosts; undefined if they need a new one. */
@@ -118,7 +118,13 @@ export async function groupOfHosts(
   );
 }
 
-/** One login per node, in the order of the spec. A name from ssh_config is used only if it leads to the node's address. */
+/** A name from ssh_config is used only if it leads to the node's address. */
+export async function destinationAt(place: string, ssh: NonNullable<NodeSpec['ssh']>): Promise<Destination> {
+  const config = await sshConfigOf(place);
+  return leadsTo(config, { ssh }) ? { place, config } : destinationOf(ssh.host, [`-oPort=${ssh.port}`]);
+}
+
+/** One login per node, in the order of the spec. */
 export async function logInToNodes(
   session: Session,
   { group }: ServiceGroup,
@@ -132,12 +138,7 @@ export async function logInToNodes(
         `The node ${node.name} has no ssh in the spec, which this command needs.`,
       );
     const named = given.find(({ config }) => leadsTo(config, node));
-    if (named !== undefined) return named;
-    const place = record?.logins[node.name] ?? node.name;
-    const config = await sshConfigOf(place);
-    return leadsTo(config, node)
-      ? { place, config }
-      : destinationOf(node.ssh.host, [`-oPort=${node.ssh.port}`]);
+    return named ?? destinationAt(record?.logins[node.name] ?? node.name, node.ssh);
   });
   return logIn(session, await Promise.all(destinations), await secretFile(group.spec.ssh?.knownHostsFrom));
 }

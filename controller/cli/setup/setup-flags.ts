@@ -3,12 +3,19 @@ import { withGitFlags } from '../git-flags.ts';
 import { type Frame, portNumber } from '../program-frame.ts';
 import type { ChangeFlags, SetupFlags } from './changes.ts';
 
+const repeated = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
 const withChangeFlags = (command: Command): Command =>
   command
     .option('-y, --yes', 'do not ask, and trust host keys that are not known yet')
     .option('--dry-run', 'list the changes without making them')
     .option('--as <login>', 'SSH user: root, or a user with passwordless sudo (default: same as ssh)')
     .option('--identity <file>', 'SSH private key for that user (default: same as ssh)')
+    .option(
+      '--new-host-key <fingerprint>',
+      'trust this host key of a rebuilt node instead of its old one',
+      repeated,
+    )
     .option('--json', 'print one JSON document as the last line; progress goes to stderr');
 
 export function addSetupCommands(program: Command, { terminal, ended, choice }: Frame): void {
@@ -21,6 +28,7 @@ export function addSetupCommands(program: Command, { terminal, ended, choice }: 
     .argument('[host...]', 'SSH hosts (default: the nodes of the existing group)')
     .option('--name <name>', 'name of a new group (default: the common prefix of its program names)')
     .option('--file-mode', 'move the group out of the database, to the service on this machine')
+    .option('--forget <node>', 'stop looking for a removed node that is gone for good', repeated)
     .option('--paused', 'leave a new group paused')
     .option('--port <n>', 'Redis port, if a host runs several instances', portNumber)
     .option('--password-from <file>', 'file with the Redis password (default: read from the Redis config)');

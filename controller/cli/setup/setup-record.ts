@@ -2,6 +2,15 @@ import { z } from 'zod';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { putFile, secretsFolder, textOf } from './local-files.ts';
 
+const endpoint = z.object({ host: z.string(), port: z.number() });
+const node = z.object({
+  name: z.string(),
+  place: z.string(),
+  ssh: endpoint.extend({ user: z.string() }),
+  redis: endpoint,
+});
+export type RecordedNode = z.infer<typeof node>;
+
 const schema = z.object({
   /** The first setup has not resumed the group yet. Any later pause is the operator's. */
   isUnfinished: z.boolean(),
@@ -11,6 +20,12 @@ const schema = z.object({
   settings: z.record(z.string(), z.record(z.string(), z.string())),
   /** Programs that were enabled at boot. */
   enabled: z.array(z.string()),
+  /** Programs that the first setup found disabled on every node. */
+  disabled: z.array(z.string()).default([]),
+  /** The programs of the last setup. */
+  programs: z.array(z.string()).default([]),
+  /** The nodes of the last setup, and removed ones that it could not reach. Older records have only `logins`. */
+  nodes: z.array(node).optional(),
   /** The primary when teardown stopped the controller. */
   lastPrimary: z.string().optional(),
 });
@@ -18,7 +33,14 @@ const schema = z.object({
 /** What a repeated setup and teardown cannot learn from the machines. Written before the changes that it describes. */
 export type SetupRecord = z.infer<typeof schema>;
 
-export const emptyRecord: SetupRecord = { isUnfinished: false, logins: {}, settings: {}, enabled: [] };
+export const emptyRecord: SetupRecord = {
+  isUnfinished: false,
+  logins: {},
+  settings: {},
+  enabled: [],
+  disabled: [],
+  programs: [],
+};
 
 export const recordFile = (group: string): string => `${secretsFolder}/${group}.setup.json`;
 

@@ -17,13 +17,23 @@ import {
   review,
   textTerminal,
   thisMachine,
+  withAdvice,
 } from './changes.ts';
 import { machinesOf } from './database/machines.ts';
 import { forgetDatabaseHere, moveOut } from './database/move-group.ts';
 import { checkGoneFromGit } from './git/git-plan.ts';
 import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
-import { inspectNodes, installedParts, type NodeState, restartDropIn, runInstaller } from './node-changes.ts';
+import {
+  inspectNodes,
+  installedParts,
+  type NodeState,
+  originalSettings,
+  resetArguments,
+  restartDropInRemoval,
+  runInstaller,
+} from './node-changes.ts';
+import { nodeRemovals } from './removed-nodes.ts';
 import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
 import {
   checkSettled,
@@ -59,7 +69,18 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     const nodes = await inspectNodes(group, logins);
     // The primary's watchdog has to go before its lease expires.
     nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
+    // An interrupted teardown has dealt with them before it renamed the file.
+    const removed = await nodeRemovals(
+      session,
+      removal,
+      nodes,
+      unfinishedTeardown() === undefined ? removal.record : undefined,
+    );
+    const advice = removed.pending.map(
+      ({ name }) => `${name} has left the spec and is unreachable, so it keeps its installation.`,
+    );
     const changes = [
+      ...removed.changes,
       ...(await leaveGit(removal, logins)),
       ...(await leaveDatabase(removal, logins)),
       release(removal),
@@ -68,10 +89,11 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       await fileRemoval(removal),
     ];
     const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
-    return (
+    return withAdvice(
       (await review(session.terminal, changes, flags)) ??
-      (await applyChanges(terminal, changes)) ??
-      done(text, { group: group.metadata.name, primary, changes: changeDocuments(changes) })
+        (await applyChanges(terminal, changes)) ??
+        done(text, { group: group.metadata.name, primary, changes: changeDocuments(changes) }),
+      advice.join('\n'),
     );
   });
   return printOutcome(terminal, flags, outcome);
@@ -147,11 +169,12 @@ function release({ file, group, stateDir, record, primary, others }: Removal): C
 
 function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState): Change[] {
   const { name: on, login } = node;
-  const resets = { 'min-replicas-to-write': '0', ...record.settings[on] };
-  const dropIn = restartDropIn(group);
+  // A program that was added later was never enabled, because the controller started it.
+  const wasAdded = (unit: string): boolean =>
+    node.startedUnits.includes(unit) && !record.disabled.includes(unit);
   const enabled = group.spec.units
     .map(({ name }) => name)
-    .filter((unit) => record.enabled.includes(unit) && !node.missingUnits.includes(unit));
+    .filter((unit) => (record.enabled.includes(unit) || wasAdded(unit)) && !node.missingUnits.includes(unit));
   const changes: Change[] = [
     {
       on,
@@ -159,23 +182,21 @@ function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState)
       details: [
         ...installedParts(group, node),
         'the Redis users understudy-replica-NODE',
-        ...Object.entries(resets).map(([name, value]) => `CONFIG SET ${name} ${value}`),
+        ...originalSettings(record, on).map(([name, value]) => `CONFIG SET ${name} ${value}`),
+        'edit redis.conf if Redis would start from it with another role, password, replication login or appendonly',
+        'other settings of spec.redis.config last until Redis restarts, unless redis.conf has them',
       ],
       apply: async (report) => {
-        for (const line of await runInstaller({ file: file + removingSuffix }, node, resets)) report(line);
+        for (const line of await runInstaller(
+          { file: file + removingSuffix },
+          node,
+          resetArguments(record, on),
+        ))
+          report(line);
       },
     },
+    ...restartDropInRemoval(group, node),
   ];
-  if (node.hasRestartDropIn)
-    changes.push({
-      on,
-      summary: `Delete ${dropIn}`,
-      apply: () =>
-        asRoot(
-          login,
-          `rm ${shellWord(dropIn)}; rmdir ${shellWord(dirname(dropIn))} || :; systemctl daemon-reload`,
-        ),
-    });
   if (on === primary && enabled.length > 0)
     changes.push({
       on,

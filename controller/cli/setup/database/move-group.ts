@@ -113,6 +113,15 @@ export const forgetDatabaseHere = (own: Machine): Change => ({
   apply: () => own.run(forgetDatabase),
 });
 
+export const retireController = (node: Machine, credentials: readonly string[]): Change => ({
+  on: node.name,
+  summary: `Disable ${service}, and delete its credentials`,
+  details: [serviceDatabaseFile, ...credentials],
+  apply: () =>
+    node.run(`[ "$(systemctl show -P UnitFileState ${shellWord(service)})" != enabled ] || systemctl disable ${shellWord(service)}
+        ${forgetDatabase} ${credentials.map(shellWord).join(' ')} /run/understudy-secrets /run/private/understudy-controller`),
+});
+
 interface Leaving extends ServiceGroup {
   readonly database: string;
   readonly stateDir: string | undefined;
@@ -140,17 +149,13 @@ export async function moveOut(leaving: Leaving, { own, nodes }: Machines): Promi
     summary: `Start ${service}`,
     apply: () => node.run(`systemctl start ${shellWord(service)}`),
   });
-  const retire = (node: Machine): Change => ({
-    on: node.name,
-    summary: `Disable ${service}, and delete its credentials`,
-    details: [serviceDatabaseFile, ...credentials],
-    apply: () =>
-      node.run(`[ "$(systemctl show -P UnitFileState ${shellWord(service)})" != enabled ] || systemctl disable ${shellWord(service)}
-        ${forgetDatabase} ${credentials.map(shellWord).join(' ')} /run/understudy-secrets /run/private/understudy-controller`),
-  });
   const after = hasOthers
     ? [remove, ...nodes.map(restart)]
-    : [...nodes.filter((node) => node !== own).map(retire), remove, forgetDatabaseHere(own)];
+    : [
+        ...nodes.filter((node) => node !== own).map((node) => retireController(node, credentials)),
+        remove,
+        forgetDatabaseHere(own),
+      ];
   return [...nodes.map(stopChange), save, ...after];
 }
 

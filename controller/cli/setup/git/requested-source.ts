@@ -24,6 +24,9 @@ import {
 export const givenKeys = (flags: SetupFlags): (keyof GitOptions)[] =>
   optionKeys.filter((key) => flags[key] !== undefined);
 
+export const withoutGitFlags = (flags: SetupFlags): SetupFlags =>
+  Object.fromEntries(Object.entries(flags).filter(([name]) => !optionKeys.some((key) => key === name)));
+
 function serverOf(url = ''): URL | null {
   const [, short] = /^((?:\[.*?\]|[^/:])+):(?!\/\/)/.exec(url) ?? [];
   return URL.parse(short === undefined ? url : `ssh://${short}`);

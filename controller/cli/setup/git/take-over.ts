@@ -93,7 +93,7 @@ async function consequences(
   const details = [
     ...fields.map((field) => `changes ${field}`),
     ...disruptions,
-    ...(concernsNodes ? ['To update the nodes for that, repeat the setup afterwards.'] : []),
+    ...(concernsNodes ? ['The changes to the nodes are listed once the commit is in force.'] : []),
   ];
   return { details: details.map((line) => terminalText(line)), isDisruptive: disruptions.length > 0 };
 }
