@@ -27,6 +27,7 @@ export const redisHosts: readonly LabNode[] = [
   machine(27, 'ct100', 100),
   machine(28, 'ct101', 101),
   machine(29, 'ct102', 102),
+  machine(31, 'ct103', 103),
 ];
 
 /** The machine that cuts the others' power: sshd and `pct`, no Redis. */

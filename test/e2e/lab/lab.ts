@@ -19,7 +19,7 @@ export interface LabOptions {
 }
 
 export interface LabUp {
-  /** How many hosts with Redis and bots: 2 or 3. */
+  /** How many hosts with Redis and bots: 2 to 4. */
   readonly nodes?: number;
   readonly hypervisor?: boolean;
 }
@@ -124,7 +124,7 @@ export class Lab {
 
   /** Builds and installs what is missing, boots what is off, and waits for ssh on all. Disks are kept from before. */
   async up({ nodes = 2, hypervisor = false }: LabUp = {}): Promise<void> {
-    if (nodes < 2 || nodes > redisHosts.length) throw new Error(`a lab has 2 or ${redisHosts.length} hosts`);
+    if (nodes < 2 || nodes > redisHosts.length) throw new Error(`a lab has 2 to ${redisHosts.length} hosts`);
     await this.build();
     const wanted = [...redisHosts.slice(0, nodes), ...(hypervisor ? [hypervisorNode] : [])];
     await this.#installation.install(wanted);
@@ -136,6 +136,12 @@ export class Lab {
         await this.#untilReached(node);
       }),
     );
+  }
+
+  /** Installs and boots one more host of a lab that is up. */
+  async add(node: string): Promise<void> {
+    await this.#installation.install([findNode(node)]);
+    await this.boot(node);
   }
 
   /** Ends every process, namespace, mount and control group of the lab, at once. Keeps the disks. */

@@ -1,4 +1,5 @@
 import * as address from './cases/address.ts';
+import * as changes from './cases/changed-installation.ts';
 import * as controller from './cases/controller.ts';
 import * as data from './cases/data.ts';
 import { doctor } from './cases/doctor.ts';
@@ -90,6 +91,10 @@ export const catalogue: readonly Row[] = [
   [programs.brokenStandby],
   [programs.deployment],
   [timer],
+  [changes.renamedProgram],
+  [changes.addedNode],
+  [changes.rebuiltNode],
+  [changes.removedNode],
   [lifeCycle.passwordChange, ...short, ...shortOnTwo],
   [data.restore, ...short, 'variant'],
   // The group stays in Git until its removal.

@@ -38,7 +38,7 @@ const failover = {
 };
 
 /** An entry of `spec.nodes`. */
-export function nodeSpec(name: NodeName, options: GroupOptions): object {
+export function nodeSpec(name: string, options: GroupOptions): object {
   const { address: host, vmid } = findNode(name);
   const fence = {
     ssh: { host: hypervisorNode.address, user: 'root' },

@@ -32,6 +32,7 @@ export const installation: Scenario<ShippedWay> = {
   about: 'The artifact is built and installed by its guide, without restarting anything.',
   on: shippedWays,
   async run(site, { primary, standby }) {
+    for (const node of nodeNames) await site.configFiles.watch(node);
     await site.undisturbed(primary, async () => {
       await site.target.install();
       await site.until('the group is ready', (status) => areTrue(status, 'Ready'));
@@ -81,6 +82,8 @@ export const removal: Scenario<ShippedWay> = {
     await site.undisturbed(primary, async () => {
       await site.target.remove();
       for (const node of nodeNames) assert.equal(await site.on(node, leftovers), '');
+      for (const node of nodeNames) await site.configFiles.release(node);
+      await site.on(primary, "! grep -iE '^(replicaof|masteruser .*understudy)' /etc/redis/redis.conf");
       await site.on(standby, 'systemctl stop redis-server');
       assert.equal(await site.lab.redis(primary, 'SET', 'written', 'alone'), 'OK');
       await site.on(standby, 'systemctl start redis-server');

@@ -54,9 +54,13 @@ export class Bots {
 
   /** Enabled at boot on both nodes, and running on ct100. */
   async install(timings: Timings): Promise<void> {
-    await Promise.all(nodeNames.map((node) => shell(this.#lab, node, installation(timings))));
+    await Promise.all(nodeNames.map((node) => this.installOn(node, timings)));
     await shell(this.#lab, 'ct100', `systemctl start ${botUnits}`);
     await this.untilWriting('ct100');
+  }
+
+  async installOn(node: string, timings: Timings): Promise<void> {
+    await shell(this.#lab, node, installation(timings));
   }
 
   records(): BotRecord[] {

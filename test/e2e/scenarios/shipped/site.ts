@@ -9,6 +9,7 @@ import { otherThan } from '../group-document.ts';
 import { conditionOf, Installation, leadsWith } from '../installation.ts';
 import type { Ending, Observed } from '../verdict.ts';
 import { Bots, botUnits } from './bots.ts';
+import { ConfigFiles } from './config-files.ts';
 import { virtualIp } from './features.ts';
 import type { Notification, Services } from './services.ts';
 import type { Target } from './target.ts';
@@ -22,6 +23,7 @@ export class Site extends Installation {
   readonly target: Target;
   readonly timings: Timings;
   readonly bots: Bots;
+  readonly configFiles: ConfigFiles;
   readonly #services: Services;
 
   constructor(lab: Lab, target: Target, services: Services, timings: Timings) {
@@ -29,6 +31,7 @@ export class Site extends Installation {
     this.target = target;
     this.timings = timings;
     this.bots = new Bots(lab);
+    this.configFiles = new ConfigFiles(lab);
     this.#services = services;
   }
 
@@ -89,6 +92,7 @@ export class Site extends Installation {
   async observe({ primary, notReady, isUnmanaged }: Ending): Promise<Observed> {
     await this.bots.untilWriting(primary);
     if (isUnmanaged) return { status: {} };
+    await this.configFiles.checkUntouched();
     const isAtRest = (status: Status) =>
       notReady === undefined
         ? leadsWith(primary, 'Ready')(status)

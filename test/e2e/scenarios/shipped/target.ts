@@ -43,6 +43,8 @@ export interface Target {
   editSpec(fields: SpecFields): Promise<void>;
   /** Brings the nodes' installation in line with the spec, as documented. */
   updateNodes(): Promise<void>;
+  /** Installs what a further node needs besides Redis and the bots. */
+  prepareNode?(node: string): Promise<void>;
   /** Runs the shipped command on the group. */
   understudy(...args: string[]): Promise<CommandResult>;
   /** The stored status. It is polled, so it must be cheap. */

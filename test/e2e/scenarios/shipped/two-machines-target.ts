@@ -23,6 +23,7 @@ class TwoMachines implements Target {
   readonly #lab: Lab;
   readonly #database: PostgresServer;
   #commands = 0;
+  #package: Promise<string> | undefined;
 
   constructor(lab: Lab, database: PostgresServer) {
     this.#lab = lab;
@@ -47,8 +48,7 @@ class TwoMachines implements Target {
   }
 
   async install(): Promise<void> {
-    const file = await buildPackage(this.#lab);
-    await Promise.all(nodeNames.map((node) => upload(this.#lab, node, file)));
+    await Promise.all(nodeNames.map((node) => this.prepareNode(node)));
     await this.#onBoth(
       'umask 077; cat >/root/.ssh/id_ed25519',
       readFileSync(this.#lab.privateKeyFile, 'utf8'),
@@ -57,10 +57,17 @@ class TwoMachines implements Target {
       'umask 077; cat >/root/store-url',
       `postgres://understudy:${password}@${controllerAddress}/postgres\n`,
     );
-    const [install, setUp] = blocksOf(guide('two-machines'), '2. ');
-    assert.ok(install && setUp);
-    await this.#onBoth(unattended(install.script));
+    const [, setUp] = blocksOf(guide('two-machines'), '2. ');
+    assert.ok(setUp);
     assert.match(await this.#on('ct100', unattended(setUp.script)), /quantshift is protected/);
+  }
+
+  async prepareNode(node: string): Promise<void> {
+    this.#package ??= buildPackage(this.#lab);
+    await upload(this.#lab, node, await this.#package);
+    const [install] = blocksOf(guide('two-machines'), '2. ');
+    assert.ok(install);
+    await this.#on(node, unattended(install.script));
   }
 
   async enable({ secrets, spec }: Features): Promise<void> {
