@@ -82,10 +82,13 @@ test('a push moves the primary, a bad one is notified, and a silent server preve
   assert.equal(socket.closed, false);
   await Promise.all([second.stop(), once(socket, 'close')]);
 
-  stage.controllers.push(new ControllerProcess(['run', ...state]));
+  const plain = new ControllerProcess(['run', ...state]);
+  stage.controllers.push(plain);
   await until(choice, 'the event', ({ events = [] }) =>
     events.some(({ reason }) => reason === 'SourceDropped'),
   );
+  await plain.stop();
+  assert.match((await runCommand(['status', ...state])).out, /If it is not set up as a service/);
 });
 
 test('with a database the leader fetches, and its successor knows the commit and the switchover', async (t) => {

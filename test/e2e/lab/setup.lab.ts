@@ -101,7 +101,10 @@ test('a proxy, a changed host key, an obstacle or a missing confirmation changes
   assert.match(await exits(3, 'understudy setup alpha beta --yes'), /valkey-sentinel\.service runs on beta/);
   await on('ct101', 'systemctl stop valkey-sentinel');
   assert.match(await exits(2, 'understudy setup alpha beta'), /add --yes/);
-  assert.match(await exits(3, answering('no', 'understudy setup alpha beta')), /SHA256:.*not confirmed/s);
+  assert.match(
+    await exits(3, answering('no', 'understudy setup alpha beta')),
+    /SHA256:.*yes to trust these host keys.*not confirmed/s,
+  );
   assert.deepEqual(await allFiles(), original.files);
 });
 
@@ -114,7 +117,7 @@ test('a setup that failed halfway continues, and restarts nothing', async () => 
   await on('ct101', 'mv /root/visudo /usr/sbin');
   assert.match(
     await exits(0, answering('yes', 'understudy setup alpha beta')),
-    /is protected, and alpha is primary/,
+    /yes to make these changes.*yes to resume the group.*is protected, and alpha is primary/s,
   );
   for (const node of nodes) {
     assert.equal(await on(node, 'systemctl show -P Restart valkey-server'), 'no');
@@ -139,6 +142,24 @@ test("a repeated setup changes nothing, and respects the operator's pause", asyn
     async () => (await valkey('ct101', 'CONFIG GET masteruser')).includes('understudy'),
     { everyMs: 200 },
   );
+});
+
+test('a changed host key is replaced only after a question of its own', async () => {
+  await on(
+    'ct101',
+    `ssh-keygen -qt ed25519 -N '' -f /root/new-key
+    echo 'HostKey /root/new-key' >>/etc/ssh/sshd_config.d/ports.conf
+    systemctl restart ssh`,
+  );
+  assert.match(
+    await exits(3, answering('no', 'understudy setup')),
+    /yes to replace the host key.*not confirmed/s,
+  );
+  assert.match(
+    await exits(0, answering('yes', 'understudy setup --dry-run')),
+    /delete the old key of 10\.92\.3\.28/,
+  );
+  await on('ct101', 'sed -i /HostKey/d /etc/ssh/sshd_config.d/ports.conf; systemctl restart ssh');
 });
 
 test('a teardown that failed halfway continues, and restores the machines', async () => {

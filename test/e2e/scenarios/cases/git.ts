@@ -100,7 +100,13 @@ export const followedRepository: Scenario<'deb' | 'two-machines'> = {
     await site.undisturbed(primary, async () => {
       await site.understudy('setup', '--no-git', '--yes');
       assert.equal((await site.status()).source, undefined);
+      await push(
+        site,
+        'Compare another file',
+        withFields(text, { primary, 'units/0/sameFiles': ['/opt/quantshift/version', '/etc/os-release'] }),
+      );
       await site.understudy(...setup, '--yes');
+      for (const node of nodeNames) await site.on(node, 'grep os-release /etc/understudy/quantshift.conf');
       await site.settled(primary);
     });
     return { primary, mayLose: true };
