@@ -29,7 +29,9 @@ need_role() { # "HOST PORT", or nothing for a primary
 
 need_login() { # USER PASSWORD
   local declared hash rule rules=''
-  need_setting 'masterauth|primaryauth' "$2"
+  if [ -n "$2" ] || [ "$(last_value 'masterauth|primaryauth')" = "$placeholder" ]; then
+    need_setting 'masterauth|primaryauth' "$2"
+  fi
   need_setting 'masteruser|primaryuser' "$1"
   [ -n "$2" ] && [ -z "$(last_value aclfile)" ] || return 0
   declared=$(configured user | NAME=${1:-default} awk '$5 == ENVIRON["NAME"]')
@@ -78,7 +80,7 @@ find_role() {
     master) ;;
     slave) role="$2 $3" ;;
     *)
-      { read -r _ primary _ <"$run/last-record"; } 2>/dev/null || return 1
+      { read -r _ primary _ <"$run/last-start/record"; } 2>/dev/null || return 1
       [ "$primary" = - ] || role="${primary%:*} ${primary##*:}"
       ;;
   esac
@@ -86,7 +88,7 @@ find_role() {
 
 correct_config() {
   local config directives role login password name value file reply dropped='' added=''
-  config=$(ask_redis info server | tr -d '\r' | sed -n 's/^config_file://p')
+  config=$(ask_redis info server | tr -d '\r' | sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p')
   [ -n "$config" ] || config=$(redis_command | sed -n 's/.*-server \(\/[^ ]*\).*/\1/p')
   [ -n "$config" ] && directives=$(find_config_unit "$config" "$redis" && read_config "$config") && find_role || return 1
   need_role "$role"
@@ -96,6 +98,7 @@ correct_config() {
   case $reply:$password in PONG:* | :?*) need_login "$login" "$password" ;; esac
   for name in appendonly tls-replication; do
     value=$(live_setting $name)
+    [ -n "$value" ] || value=$(sed -n "s/^$name //p" "$run/last-start/directives" 2>/dev/null | tr -d '"')
     [ -z "$value" ] || [ "$(last_value $name | tr YESNO yesno)" = "$value" ] || need_setting $name "$value" no
   done
   need_resets

@@ -100,14 +100,14 @@ remove_all() { # [REDISUNIT DATADIR UNIT...]
   refuse_while_leased
   [ "$leaves" = no ] || bar_units "$@"
   # For correct_config, which is too slow to come before the watchdog is stopped.
-  cp "$root/var/lib/understudy/$group/start/record" "$run/last-record" 2>/dev/null || :
+  cp -pRT "$root/var/lib/understudy/$group/start" "$run/last-start" 2>/dev/null || :
   remove_group
   if systemd is-active --quiet -- "understudy-lease-$group.service"; then
     systemd stop -- "understudy-lease-$group.service"
     say "stopped the watch of $group"
   fi
   [ -t 0 ] || release_redis
-  rm -f "$run/terms" "$run/lease" "$run/login" "$run/ca" "$run/last-record"
+  rm -rf "$run/terms" "$run/lease" "$run/login" "$run/ca" "$run/last-start"
   remove_shared
 }
 

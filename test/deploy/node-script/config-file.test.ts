@@ -91,7 +91,7 @@ onShells('redis.conf after an uninstallation', (stage) => {
     assert.equal(await redis.call('SET', 'written', 'alone'), 'OK');
   });
 
-  it('takes the role from the start record while Redis is down, also in an included file', async (t) => {
+  it('takes role and AOF from the start record while Redis is down, also in an included file', async (t) => {
     const redis = await started(t);
     await redis.kill();
     await writeFile(`${redis.configFile}.role`, 'replicaof 127.0.0.1 1\n');
@@ -100,8 +100,10 @@ onShells('redis.conf after an uninstallation', (stage) => {
       `root/var/lib/understudy/${group}/start/record`,
       `understudy-replica-a - 1 ${redis.port} -\n`,
     );
+    await stage().put(`root/var/lib/understudy/${group}/start/directives`, 'appendonly "yes"\n');
     await uninstall(redis);
     await redis.start();
+    assert.equal(await setting(redis, 'appendonly'), 'yes');
     assert.equal(await redis.info('role'), 'master');
   });
 
