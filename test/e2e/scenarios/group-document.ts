@@ -5,6 +5,9 @@ import { findNode, hypervisorNode } from '../lab/lab-nodes.ts';
 export const nodeNames = ['ct100', 'ct101'] as const;
 export type NodeName = (typeof nodeNames)[number];
 
+/** Some cases add it to a shipped installation for a while. */
+export const spare = 'ct103';
+
 export const otherThan = (node: string): NodeName => (node === 'ct100' ? 'ct101' : 'ct100');
 
 export const groupName = 'quantshift';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../../support/redis/until.ts';
-import { nodeNames, nodeSpec } from '../group-document.ts';
+import { nodeNames, nodeSpec, spare } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import { botUnits } from '../shipped/bots.ts';
 import { allFeatures } from '../shipped/features.ts';
@@ -12,7 +12,6 @@ import type { Site } from '../shipped/site.ts';
 const on = ['deb', 'two-machines'] as const;
 type Case = Scenario<(typeof on)[number]>;
 
-const spare = 'ct103';
 const patience = { timeoutMs: 60_000, everyMs: 250 };
 
 async function setup(site: Site, expected: number, ...args: string[]): Promise<string> {

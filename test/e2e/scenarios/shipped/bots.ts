@@ -4,7 +4,7 @@ import { until } from '../../../support/redis/until.ts';
 import { type BotRecord, monotonicMs, parseBotEvents } from '../../lab/bot-log.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { shell } from '../../lab/shell.ts';
-import { nodeNames } from '../group-document.ts';
+import { nodeNames, spare } from '../group-document.ts';
 import { databaseUrl } from './services.ts';
 import type { Timings } from './timings.ts';
 
@@ -64,7 +64,8 @@ export class Bots {
   }
 
   records(): BotRecord[] {
-    return nodeNames.flatMap((node) =>
+    const nodes = this.#lab.isInstalled(spare) ? [...nodeNames, spare] : nodeNames;
+    return nodes.flatMap((node) =>
       botNames.map((bot) => ({ bot, node, events: this.#events(node, bot) })),
     );
   }
