@@ -49,6 +49,8 @@ install_all() { # REDISUNIT DATADIR UNIT...
   take_other_guards "$@" $jobs
   reload_units
   unlock_group
+  # Before the login works: a controller that finds no hook rewrites redis.conf.
+  put_start_hook
   make_login
   grant "$key"
   label "${script%/*}" "$sudoers" "${conf%/*}"
@@ -78,7 +80,6 @@ guard_all() { # REDISUNIT DATADIR UNIT...
   [ "$(in_conf warm)" = "$(wanted_warm)" ] || { put_conf "$(wanted_warm)" "$@" && label "$conf"; }
   unlock_group
   put_handover
-  put_start_hook
   rm -f "$root$conf.begun"
 }
 

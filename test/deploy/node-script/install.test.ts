@@ -51,7 +51,7 @@ onShells('the installer', (stage) => {
     await stage().unit(crypto);
     await stage().unit('other.service');
     for (const name of [group, 'other']) await stage().unit(`understudy-keepalive-${name}.service`);
-    for (const name of [group, 'other']) await stage().unit(`understudy-redis-${name}.service`);
+    for (const name of [group, 'other', 'another']) await stage().unit(`understudy-redis-${name}.service`);
     await redisRunsWith(' $UNDERSTUDY_REDIS_OPTIONS');
   };
   /** The stand-in for systemd runs no generator. */
@@ -447,6 +447,7 @@ onShells('the installer', (stage) => {
     assert.equal((await install()).code, 0);
     const rule = '/var/lib/understudy-login/\\.ssh(/.*)?';
     assert.deepEqual(await selinux(), [
+      `restorecon -R /etc/systemd/system-generators/understudy-${group}`,
       'restorecon -R /usr/local/lib/understudy',
       'restorecon -R /etc/sudoers.d/understudy',
       'restorecon -R /etc/understudy',
@@ -456,7 +457,6 @@ onShells('the installer', (stage) => {
       `restorecon -R /etc/systemd/system/${crypto}.d/understudy.conf`,
       `restorecon -R /etc/systemd/system/understudy-reset-${group}.service`,
       `restorecon -R /etc/systemd/system/soft-reboot.target.d/understudy-${group}.conf`,
-      `restorecon -R /etc/systemd/system-generators/understudy-${group}`,
     ]);
     await install(['--remove', ...words]);
     assert.equal((await selinux()).at(-1), `semanage fcontext -d ${rule}`);
