@@ -622,7 +622,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 address:
-                  description: A virtual IP that moves with the primary, for clients on other machines (docs/clients.md). After changing it, run understudy node install for each node.
+                  description: A virtual IP that moves with the primary, for clients on other machines (docs/clients.md). After changing it, run understudy setup, or node install for each node.
                   type: object
                   required:
                     - ip
@@ -738,7 +738,7 @@ spec:
                       minimum: 0
                       maximum: 2592000
                     shutdownHoldSeconds:
-                      description: Maximum time by which a shutdown of the primary's host or Redis is delayed until another node is primary. 0 disables the delay. After changing it, run understudy node install again.
+                      description: Maximum time by which a shutdown of the primary's host or Redis is delayed until another node is primary. 0 disables the delay. After changing it, run understudy setup, or node install for each node.
                       type: integer
                       format: int32
                       default: 30
