@@ -3,7 +3,7 @@
 
 live_setting() { ask_redis config get "$1" | sed -n 2p; }
 # NAMES is a regular expression. The command line is left out, because it cannot be edited.
-configured() { printf '%s\n' "$directives" | awk -v names="^($1)\$" '$1 != "-" && $4 ~ names'; } # NAMES
+configured() { printf '%s\n' "$parsed" | awk -v names="^($1)\$" '$1 != "-" && $4 ~ names'; } # NAMES
 last_value() { decoded "$(configured "$1" | tail -n 1 | cut -d' ' -f5-)"; } # NAMES
 quoted() { printf '"%s"' "$(printf '%s\n' "$1" | sed 's/["\\]/\\&/g')"; }
 
@@ -14,7 +14,7 @@ need_setting() { # NAMES VALUE [DEFAULT]
   local present
   present=$(last_value "$1")
   [ "${present:-${3-}}" != "$2" ] || return 0
-  drop "$(configured "$1" | FILE=$config awk '$1 == ENVIRON["FILE"]')"
+  drop "$(configured "$1" | FILE=$main_file awk '$1 == ENVIRON["FILE"]')"
   add "${1%%|*} $(quoted "$2")"
 }
 
@@ -55,7 +55,7 @@ need_login() { # USER PASSWORD
 # What an earlier CONFIG REWRITE has saved of the controller's settings and users.
 need_resets() {
   local setting
-  [ -n "$resets" ] && printf '%s\n' "$directives" | grep -q '^[^ ]* [^ ]* generated ' || return 0
+  [ -n "$resets" ] && printf '%s\n' "$parsed" | grep -q '^[^ ]* [^ ]* generated ' || return 0
   for setting in $resets; do need_setting "${setting%%:*}" "${setting#*:}" "${setting#*:}"; done
   drop "$(configured user | grep "^[^ ]* [^ ]* [^ ]* user $guard_prefix")"
 }
@@ -64,7 +64,7 @@ need_resets() {
 # could have planted a link or an include, the edit has that user's rights.
 amend() { # FILE LINE_NUMBERS NEW_LINES
   local rights text config_pid='' config_user=''
-  rights=$(config_rights "$root$config") && { [ -n "$rights" ] || rights=$(config_rights "$root$1"); } || return 1
+  rights=$(config_rights "$root$main_file") && { [ -n "$rights" ] || rights=$(config_rights "$root$1"); } || return 1
   # shellcheck disable=SC2016 # awk and the inner shell expand them.
   text=$($rights awk -v lines=" $2 " 'index(lines, " " NR " ") { printf "# Outdated when Understudy was removed: " } 1; END { print "." }' "$root$1") &&
     printf '%s%s' "${text%.}" "$3" | $rights sh -c 'cat 1<>"$0" && sync -d "$0"' "$root$1"
@@ -72,10 +72,11 @@ amend() { # FILE LINE_NUMBERS NEW_LINES
 
 # Sets $role from Redis or, while that is down, from the start record.
 find_role() {
-  local primary
+  local primary reply
   role=''
   [ "$leaves" = no ] || return 0
-  set -- $(ask_redis role)
+  reply=$(ask_redis role)
+  set -- $reply
   case ${1-} in
     master) ;;
     slave) role="$2 $3" ;;
@@ -87,10 +88,10 @@ find_role() {
 }
 
 correct_config() {
-  local config directives role login password name value file reply dropped='' added=''
-  config=$(ask_redis info server | tr -d '\r' | sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p')
-  [ -n "$config" ] || config=$(redis_command | sed -n 's/.*-server \(\/[^ ]*\).*/\1/p')
-  [ -n "$config" ] && directives=$(find_config_unit "$config" "$redis" && read_config "$config") && find_role || return 1
+  local main_file parsed role login password name value file reply dropped='' added=''
+  main_file=$(ask_redis info server | tr -d '\r' | sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p')
+  [ -n "$main_file" ] || main_file=$(redis_command | sed -n 's/.*-server \(\/[^ ]*\).*/\1/p')
+  [ -n "$main_file" ] && parsed=$(find_config_unit "$main_file" "$redis" && read_config "$main_file") && find_role || return 1
   need_role "$role"
   { IFS= read -r login && IFS= read -r password; } <"$run/login"
   reply=$(ask_redis ping)
@@ -102,13 +103,13 @@ correct_config() {
     [ -z "$value" ] || [ "$(last_value $name | tr YESNO yesno)" = "$value" ] || need_setting $name "$value" no
   done
   need_resets
-  for file in $(printf %s "$dropped" | cut -d' ' -f1 | sort -u | grep -vxF -- "$config"); do
+  for file in $(printf %s "$dropped" | cut -d' ' -f1 | sort -u | grep -vxF -- "$main_file"); do
     amend "$(decoded "$file")" "$(dropped_in "$file")" '' || return 1
     say "edited $(decoded "$file"), so that Redis restarts as it should"
   done
-  if [ -n "$added$(dropped_in "$config")" ]; then
-    amend "$config" "$(dropped_in "$config")" "$added" || return 1
-    say "edited $config, so that Redis restarts as it should: $(printf %s "$(printf %s "$dropped" | cut -d' ' -f4)$newline$added" | cut -d' ' -f1 | sort -u | xargs)"
+  if [ -n "$added$(dropped_in "$main_file")" ]; then
+    amend "$main_file" "$(dropped_in "$main_file")" "$added" || return 1
+    say "edited $main_file, so that Redis restarts as it should: $(printf %s "$(printf %s "$dropped" | cut -d' ' -f4)$newline$added" | cut -d' ' -f1 | sort -u | xargs)"
   fi
   [ "$reply" = PONG ]
 }

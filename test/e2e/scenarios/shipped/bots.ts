@@ -65,9 +65,7 @@ export class Bots {
 
   records(): BotRecord[] {
     const nodes = this.#lab.isInstalled(spare) ? [...nodeNames, spare] : nodeNames;
-    return nodes.flatMap((node) =>
-      botNames.map((bot) => ({ bot, node, events: this.#events(node, bot) })),
-    );
+    return nodes.flatMap((node) => botNames.map((bot) => ({ bot, node, events: this.#events(node, bot) })));
   }
 
   /** Waits for a new acknowledged write of every bot. */
