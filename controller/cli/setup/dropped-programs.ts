@@ -43,7 +43,7 @@ export async function droppedProgramChanges(
         .flatMap(([first, unit = '']) => (first === verb && isProgram(unit) ? unit : []))
         // Timers come before their jobs, so that no run begins in between.
         .sort((one, other) => Number(isTimer(other)) - Number(isTimer(one)));
-      const apply = () => asRoot(login, `systemctl ${verb} -- ${words(details)}`);
+      const apply = () => asRoot(login, words(['systemctl', verb, '--', ...details]));
       return details.length === 0 ? [] : [{ on, summary, details, isDisruptive: verb === 'stop', apply }];
     });
   });
