@@ -121,6 +121,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     apply: () => writeRecord(metadata.name, record),
   };
   const recording = isDeepStrictEqual(record, await readRecord(metadata.name)) ? [] : [save];
+  const installations = nodes.flatMap((node) => nodeChanges(store.during, node, record.isUnfinished));
   // The service comes last: logins that fail before its user exists could get this machine banned.
   const changes = [
     ...store.fetch,
@@ -130,9 +131,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     ...(await droppedProgramChanges(found.group, nodes, previous)),
     ...recording,
     ...store.draft,
-    ...(await primaryLast(found, nodes, flags)).flatMap((node) =>
-      nodeChanges(store.during, node, record.isUnfinished),
-    ),
+    ...(await primaryLast(found, installations, flags)),
     ...git.configure,
     ...(await store.services({
       hasNewSecrets: secrets.length + store.fetch.length > 0,
@@ -167,11 +166,11 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
 /** A new program or virtual IP starts as soon as the primary knows it, so the standbys are prepared first. */
 async function primaryLast(
   found: DraftedGroup,
-  nodes: readonly NodeState[],
+  changes: readonly Change[],
   { stateDir }: SetupFlags,
-): Promise<NodeState[]> {
+): Promise<Change[]> {
   const primary = found.draft === undefined && (await primaryOrWork({ ...choiceOf(found), stateDir }));
-  return nodes.toSorted((one, other) => Number(one.name === primary) - Number(other.name === primary));
+  return changes.toSorted((one, other) => Number(one.on === primary) - Number(other.on === primary));
 }
 
 /** A second round, for the spec that a commit or an edit has brought during the first. */
