@@ -60,14 +60,34 @@ need_resets() {
   drop "$(configured user | grep "^[^ ]* [^ ]* [^ ]* user $guard_prefix")"
 }
 
-# In place, which keeps mode, owner, labels and links. The text only grows, so the file is never truncated. If Redis's user
-# could have planted a link or an include, the edit has that user's rights.
-amend() { # FILE LINE_NUMBERS NEW_LINES
-  local rights text config_pid='' config_user=''
-  rights=$(config_rights "$root$main_file") && { [ -n "$rights" ] || rights=$(config_rights "$root$1"); } || return 1
-  # shellcheck disable=SC2016 # awk and the inner shell expand them.
-  text=$($rights awk -v lines=" $2 " 'index(lines, " " NR " ") { printf "# Outdated when Understudy was removed: " } 1; END { print "." }' "$root$1") &&
-    printf '%s%s' "${text%.}" "$3" | $rights sh -c 'cat 1<>"$0" && sync -d "$0"' "$root$1"
+# In place, which keeps mode, owner, labels and links. The text only grows, so the file is never truncated.
+amend() ( # FILE LINE_NUMBERS NEW_LINES
+  [ -f "$root$1" ] && exec 7<"$root$1" && may_edit "$1" || exit 1
+  text=$(awk -v lines=" $2 " 'index(lines, " " NR " ") { printf "# Outdated when Understudy was removed: " } 1; END { print "." }' <&7) &&
+    printf '%s%s' "${text%.}" "$3" 1<>/proc/self/fd/7 && durable /proc/self/fd/7
+)
+# Redis's user may have planted a link or an include. So the open file must be in the config's folder, have that user's
+# group, or be writable by it anyway.
+may_edit() { # FILE, open as 7
+  local as_redis config_pid='' config_user=''
+  as_redis=$(config_rights "$root$main_file") && { [ -n "$as_redis" ] || as_redis=$(config_rights "$root$1"); } || return 1
+  case $(readlink /proc/self/fd/7) in "$(readlink -f "$root${main_file%/*}")"/*) return 0 ;; esac
+  $as_redis sh -c '[ -w /proc/self/fd/7 ] || [ -G /proc/self/fd/7 ]'
+}
+would_expose_password() {
+  printf %s "$added" | grep -qE '^(requirepass|masterauth) "[^"]' && [ -n "$(find -L "$root$main_file" -perm -o+r)" ] &&
+    ! configured 'requirepass|masterauth|primaryauth' | cut -d' ' -f1 | grep -qxF -- "$main_file"
+}
+
+# Where the hook was in force, the files may be far behind, so the uninstallation must not succeed.
+cannot_amend() { # FILE
+  local edits
+  [ "$leaves" = no ] && [ -e "$run/last-start/record" ] || return 1
+  edits=$(
+    printf %s "$dropped" | awk '{ printf " delete %s in %s:%s;", $4, $1, $2 }'
+    printf %s "$added" | sed -E "s/^(requirepass|masterauth) \"[^\"].*/\\1 PASSWORD/; s/ #[0-9a-f]{64}\$/ >PASSWORD/; s/.*/ add '&';/" | tr -d '\n'
+  )
+  die "Redis would restart with an old role, password or data file, and $1 cannot be edited safely. Before Redis restarts, edit its config:$edits then run this again"
 }
 
 # Sets $role from Redis or, while that is down, from the start record.
@@ -104,11 +124,11 @@ correct_config() {
   done
   need_resets
   for file in $(printf %s "$dropped" | cut -d' ' -f1 | sort -u | grep -vxF -- "$main_file"); do
-    amend "$(decoded "$file")" "$(dropped_in "$file")" '' || return 1
+    amend "$(decoded "$file")" "$(dropped_in "$file")" '' || cannot_amend "$(decoded "$file")" || return 1
     say "edited $(decoded "$file"), so that Redis restarts as it should"
   done
   if [ -n "$added$(dropped_in "$main_file")" ]; then
-    amend "$main_file" "$(dropped_in "$main_file")" "$added" || return 1
+    { ! would_expose_password && amend "$main_file" "$(dropped_in "$main_file")" "$added"; } || cannot_amend "$main_file" || return 1
     say "edited $main_file, so that Redis restarts as it should: $(printf %s "$(printf %s "$dropped" | cut -d' ' -f4)$newline$added" | cut -d' ' -f1 | sort -u | xargs)"
   fi
   [ "$reply" = PONG ]

@@ -1,5 +1,17 @@
 import assert from 'node:assert/strict';
-import { appendFile, lstat, mkdir, readFile, rename, stat, symlink, writeFile } from 'node:fs/promises';
+import {
+  appendFile,
+  chmod,
+  chown,
+  lstat,
+  mkdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { RedisServer } from '../../support/redis/redis-server.ts';
@@ -105,6 +117,46 @@ onShells('redis.conf after an uninstallation', (stage) => {
     await redis.start();
     assert.equal(await setting(redis, 'appendonly'), 'yes');
     assert.equal(await redis.info('role'), 'master');
+  });
+
+  /** As on Debian, the folder belongs to another user than root. A hook was in force, and Redis has become a replica. */
+  async function inFolderOfRedis(t: TestContext): Promise<RedisServer> {
+    const redis = await started(t);
+    await stage().command('id', '#!/bin/sh\n[ "$2" != understudy ] && exec /usr/bin/id "$@"\n');
+    await chmod(stage().folder, 0o755);
+    await chown(redis.directory, 65534, 65534);
+    await chown(redis.configFile, 0, 65534);
+    await chmod(redis.configFile, 0o640);
+    await stage().put(`root/var/lib/understudy/${group}/start/record`, `- 127.0.0.1:1 0 ${redis.port} -\n`);
+    await redis.call('REPLICAOF', '127.0.0.1', 1);
+    return redis;
+  }
+
+  it('is corrected though it belongs to root', async (t) => {
+    const redis = await inFolderOfRedis(t);
+    assert.doesNotMatch(await uninstall(redis), /warning/);
+    assert.match(await readFile(redis.configFile, 'utf8'), /^replicaof 127.0.0.1 1$/m);
+  });
+
+  it('fails the uninstallation until it is corrected, if it is a link that Redis could have planted', async (t) => {
+    const redis = await inFolderOfRedis(t);
+    const before = await readFile(redis.configFile, 'utf8');
+    await stage().put('elsewhere', before);
+    await rm(redis.configFile);
+    await symlink(join(stage().folder, 'elsewhere'), redis.configFile);
+    for (const _ of [1, 2]) await assert.rejects(uninstall(redis), /add 'replicaof 127.0.0.1 1'/);
+    assert.equal(await stage().get('elsewhere'), before);
+    await appendFile(redis.configFile, '\nreplicaof 127.0.0.1 1\n');
+    await uninstall(redis);
+  });
+
+  it('gets no password if everybody can read it and it had none', async (t) => {
+    const redis = await inFolderOfRedis(t);
+    await rename(redis.configFile, `${redis.configFile}.private`);
+    await writeFile(redis.configFile, `include ${redis.configFile}.private\n`, { mode: 0o644 });
+    await rotate(redis);
+    await assert.rejects(uninstall(redis), /add 'requirepass PASSWORD'/);
+    assert.doesNotMatch(await readFile(redis.configFile, 'utf8'), /requirepass/);
   });
 
   it('no longer makes a replica of a node that leaves its group, whose programs are barred', async (t) => {
