@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { type Command, InvalidArgumentError, type Option, type OptionValues } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
 import { checkPortOptions } from '../../daemon/open-ports.ts';
@@ -33,7 +33,7 @@ const features = [
  * pods keep running there, and a default could select other groups.
  */
 export function applyEnvironment(command: Command): Slips {
-  const slips: Slips = new Map();
+  const slips: Slips = skippedLines(serviceOptions(), process.env);
   const options = command.options.filter(({ required }) => required);
   const names = [...options.map((option) => variableOf(option.name())), ...others];
   for (const name of Object.keys(process.env)) {
@@ -56,6 +56,29 @@ export function applyEnvironment(command: Command): Slips {
       `${text} The service reads its options from /etc/default/understudy.`,
     ]),
   );
+}
+
+/** The text of the service's options. Empty if this process is not the service, or cannot read them. */
+function serviceOptions(): string {
+  try {
+    const isService = /\/understudy\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
+    const hasCurrentUnit = process.env.UNDERSTUDY_SECRETS_MIRROR !== undefined;
+    return isService && hasCurrentUnit ? readFileSync('/etc/default/understudy', 'utf8') : '';
+  } catch {
+    return '';
+  }
+}
+
+/** The lines that name a variable which systemd has not passed on. */
+export function skippedLines(text: string, environment: NodeJS.ProcessEnv): Slips {
+  const slips: Slips = new Map();
+  for (const [at, line] of text.split('\n').entries()) {
+    const name = /^[^#;=]*?(UNDERSTUDY_\w+)/.exec(line)?.[1];
+    if (name === undefined || name in environment) continue;
+    const rule = 'Write NAME=value without "export", and save the file as UTF-8 without a byte order mark.';
+    slips.set(name, `systemd has skipped ${name} in line ${at + 1}, so the default applies. ${rule}`);
+  }
+  return slips;
 }
 
 /** systemd keeps a comment in the value. After a quoted value, it drops the space before the #. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeProgram } from '../../../controller/cli/program.ts';
+import { skippedLines } from '../../../controller/cli/run/environment-options.ts';
 import { processTerminal } from '../../../controller/cli/terminal.ts';
 import { parseEnvironmentFile } from '../../../controller/hosts/local/environment-file.ts';
 import { source } from '../../../deploy/release/project.ts';
@@ -77,3 +78,11 @@ for (const [lines, expected, warning] of [
     assert.partialDeepStrictEqual(options, expected);
     assert.match(String(options.warnings), warning);
   });
+
+test('a line that systemd has skipped is a slip, and a comment is none', () => {
+  const text =
+    '\uFEFFUNDERSTUDY_A=1\nexport UNDERSTUDY_B=1\n# UNDERSTUDY_C=1\nUNDERSTUDY_D=\nUNDERSTUDY_E: 1';
+  const slips = skippedLines(text, { UNDERSTUDY_D: '' });
+  assert.deepEqual([...slips.keys()], ['UNDERSTUDY_A', 'UNDERSTUDY_B', 'UNDERSTUDY_E']);
+  assert.match(slips.get('UNDERSTUDY_B') ?? '', /line 2/);
+});
