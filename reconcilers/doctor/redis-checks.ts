@@ -1,4 +1,4 @@
-import { lastingRedisCommand } from '../facts/redis-command.ts';
+import { keepInConfig, lastingRedisCommand } from '../facts/redis-command.ts';
 import {
   type Declaration,
   mustBeUnique,
@@ -122,13 +122,15 @@ function trapFinding(trap: Trap, node: ExaminedNode, patient: Patient): DoctorFi
   if (value === undefined || !trap.isTrap(value, node, patient)) return undefined;
   const isRewriteUnsafe = config !== undefined && rewriteHazard(config) !== undefined;
   const set = ['CONFIG', 'SET', setting, typeof better === 'string' ? better : better(node, patient)];
-  const remedies = [lastingRedisCommand(patient.group.spec, facts, set, isRewriteUnsafe)];
+  const { remedies = [] } = lastingRedisCommand(patient.group.spec, facts, set, isRewriteUnsafe);
+  const unsaved =
+    remedies[0]?.andThen === undefined ? ` The command changes the setting. ${keepInConfig}` : '';
   return {
     reason: setting,
     severity,
     subject: facts.name,
-    message: `Redis on ${facts.name} ${why}.`,
-    remedies,
+    message: `Redis on ${facts.name} ${why}.${unsaved}`,
+    remedies: [...remedies],
   };
 }
 

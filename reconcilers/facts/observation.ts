@@ -271,6 +271,8 @@ export type HostView =
       readonly addressSetUp?: string;
       /** The clients' address, and another machine in the network that answers for it: `10.92.3.30 02:5a:0a:5c:03:02`. */
       readonly addressTaken?: string;
+      /** Nothing rewrites the config file of its Redis. */
+      readonly hasStartHook?: boolean;
       /** How long ago (s) that watch last stopped units that ran. */
       readonly stoppedByWatchSeconds?: number;
     }

@@ -33,16 +33,20 @@ export function redisCommand(
   );
 }
 
-/** Sets something that a restart of Redis keeps. Does not advise a CONFIG REWRITE that is known to be unsafe. */
-export const lastingRedisCommand = (
+export const keepInConfig = 'To keep that after a restart, put it into redis.conf too.';
+
+/** Sets something for good. CONFIG REWRITE is advised only where it is safe, and the controller runs it anyway. */
+export function lastingRedisCommand(
   spec: Pick<FailoverGroupSpec, 'redis'>,
-  node: Place & Partial<Pick<NodeFacts, 'memory'>>,
+  node: Place & Partial<Pick<NodeFacts, 'memory' | 'host'>>,
   args: readonly string[],
   isRewriteUnsafe: boolean = node.memory?.unwritable?.isSkipped === true,
-): Remedy => ({
-  ...redisCommand(spec, node, args),
-  ...(isRewriteUnsafe ? {} : { andThen: redisCommand(spec, node, ['CONFIG', 'REWRITE']).args }),
-});
+): Advice {
+  const command = redisCommand(spec, node, args);
+  if (isRewriteUnsafe || (node.host?.state === 'answers' && node.host.hasStartHook === true))
+    return say`${command}\n${keepInConfig}`;
+  return say`${{ ...command, andThen: redisCommand(spec, node, ['CONFIG', 'REWRITE']).args }}`;
+}
 
 /** The end of a sentence that tells the operator to run these commands over one connection. */
 export function redisCommands(

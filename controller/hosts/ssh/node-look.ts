@@ -64,7 +64,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     ...(leaving === 'waits' || leaving === 'goes' ? { leaving } : {}),
     ...(facts.has('address') ? { addressSetUp: remoteText(facts.get('address') ?? '') } : {}),
     ...(facts.has('address-taken') ? { addressTaken: remoteText(facts.get('address-taken') ?? '') } : {}),
-    ...(facts.has('starts-with') && { startRecord: facts.get('starts-with') }),
+    ...(facts.has('starts-with') && { startRecord: facts.get('starts-with'), hasStartHook: true }),
     ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
     lease,
   };

@@ -42,7 +42,7 @@ export function actionText(action: Action): string {
     case 'switchOn':
       return `Use another machine to switch ${action.node} on again.`;
     case 'persistRole':
-      return `Write ${action.node}'s role to its config file.`;
+      return `Save ${action.node}'s role for its next start.`;
     case 'preserve':
       return preserveText(action);
     case 'resumeWrites':
@@ -64,7 +64,7 @@ export function actionText(action: Action): string {
         ? `Admit no guarded replica on ${action.node}.`
         : `Let ${action.replicas.join(', ')} replicate from ${action.node} whenever that is primary.`;
     case 'setGuard':
-      return `Turn the resync guard ${action.on ? 'on' : 'off'} for ${action.node} and save that to its config file.`;
+      return `Turn the resync guard ${action.on ? 'on' : 'off'} for ${action.node} and save that for its next start.`;
     case 'loadBackup':
       return `Replace the data of ${action.node} with the backup that the controller serves.`;
     case 'promoteRestored':
@@ -78,7 +78,7 @@ export function actionText(action: Action): string {
         ? `Make ${action.node} accept the new password as well as the old one.`
         : `Make ${action.node} accept only the new password.`;
     case 'applyConfig':
-      return `Set ${[...Object.keys(action.settings), ...(action.replicationLogin ? ['masterauth and masteruser'] : [])].join(', ')} on ${action.node} and save that to its config file.`;
+      return `Set ${[...Object.keys(action.settings), ...(action.replicationLogin ? ['masterauth and masteruser'] : [])].join(', ')} on ${action.node} and save that for its next start.`;
   }
 }
 

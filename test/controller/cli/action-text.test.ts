@@ -34,7 +34,7 @@ const actions: { readonly [Kind in Action['kind']]: readonly [Extract<Action, { 
   ],
   askWhetherOff: [{ kind: 'askWhetherOff', node: 'ct100' }, /whether ct100 is off/],
   switchOn: [{ kind: 'switchOn', node: 'ct100' }, /switch ct100 on again/],
-  persistRole: [{ kind: 'persistRole', node: 'ct100' }, /config file/],
+  persistRole: [{ kind: 'persistRole', node: 'ct100' }, /next start/],
   preserve: [{ kind: 'preserve', node: 'ct100', step: 'copy', data }, /copy of ct100's saved data/],
   reconnectReplica: [{ kind: 'reconnectReplica', node: 'ct101', to: 'ct100', maxLagBytes: 1 }, /stalled/],
   resumeWrites: [{ kind: 'resumeWrites', node: 'ct100', heldBy: 'pause' }, /CLIENT UNPAUSE/],

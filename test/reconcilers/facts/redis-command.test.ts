@@ -30,9 +30,15 @@ test('the group’s own ACL user is named, but for what only an administrator ma
 
 test('another port and TLS are told to each of two commands', () => {
   assert.equal(
-    printed(lastingRedisCommand({ redis: { ...redis, tls: {} } }, node(6380), ['CONFIG', 'SET', 'a', '1'])),
+    lastingRedisCommand({ redis: { ...redis, tls: {} } }, node(6380), ['CONFIG', 'SET', 'a', '1']).message,
     'redis-cli -p 6380 --tls --insecure CONFIG SET a 1 && redis-cli -p 6380 --tls --insecure CONFIG REWRITE',
   );
+});
+
+test('under the start hook, the advice is to edit redis.conf and not to rewrite it', () => {
+  const hooked = { ...node(6379), host: { state: 'answers', hasStartHook: true } as never };
+  const { message } = lastingRedisCommand({ redis }, hooked, ['CONFIG', 'SET', 'a', '1']);
+  assert.match(message, /^redis-cli CONFIG SET a 1\n.*redis\.conf/);
 });
 
 test('the command works when it is pasted on the machine of a real Redis with a password', async () => {
