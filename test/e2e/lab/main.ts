@@ -23,7 +23,9 @@ function action(name: string, description: string, act: (node: string) => Promis
 program
   .command('up')
   .description('boot the hosts (build and install what is missing) and wait until they answer ssh')
-  .addOption(new Option('--nodes <number>', 'hosts with Redis and bots').choices(['2', '3']).default('2'))
+  .addOption(
+    new Option('--nodes <number>', 'hosts with Redis and bots').choices(['2', '3', '4']).default('2'),
+  )
   .option('--hypervisor', "a third machine, 10.92.3.2, whose pct cuts the hosts' power")
   .action(async (options: { nodes: string; hypervisor?: boolean }) => {
     const began = performance.now();
