@@ -77,11 +77,14 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
 
 /** Longest wait (ms) before the next try, when a server could not write its file. */
 const longestPutOffMs = 300_000;
+/** The same for a start record, which does not block the server and mostly fails while its host is away. */
+const longestWithHookMs = 10_000;
 
-function isPutOff({ memory }: NodeFacts, now: number): boolean {
+function isPutOff({ memory, host }: NodeFacts, now: number): boolean {
   const { unwritable } = memory;
   if (unwritable === undefined) return false;
-  return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, longestPutOffMs);
+  const longestMs = host.state === 'answers' && host.hasStartHook ? longestWithHookMs : longestPutOffMs;
+  return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, longestMs);
 }
 
 /** Key in the detail of an outcome: the action took effect, but is not in the config file. The value says why. */

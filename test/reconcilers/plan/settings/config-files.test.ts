@@ -5,7 +5,11 @@ import type { Memory } from '../../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../../reconcilers/facts/situation.ts';
 import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
-import { includedDetail, unsavedDetail } from '../../../../reconcilers/plan/settings/config-files.ts';
+import {
+  includedDetail,
+  unsavedDetail,
+  unsavedWrites,
+} from '../../../../reconcilers/plan/settings/config-files.ts';
 import type { Decision } from '../../../../reconcilers/reconcile.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { swapByHand } from '../../../support/world/events.ts';
@@ -266,4 +270,12 @@ test('before programs are started that report when they are ready, the old prima
   assert.ok(order('startUnits b') > order('persistRole a'));
   // The new primary is not held up while its clients come.
   assert.ok(order('persistRole b') > order('startUnits b'));
+});
+
+test('a start record is stored soon after its host is back, however long that was away', () => {
+  const memory = { saved: false, unwritable: { message: 'away', count: 20, at: 0 } };
+  const writes = (host: object) =>
+    unsavedWrites({ now: 10_000, status: {}, nodes: [{ name: 'a', data: {}, memory, host }] } as never, []);
+  assert.deepEqual(writes({ state: 'silent' }), []);
+  assert.deepEqual(writes({ state: 'answers', hasStartHook: true }), [{ kind: 'persistRole', node: 'a' }]);
 });
