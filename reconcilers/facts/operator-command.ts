@@ -34,15 +34,18 @@ export const confirmOff = (target: Target, node: string): Remedy => understudy(t
 
 type Installed = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes' | 'ssh'> | undefined };
 
-/** A group of the service needs no option but --group, and has its key where `setup` puts it. */
-export const isForSetup = ({ commandOptions = [], spec }: Installed): boolean =>
-  commandOptions.filter(isOption).every((option) => option === '--group') &&
-  spec?.ssh?.privateKeyFrom.file?.startsWith('/etc/understudy/') === true &&
-  spec.nodes.every(({ ssh }) => ssh !== undefined);
+/** `setup`, only for a group of the service: it needs no option but --group, and has its key where `setup` puts it. */
+export function setupOf({ commandOptions = [], spec }: Installed): Remedy | undefined {
+  const isOfService =
+    commandOptions.filter(isOption).every((option) => option === '--group') &&
+    spec?.ssh?.privateKeyFrom.file?.startsWith('/etc/understudy/') === true &&
+    spec.nodes.every(({ ssh }) => ssh !== undefined);
+  return isOfService ? understudy({ commandOptions }, 'setup') : undefined;
+}
 
 /** Sets a node up again, so that it knows new units, its data folder and the present script. */
 export const installNode = (target: Installed, node: string): Remedy =>
-  isForSetup(target) ? understudy(target, 'setup') : understudy(target, 'node', 'install', '--node', node);
+  setupOf(target) ?? understudy(target, 'node', 'install', '--node', node);
 
 /**
  * For root on a node that was away when its group was deleted: ends its lease, and lets Redis take writes without a

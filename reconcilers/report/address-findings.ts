@@ -2,7 +2,7 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { type Check, firstAmong } from '../checklist.ts';
 import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { installNode, isForSetup, understudy } from '../facts/operator-command.ts';
+import { installNode, setupOf } from '../facts/operator-command.ts';
 import { lastingRedisCommand } from '../facts/redis-command.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
@@ -56,8 +56,9 @@ export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group 
   if (untold.length === 0) return undefined;
   const isPrimary = ({ name }: NodeFacts): number => Number(name === status.currentPrimary);
   const inOrder = untold.toSorted((one, two) => isPrimary(one) - isPrimary(two));
-  const commands = isForSetup(group)
-    ? [say`To tell the nodes, run: ${understudy(group, 'setup')}`]
+  const setup = setupOf(group);
+  const commands = setup
+    ? [say`To tell the nodes, run: ${setup}`]
     : inOrder.map(({ name }) => say`To tell ${name}, run: ${installNode(group, name)}`);
   const names = inOrder.map(({ name }) => name).join(' and ');
   const advice = say`spec.address has changed, and ${names} ${untold.length === 1 ? 'does' : 'do'} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${joined([...howToListen(group), ...commands], '\n')}`;

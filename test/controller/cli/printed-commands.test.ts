@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import type { Command } from 'commander';
 import { describeProgram } from '../../../controller/cli/program.ts';
 import type { Terminal } from '../../../controller/cli/terminal.ts';
+import { installNode } from '../../../reconcilers/facts/operator-command.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const describe = () =>
@@ -81,6 +82,21 @@ test('every command that the reconcilers can print is one that the program takes
   });
   assert.ok(commands.length > 20);
   assertUsable(commands);
+});
+
+test('setup is advised only with options that it takes', () => {
+  const spec = {
+    ssh: { privateKeyFrom: { file: '/etc/understudy/ssh-key' } },
+    nodes: [{ ssh: {} }],
+  } as never;
+  const advised = [...targets, ' --group quantshift'].map((target) =>
+    installNode({ spec, commandOptions: target.split(' ').slice(1) }, 'ct101').args.slice(1),
+  );
+  assert.deepEqual(
+    advised.map(([name]) => name),
+    ['setup', 'node', 'node', 'setup'],
+  );
+  assertUsable(advised.map((args) => [args.join(' '), 'installNode']));
 });
 
 test('every command that the command line and the scripts on the nodes print is one that the program takes', () => {
