@@ -123,6 +123,10 @@ export const brokenCommands = (fault: string, text: string): Scenario => ({
       await isolate(stage, primary, standby, commands);
       [primary, standby] = [standby, primary];
     }
+    // Each round leaves a snapshot, and the result of each comparison is a write of status.
+    await stage.until('every snapshot to be compared', ({ preserved = [] }) =>
+      preserved.every(({ comparison }) => comparison !== undefined),
+    );
     return { primary, mayLose: true, keepsCopy: true };
   },
 });
