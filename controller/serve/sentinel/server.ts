@@ -80,7 +80,7 @@ export class SentinelServer {
           return;
         }
         for (const reply of await this.#answers(client, words))
-          if (client.muted === 0 || 'push' in Object(reply)) this.#send(client, reply);
+          if (client.muted === 0 || Object.hasOwn(Object(reply), 'push')) this.#send(client, reply);
         client.muted = Math.max(0, client.muted - 1);
         // Requests that have arrived already would follow without a pause, and keep the controller from its own work.
         await nextTurn();

@@ -58,8 +58,9 @@ async function replies(port: number, protocol: number, commands: string): Promis
   socket.on('data', (more) => {
     text += more;
   });
-  socket.write(`HELLO ${protocol};PING start;${commands};PING finish;`.replaceAll(';', '\r\n'));
-  await until(`the replies to ${commands}`, async () => text.endsWith('finish\r\n')).finally(() =>
+  // The reply to UNSUBSCRIBE repeats its word. The Sentinel of 6.2 takes none after PING.
+  socket.write(`HELLO ${protocol};UNSUBSCRIBE start;${commands};UNSUBSCRIBE finish;`.replaceAll(';', '\r\n'));
+  await until(`the replies to ${commands}`, async () => /finish\r\n:\d+\r\n$/.test(text)).finally(() =>
     socket.destroy(),
   );
   return text.slice(text.indexOf('start\r\n') + 7).replace(/^(-[A-Z]+) .*/gm, '$1');
@@ -69,7 +70,7 @@ const alike = [
   'CLIENT TRACKING ON OPTIN;CLIENT CACHING YES;CLIENT GETREDIR;client tracking off;CLIENT GETREDIR',
   'CLIENT TRACKING ON BCAST PREFIX a NOLOOP;CLIENT TRACKING maybe',
   'CLIENT GETNAME;CLIENT SETNAME bot;CLIENT GETNAME',
-  'CLIENT REPLY SKIP;PING a;PING b;CLIENT REPLY OFF;PING c;CLIENT REPLY ON',
+  'CLIENT REPLY SKIP;ROLE;PING;CLIENT REPLY OFF;ROLE;CLIENT REPLY ON',
   'CLIENT MAINT_NOTIFICATIONS ON;SELECT 0;READONLY;CONFIG GET timeout;CLUSTER SLOTS;ECHO a;HELLO 4',
   'ACL WHOAMI;ROLE;PING;COMMAND INFO nothing',
   'UNSUBSCRIBE;PUNSUBSCRIBE;SUBSCRIBE +switch-master +slave;PSUBSCRIBE *x;PING;UNSUBSCRIBE +slave',
