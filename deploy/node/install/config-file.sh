@@ -80,9 +80,10 @@ would_expose_password() {
 }
 
 # Where the hook was in force, the files may be far behind, so the uninstallation must not succeed.
+had_hook() { [ "$leaves" = no ] && [ -e "$run/last-start/record" ]; }
 cannot_amend() { # FILE
   local edits
-  [ "$leaves" = no ] && [ -e "$run/last-start/record" ] || return 1
+  had_hook || return 1
   edits=$(
     printf %s "$dropped" | awk '{ printf " delete %s in %s:%s;", $4, $1, $2 }'
     printf %s "$added" | sed -E "s/^(requirepass|masterauth) \"[^\"].*/\\1 PASSWORD/; s/ #[0-9a-f]{64}\$/ >PASSWORD/; s/.*/ add '&';/" | tr -d '\n'
@@ -111,7 +112,12 @@ correct_config() {
   local main_file parsed role login password name value file reply dropped='' added=''
   main_file=$(ask_redis info server | tr -d '\r' | sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p')
   [ -n "$main_file" ] || main_file=$(redis_command | sed -n 's/.*-server \(\/[^ ]*\).*/\1/p')
-  [ -n "$main_file" ] && parsed=$(find_config_unit "$main_file" "$redis" && read_config "$main_file") && find_role || return 1
+  [ -n "$main_file" ] || return 1
+  parsed=$(find_config_unit "$main_file" "$redis" && read_config "$main_file") || {
+    [ -e "$root$main_file" ] && had_hook || return 1
+    die "$main_file cannot be read, so Redis may restart with an old role, password or data file. Make it readable for Redis, then run this again"
+  }
+  find_role || return 1
   need_role "$role"
   { IFS= read -r login && IFS= read -r password; } <"$run/login"
   reply=$(ask_redis ping)

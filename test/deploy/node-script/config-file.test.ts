@@ -150,6 +150,14 @@ onShells('redis.conf after an uninstallation', (stage) => {
     await uninstall(redis);
   });
 
+  it('fails the uninstallation while it cannot be read', async (t) => {
+    const redis = await inFolderOfRedis(t);
+    await chmod(redis.configFile, 0o600);
+    await assert.rejects(uninstall(redis), /cannot be read, so Redis may restart/);
+    await chmod(redis.configFile, 0o640);
+    assert.match(await uninstall(redis), /edited/);
+  });
+
   it('gets no password if everybody can read it and it had none', async (t) => {
     const redis = await inFolderOfRedis(t);
     await rename(redis.configFile, `${redis.configFile}.private`);
