@@ -15,7 +15,10 @@ before_redis_start() { # CONFIG_FILE OPTION...
   shift
   local config_directory="$PWD" config_user="${USER-}" config_options
   config_options=$(options_as_lines "$@")
-  directives=$(read_config "$file") || directives='- 0 written #unread -'
+  directives=$(read_config "$file") || directives=$(read_config "$file") || {
+    echo "$file could not be read. A replicaof or an old password in it applies until a controller corrects Redis."
+    directives='- 0 written #unread -'
+  }
   stage_config "$file" || {
     echo "Redis starts without the settings and passwords in $lib/start: they could not be handed to it."
     [ "$own_user" = - ] || options="$options --masterauth $placeholder"

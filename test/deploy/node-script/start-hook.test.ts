@@ -109,6 +109,17 @@ onShells('the start hook', (stage) => {
     assert.equal(await afterChange('port 1\n', `${rewritten}maxmemory 1gb\n`), replicaOptions);
   });
 
+  it('keeps the role if another line is edited in a file that was rewritten before the record', async () => {
+    const saved = `${rewritten}masteruser ${user}\n`;
+    assert.equal(await afterChange(saved, `${saved}aclfile /users\n`), replicaOptions);
+    assert.match(await afterChange(saved, `${saved}replicaof c 1\n`), /--replicaof c 1$/);
+  });
+
+  it('says so if it cannot read the config', async () => {
+    await record(asPrimary);
+    assert.match((await stage().run(['before-redis-start', group, file])).stdout, /could not be read/);
+  });
+
   it('with the guard off, keeps the role until replicaof is edited', async () => {
     const released = asReplica.with(0, '-');
     assert.match(await afterChange('port 1\n', 'port 2\n', released), /0 --replicaof fd00::2 6379$/);
