@@ -3,6 +3,7 @@
 # Seconds since the machine started: a wall clock may be set.
 uptime_now() { read -r up _ <"$root/proc/uptime"; }
 hundredths() { # SECONDS[.FRACTION]: $hundredths
+  case $1 in *.??) hundredths=$((${1%???} * 100 + 1${1#*.} - 100)) && return ;; esac
   local fraction
   case $1 in *.*) fraction=${1#*.}00 ;; *) fraction=00 ;; esac
   hundredths=$((${1%%.*} * 100 + 1${fraction%"${fraction#??}"} - 100))

@@ -1,14 +1,19 @@
 # Stores the lease, and starts and stops its watchdog.
 
+# A renewal overwrites the file, which needs no process. A shell reads byte by byte, so a value counts once it is read twice.
 read_lease() {
+  local first=''
   until=0
-  [ ! -r "$run/lease" ] || read -r until <"$run/lease" || :
+  while [ "$until" != "$first" ] && [ -r "$run/lease" ]; do
+    first=$until
+    read -r until <"$run/lease" || :
+  done
   is_seconds "$until" || until=0
 }
 renew() { # UNTIL
   read_lease
   is_before "$until" "$1" || return 0
-  replace "$run/lease" "$1" && until=$1
+  if [ ${#until} = ${#1} ]; then echo "$1" 1<>"$run/lease"; else replace "$run/lease" "$1"; fi && until=$1
 }
 
 # KillMode: a command that hangs must not delay a restart.
@@ -64,5 +69,5 @@ disarm() {
   [ ! -r "$run/terms" ] || read -r _ _ _ _ units <"$run/terms"
   recall_jobs $units
   allow_restarts $units $jobs
-  rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all" "$run/kills-on-time" "$run/extended"
+  rm -f "$run/lease" "$run/terms" "$run/login" "$run/ca" "$run/state" "$run/addresses" "$run/origins" "$run/refusing" "$run/refuses-all" "$run/kills-on-time" "$run/extended" "$run/learned"
 }

@@ -3,6 +3,8 @@
 protocol='understudy-node 2'
 
 saving=''
+# Lines that go out in one write with the verdict, before and after it.
+unsent='' closing=''
 
 # One line, whatever a program said: the last line is the verdict.
 finish() {
@@ -12,9 +14,10 @@ finish() {
   while :; do
     case $verdict in *"$newline"*) verdict="${verdict%%"$newline"*} ${verdict#*"$newline"}" ;; *) break ;; esac
   done
-  printf '%s\n' "$verdict"
+  send_verdict "$verdict"
   exit 0
 }
+send_verdict() { printf '%s%s\n%s' "$unsent" "$1" "$closing"; }
 refuse() { finish "refused $*"; }
 unknown() { finish "unknown $*"; }
 bad() { refuse InvalidArgument "$*"; }

@@ -1,13 +1,12 @@
 # Serves many commands over one SSH channel.
 
 # One line, checked as a forced command is. Split at spaces and never evaluated.
+is_plain() { case $1 in *[!A-Za-z0-9_.:@/\\,=+%\ -]*) return 1 ;; esac; }
 run_line() { # LINE
-  case $1 in
-    *[!A-Za-z0-9_.:@/\\,=+%\ -]*)
-      printf '%s\n' "$protocol"
-      bad 'the command has characters that are not allowed'
-      ;;
-  esac
+  is_plain "$1" || {
+    printf '%s\n' "$protocol"
+    bad 'the command has characters that are not allowed'
+  }
   set -- $1
   [ "${1-}" != understudy-node ] || shift
   [ "${1-}" != serve ] || serve
@@ -26,8 +25,8 @@ is_current() { [ "$own_file" -ef "$0" ]; }
 
 # After a cut of the network, sshd may keep the connection for hours. So the channel ends when no look comes for 20 s.
 # URG has no effect before its trap is set, so none can come too early.
-end_when_silent() {
-  local heard parent
+end_when_silent() { # PARENT
+  local heard
   # By exec: otherwise the shell keeps a copy of stdout, and with it the channel open.
   exec </dev/null >/dev/null 2>&1
   heard=yes
@@ -39,34 +38,54 @@ end_when_silent() {
     # A signal ends wait, but not the sleep.
     while kill -0 $! 2>/dev/null; do wait $!; done
   done
-  # If the channel has ended, its number may be that of another process now.
-  read -r _ _ _ parent _ </proc/self/stat
-  [ "$parent" != $$ ] || kill $$
+  ! is_child self "$1" || kill "$1"
 }
 
 # Answers the controller's looks, one a second, without a call of sudo for each: sudo-rs would log them all. Orders for
 # which clients and programs wait come here, too. A line on stdin is "NUMBER observe …"; the answer is the usual reply and
-# then "end NUMBER". Each runs in a subshell, so it leaves no lock and no variable behind. When anything is wrong, this ends
+# then "end NUMBER". An order runs in a subshell, so it leaves no lock behind. When anything is wrong, this ends
 # without an answer, and the controller runs a command instead. Only an installed script does this: of one that is piped,
 # the whole text would stay in the list of processes, where pgrep -f finds every word of it.
 serve() {
-  local silence number line reply own_file
+  local own_file statfs
   cd / || exit 1
   find_own_file
-  end_when_silent &
+  if can_measure; then
+    # A background job would read /dev/null.
+    ({ measure_each_line <&3 & } 3<&0) | serve_until_end
+  else
+    statfs=''
+    serve_until_end
+  fi
+  exit 0
+}
+# A probe that is refused ends its subshell with status 0.
+serve_until_end() { while (serve_lines); do :; done; }
+serve_lines() {
+  local silence number line reply self
+  read -r self _ </proc/self/stat
+  end_when_silent "$self" &
   silence=$!
-  while IFS= read -r line && is_current && kill -URG "$silence"; do
+  trap 'kill "$silence"; [ -z "$mark" ] || rm -f "$mark" "$mark.now"' EXIT
+  trap 'exit 1' TERM PIPE
+  while { [ -z "$statfs" ] || read -r measured_free; } && IFS= read -r line && is_current && kill -URG "$silence"; do
     number=${line%% *}
     line=${line#* }
     is_number "$number" || break
     case $line in
-      'observe '* | 'role-at-start '*) ;;
+      'observe '*) ! is_plain "$line" || { serve_probe "$number" $line </dev/null && continue; } || break ;;
+      'role-at-start '*) ;;
       'start '* | 'stop '* | 'begin-stop '* | 'start-redis '* | 'stop-redis '* | 'expect-address '* | 'allow-stop '*) ;;
       *) break ;;
     esac
     reply=$(run_line "$line" </dev/null) || break
     printf '%s\nend %s\n' "$reply" "$number" || break
   done
-  kill "$silence"
-  exit 0
+  exit 1
+}
+serve_probe() { # NUMBER observe GROUP WORD...
+  local unsent="$protocol$newline" closing="end $1$newline"
+  shift 2
+  observe keep_lasting_facts "$@"
+  send_verdict 'done'
 }

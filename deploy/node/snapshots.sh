@@ -1,9 +1,5 @@
 # Preserves snapshots of diverged data.
 
-free_bytes() { # PATH: $free
-  free=$(stat -f -c '%a %S' "$1") || return 1
-  free=$((${free% *} * ${free#* }))
-}
 # A copy goes on when this script has ended: $run/copying says "running" and then how it went, $run/copy.lock is held
 # until then.
 begin_copy() { # EPOCH KEEP PATH HISTORY OFFSET
@@ -143,16 +139,20 @@ $oldest
 END
 }
 list_copies() { # $copies: lines for a look
-  local folder copying
+  local folder
   copies=''
   folder=$lib/preserved
   if [ -r "$folder/index" ]; then
     copies="copies$newline"
     list_index <"$folder/index"
   fi
+}
+look_at_copying() { # $copy_line
+  local copying
+  copy_line=''
   copy_state
   case $copying in
-    running) copies="${copies}copying running$newline" ;;
-    refused*) copies="${copies}copying failed ${copying#refused * }$newline" ;;
+    running) copy_line="copying running$newline" ;;
+    refused*) copy_line="copying failed ${copying#refused * }$newline" ;;
   esac
 }

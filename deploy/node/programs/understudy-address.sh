@@ -47,8 +47,12 @@ there() { ip -o address show dev "$interface" to "${1%/*}" | sed 's/.* inet6* \(
 is_there() { [ -n "$(ip -o address show dev "$interface" to "${1%/*}")" ]; }
 # How long (s) the lease of this host lasts; nothing where there is none.
 lease_left() {
-  local until up
-  [ -r "$run/lease" ] && read -r until _ <"$run/lease" && read -r up _ <"/proc/uptime" || return 0
+  local until='' first=none up
+  # As read_lease in ../lease.sh.
+  while [ "$until" != "$first" ]; do
+    first=$until
+    [ -r "$run/lease" ] && read -r until _ <"$run/lease" && read -r up _ <"/proc/uptime" || return 0
+  done
   echo $((${until%%.*} - ${up%%.*}))
 }
 # It is never the source of a connection that this host makes. Of a host that is frozen the kernel would go on answering for

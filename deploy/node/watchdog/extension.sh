@@ -3,29 +3,24 @@
 # Each check samples the primary's offset. A replica that acknowledges a higher one has heard from the primary since that
 # sample, so the extension counts from the sample. A late or one-way acknowledgement therefore adds nothing.
 
-# $offset and $id of a primary, and $acknowledged: the highest offset of a replica of the group.
-read_offsets() {
-  local answer line ip port at
-  answer=$(ask_redis info replication) || return 1
-  offset='' id='' acknowledged=0
-  while IFS= read -r line; do
-    line=${line%"$cr"}
-    case $line in
-      role:slave) return 1 ;;
-      master_replid:*) id=${line#*:} ;;
-      master_repl_offset:*) offset=${line#*:} ;;
-      slave[0-9]*:*,state=online,*)
-        ip=${line#*ip=} port=${line#*,port=} at=${line#*,offset=}
-        at=${at%%,*}
-        case $at in '' | *[!0-9]*) continue ;; esac
-        [ "$at" -le "$acknowledged" ] || ! is_peer "${ip%%,*}" "${port%%,*}" || acknowledged=$at
-        ;;
-    esac
-  done <<END
-$answer
-END
-  case $offset in '' | *[!0-9]*) return 1 ;; esac
+# From the lines of INFO replication: $role, $offset and $id, and $acknowledged, the highest offset of a replica of the group.
+forget_offsets() { role='' offset='' id='' acknowledged=0 has_stranger=no; }
+take_offset_line() { # LINE
+  local line="${1%"$cr"}" ip port at
+  case $line in
+    role:*) role=${line#*:} ;;
+    master_replid:*) id=${line#*:} ;;
+    master_repl_offset:*) offset=${line#*:} ;;
+    slave[0-9]*:*,state=online,*)
+      ip=${line#*ip=} port=${line#*,port=} at=${line#*,offset=}
+      at=${at%%,*}
+      case $at in '' | *[!0-9]*) return 0 ;; esac
+      is_peer "${ip%%,*}" "${port%%,*}" || { has_stranger=yes && return 0; }
+      [ "$at" -le "$acknowledged" ] || acknowledged=$at
+      ;;
+  esac
 }
+has_offsets() { case $role:$offset in slave:* | *: | *:*[!0-9]*) return 1 ;; esac; }
 
 # The controller relies on these figures (reconcilers/fencing/watchdog-times.ts). After the controller's own renewal has run
 # out, a replica gets $longest seconds, enough for a restart.
@@ -40,14 +35,22 @@ end_of_extension() { # SAMPLED_AT: $end, both in hundredths of a second
   fi
 }
 
-# $samples: OFFSET:TIME of those that no replica has passed yet. Fails unless $extended_to has grown.
+# Fails unless $extended_to has grown.
 extend_lease() {
-  local asked_at offset id acknowledged sample open='' end before=$extended_to
+  local asked_at answer line role offset id acknowledged has_stranger
   uptime_now
   hundredths "$up"
   asked_at=$hundredths
-  read_offsets || return 1
+  answer=$(ask_redis info replication) || return 1
+  forget_offsets
+  for line in $answer; do take_offset_line "$line"; done
+  has_offsets || return 1
   [ "$acknowledged" != 0 ] || readmit_in_background
+  take_sample
+}
+# $samples: OFFSET:TIME of those that no replica has passed yet.
+take_sample() {
+  local sample open='' end before=$extended_to
   [ "$id" = "$sampled_id" ] || samples='' sampled_id=$id
   for sample in $samples; do
     end_of_extension "${sample#*:}"

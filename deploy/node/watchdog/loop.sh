@@ -19,14 +19,15 @@ has_time() { # HUNDREDTHS
   [ $left -ge "$1" ]
 }
 
-# Looks up every 30 s what may be unavailable once the lease has expired.
+# Looks up every 30 s what may be unavailable once the lease has expired. Fails unless it has just done all of that.
 learn() { # UNIT...
-  has_time 300 && hundredths "$up" && [ "$hundredths" -ge "$learn_at" ] || return 0
+  has_time 300 && hundredths "$up" && [ "$hundredths" -ge "$learn_at" ] || return 1
   learn_at=$((hundredths + 3000))
+  note learned ''
   find_redis
   ! has_time 150 || learn_addresses
   learn_origins
-  ! has_time 150 || learn_aliases "$@"
+  has_time 150 && learn_aliases "$@"
 }
 
 # Redis comes first. If that takes long it is retried in the background, so that it cannot delay the kill.
@@ -62,9 +63,9 @@ look_for_replica() { # Fails unless a replica has extended the lease.
   extend_lease
 }
 
-watch_once() { # $rest: the pause (s) before the next check
+watch_once() { # $interval: the pause (s) before the next check
   local terms deadline redis_port peers units longest='' ends_at left seconds is_extended=no
-  rest=1
+  interval=1
   read -r terms deadline redis_port peers units <"$run/terms" || return 0
   set -- $units
   # The last peers are marks (controller/hosts/ssh/lease-order.ts).
@@ -81,20 +82,25 @@ watch_once() { # $rest: the pause (s) before the next check
     return 0
   fi
   if has_time 1; then tell_state armed; else tell_state carrying-on; fi
-  if [ $is_extended = yes ] && [ $left -ge 300 ] && [ -e "$run/refusing" ]; then allow_writes; else learn "$@"; fi
+  if [ $is_extended = yes ] && [ $left -ge 300 ] && [ -e "$run/refusing" ]; then
+    allow_writes
+  elif learn "$@" && rest; then
+    interval=0
+    return 0
+  fi
   ! has_time 350 || return 0
   find_end
   in_seconds $((left > 50 ? 50 : left > 0 ? left : 1))
-  rest=$seconds
+  interval=$seconds
 }
 watch() {
-  local limiter=within patience=1 aliases='' stop_accepted close_failed rest
+  local limiter=within patience=1 aliases='' stop_accepted close_failed interval
   local state=none redis_host=127.0.0.1 learn_at=0 readmit_at=0 extended_to=0 samples='' sampled_id=''
   # For observe: a watch that an older script started is another process.
   note refuses-all "$$"
   note kills-on-time "$$"
   while [ -r "$run/terms" ]; do
     watch_once
-    pause "$rest"
+    [ "$interval" = 0 ] || pause "$interval"
   done
 }

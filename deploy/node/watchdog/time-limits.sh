@@ -52,3 +52,9 @@ pause() { # SECONDS, at most 1
   case $1 in 1) within 1.2 sleep 1 ;; *) within 0.9 sleep "$1" ;; esac
   case $? in 0 | 124) ;; *) within "$1" "${gnu}tail" -f /dev/null ;; esac
 }
+
+# For a signal to one of the two: if it has ended, its number may be that of another process now.
+is_child() { # PID PARENT
+  local parent
+  read -r _ _ _ parent _ <"/proc/$1/stat" && [ "$parent" = "$2" ]
+}

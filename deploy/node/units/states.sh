@@ -1,0 +1,38 @@
+# Asks systemd for what a probe reports of Redis, the programs and the watchdog.
+
+shown_properties=Id,LoadState,ActiveState,SubState,Result,NRestarts,UnitFileState,Restart,MainPID,TasksCurrent,ExecMainExitTimestampMonotonic,InactiveEnterTimestampMonotonic,TimeoutStopUSec,Type,RemainAfterExit
+
+# Sets $blocks and $job_blocks for the reply, $mains and $environments for look_at_gates, $watches and $watch_pid.
+ask_for_states() { # REDISUNIT UNIT...
+  local names="$*" count=$# properties shown line word n=0 main=0 timers=''
+  properties=$shown_properties
+  ! has_warm_units || properties=$properties,$gate_properties
+  case "$names " in *'.timer '*) properties=$properties,Unit ;; esac
+  shown=$(systemd show --property=$properties -- $names "$watch") || unknown 'systemd does not answer'
+  watches=no watch_pid=unknown mains='' environments=-$newline
+  blocks="unit 0$newline"
+  while IFS= read -r line; do
+    if [ -z "$line" ]; then
+      # A timer has no MainPID.
+      mains="$mains $main" main=0
+      n=$((n + 1)) environments=$environments$newline-$newline
+      [ $n -ge $count ] || blocks="${blocks}unit $n$newline"
+    elif [ $n -lt $count ]; then
+      case $line in
+        # These may hold secrets, and stay on the node.
+        Environment* | UnsetEnvironment=*) environments=$environments$line$newline ;;
+        *) blocks=$blocks$line$newline ;;
+      esac
+      case $line in
+        MainPID=?*) main=${line#*=} ;;
+        Unit=*) nth $((n + 1)) $names && is_timer "$word" && timers="$timers $n/$word/${line#*=}" ;;
+      esac
+    else
+      # One that is being started again and again watches nothing.
+      case $line in ActiveState=active) watches=yes ;; MainPID=*) watch_pid=${line#*=} ;; esac
+    fi
+  done <<END
+$shown
+END
+  look_at_jobs $timers
+}
