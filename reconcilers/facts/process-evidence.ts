@@ -125,7 +125,7 @@ export function cpuNow(
   const measured = { seconds, at: now, works, worksSince };
   if (!works) return { ...measured, idleSince: before.works ? now : idleSince };
   if (before.works) return measured;
-  // Nobody saw when it began, but it cannot have worked for less long than that took (seed 400977).
+  // Nobody saw when it began, but it cannot have worked for less long than that took.
   if (before.answered === true && elapsedMs >= longIdleMs)
     return { ...measured, worksSince: now - (seconds - before.seconds) * 1000 };
   return before.at - idleSince >= longIdleMs ? { ...measured, worksSince: before.at } : measured;
