@@ -28,3 +28,6 @@ is_before() {
 
 # A soft reboot keeps the kernel's ID, so install/soft-reboot.sh leaves a new one.
 boot_here() { { [ -r "$run/boot" ] && read -r boot <"$run/boot"; } || read -r boot <"$root/proc/sys/kernel/random/boot_id"; }
+
+# Whether the first file was written after the second. Unlike -nt in bash, it fails if that is missing.
+is_newer() { [ "$1" -nt "$2" ] && { [ -z "${BASH-}" ] || [ -e "$2" ]; }; }

@@ -13,7 +13,12 @@ read_lease() {
 renew() { # UNTIL
   read_lease
   is_before "$until" "$1" || return 0
-  if [ ${#until} = ${#1} ]; then echo "$1" 1<>"$run/lease"; else replace "$run/lease" "$1"; fi && until=$1
+  # The watchdog of an older script reads only once.
+  if [ "$mode $watch_is_old ${#until}" = "forced no ${#1}" ]; then
+    echo "$1" 1<>"$run/lease"
+  else
+    replace "$run/lease" "$1"
+  fi && until=$1
 }
 
 # KillMode: a command that hangs must not delay a restart.

@@ -47,7 +47,7 @@ end_when_silent() { # PARENT
 # without an answer, and the controller runs a command instead. Only an installed script does this: of one that is piped,
 # the whole text would stay in the list of processes, where pgrep -f finds every word of it.
 serve() {
-  local own_file statfs
+  local own_file statfs channel_mark="$root/run/understudy/.probed-$$"
   cd / || exit 1
   find_own_file
   if can_measure; then
@@ -57,6 +57,7 @@ serve() {
     statfs=''
     serve_until_end
   fi
+  rm -f "$channel_mark" "$channel_mark.now"
   exit 0
 }
 # A probe that is refused ends its subshell with status 0.
@@ -66,8 +67,7 @@ serve_lines() {
   read -r self _ </proc/self/stat
   end_when_silent "$self" &
   silence=$!
-  trap 'kill "$silence"; [ -z "$mark" ] || rm -f "$mark" "$mark.now"' EXIT
-  trap 'exit 1' TERM PIPE
+  trap 'kill "$silence"' EXIT
   while { [ -z "$statfs" ] || read -r measured_free; } && IFS= read -r line && is_current && kill -URG "$silence"; do
     number=${line%% *}
     line=${line#* }

@@ -8,15 +8,17 @@ keep_lasting_facts() { # GROUP REDISUNIT UNIT...
   [ "$kept_for" != "$question" ] || ! is_unchanged || return 0
   kept_for=''
   # Before anything is read. The clock of files is coarse, which errs towards asking again.
-  mark=$root/run/understudy/.probed-$$
+  mark=$channel_mark
   echo 2>/dev/null >"$mark" || question='' mark=''
   enter_group "${1-}"
   shift
+  # An order may be about to start a timer, which leaves no other sign. A later order shows in the time of the lock.
+  case "$* " in *'.timer '*) flock -n "$run/lock" true 2>/dev/null || question='' ;; esac
   find_lasting_facts "$@"
   list_copies
   states=$last_states last_states=$blocks$job_blocks$watches$watch_pid
   # Changes come in bursts, and one may fall between the answer and the count of turns.
-  [ "$states" = "$last_states" ] && are_settled && await_systemd && count_turns || return 0
+  [ "$states" = "$last_states" ] && are_settled && count_turns && await_systemd && count_turns || return 0
   list_sources "$@"
   time_bus
   uptime_now
@@ -28,8 +30,9 @@ is_unchanged() {
   local file pid
   [ -n "$kept_for" ] && time_until $kept_until && [ $left -gt 0 ] && count_turns || return 1
   [ "$turns" = "$kept_turns" ] || has_announced_nothing || return 1
-  for pid in $mains $watch_pid; do [ "$pid" = 0 ] || [ -d "$root/proc/$pid" ] || return 1; done
-  for file in $kept_files; do [ "$mark" -nt "$file" ] || return 1; done
+  # A zombie has no working directory.
+  for pid in $mains $watch_pid; do [ "$pid" = 0 ] || [ -e "$root/proc/$pid/cwd" ] || return 1; done
+  for file in $kept_files; do is_newer "$mark" "$file" || return 1; done
 }
 are_settled() {
   local line state='' tasks=''
@@ -51,6 +54,7 @@ count_turns() { { read -r _ _ turns <"$root/proc/1/schedstat"; } 2>/dev/null && 
 has_announced_nothing() {
   # A timer has no process or file that would show a change as well.
   case "$kept_for " in *'.timer '*) return 1 ;; esac
+  is_systemd_waiting || return 1
   [ -L "$root/run/systemd/units/invocation:systemd-logind.service" ] && time_bus && [ "$bus" = "$kept_bus" ] || return 1
   # It also wakes when the clock is set, and the times of files mean nothing if that went back.
   echo 2>/dev/null >"$mark.now" && [ "$mark.now" -nt "$mark" ]
@@ -63,12 +67,12 @@ time_bus() { # $bus: its processor time
   done
   return 1
 }
+is_systemd_waiting() { local state; { read -r _ _ state _ <"$root/proc/1/stat"; } 2>/dev/null && [ "$state" = S ]; }
 # It tidies up after systemctl has left.
 await_systemd() {
-  local state _
+  local _
   for _ in 1 2 3; do
-    { read -r _ _ state _ <"$root/proc/1/stat"; } 2>/dev/null || break
-    [ "$state" != S ] || return 0
+    ! is_systemd_waiting || return 0
     $limiter 1 sleep 0.005
   done
   return 1
@@ -79,7 +83,8 @@ list_sources() { # UNIT...: $kept_files
   local folder unit file jobs
   recall_jobs "$@"
   kept_files="$root/run/systemd/units $(command -v systemctl)"
-  add_sources "$root/etc/understudy" "$root/etc/understudy/$group.conf" "${lib%/*}" "$lib" "$lib/start" "$lib/start/record" "$lib/preserved"
+  add_sources "$root/etc/understudy" "$root/etc/understudy/$group.conf" "$run/lock"
+  add_sources "${lib%/*}" "$lib" "$lib/start" "$lib/start/record" "$lib/preserved"
   for folder in etc run usr/local/lib usr/lib lib; do
     [ $folder != lib ] || [ ! -L "$root/lib" ] || continue
     folder=$root/$folder/systemd/system

@@ -21,7 +21,11 @@ rest() {
   shift 2
   samples=$*
 }
-may_rest() { [ -r "$run/terms" ] && [ ! -e "$run/refusing" ] && has_time $rest_margin; }
+may_rest() {
+  local current
+  { read -r current _ <"$run/terms"; } 2>/dev/null && [ "$current" = "$terms" ] || return 1
+  [ ! -e "$run/refusing" ] && has_time $rest_margin
+}
 
 # They end when nobody reads them any more.
 start_sources() {
@@ -81,4 +85,4 @@ take_reply() {
   may_rest && learn_addresses
 }
 # systemd makes this folder anew at each reload, which may change the aliases of units.
-has_reloaded() { [ ! "$run/learned" -nt "$root/run/systemd/generator" ]; }
+has_reloaded() { ! is_newer "$run/learned" "$root/run/systemd/generator"; }

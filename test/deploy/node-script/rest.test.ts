@@ -36,6 +36,7 @@ async function restingNode(
   await stage.unit(unit, 'active');
   await stage.put(`${run}/terms`, `ab 1 ${primary.port} 127.0.0.1:${replica.port} ${unit}\n`);
   await stage.put(`${run}/login`, `default\n${primary.password}\n`);
+  await stage.put('root/run/systemd/generator/unit', '');
   await renew(600);
   await prepare?.(stage);
   const isAcknowledged = async () => /online,offset=[1-9]/.test(String(await primary.info('slave0')));
@@ -53,7 +54,13 @@ async function restingNode(
   return { stage, primary, replica, renew, isConnected, stopped };
 }
 
-describe('a watchdog at rest', { concurrency: 3 }, () => {
+describe('a watchdog at rest', { concurrency: 5 }, () => {
+  it('follows new terms, though nobody has restarted it', async (t) => {
+    const { stage, primary, isConnected } = await restingNode(t, ['dash']);
+    await stage.put(`${run}/terms`, `cd 1 ${primary.port} - ${unit}\n`);
+    await until('the rest has ended', async () => !(await isConnected()), patiently);
+  });
+
   for (const shell of [...shells, ['bash', '--posix']]) {
     it(`takes its samples over one connection, and closes it when the renewals end, in ${shell[0]}`, async (t) => {
       const { stage, replica, renew, isConnected, stopped } = await restingNode(t, shell);

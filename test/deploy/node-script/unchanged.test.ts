@@ -23,6 +23,7 @@ onShells('probes at rest', (stage) => {
       [`root/etc/understudy/${group}.conf`]: `unit ${unit}\nredis-unit ${redis}\n`,
       'root/proc/1/stat': '1 (systemd) S 0\n',
       'root/proc/77/schedstat': '50000000 0 1\n',
+      'root/proc/77/cwd': '',
       'root/run/systemd/units/other': '',
       [bus]: 'usage_usec 1\n',
       [dropIn]: '',
@@ -74,6 +75,7 @@ onShells('probes at rest', (stage) => {
       'a new conf': () => stage().put(`root/etc/understudy/${group}.conf`, `unit ${unit}\n`),
       'a new start record': () => stage().put(`${lib}/start/record`, 'new'),
       'a new snapshot': () => stage().put(`${lib}/preserved/a.rdb`, ''),
+      'an order': () => stage().forced(`stop ${group} 1 ${unit}`),
       age: () => stage().uptime(1066),
     };
     for (const [sign, make] of Object.entries(signs)) {
@@ -81,14 +83,17 @@ onShells('probes at rest', (stage) => {
       assert.ok(await asksSystemd(), sign);
       await rests();
     }
-    await rm(path('root/proc/77'), { recursive: true });
-    assert.ok(await asksSystemd(), 'a dead process');
+    await rm(path('root/proc/77/cwd'));
+    assert.ok(await asksSystemd(), 'a zombie');
   });
 
   it('pass over a ping to systemd only where it announces its changes', async (t) => {
     const { asksSystemd, rests } = await channel(t);
     await wake(2);
     assert.ok(!(await asksSystemd()));
+    await stage().put('root/proc/1/stat', '1 (systemd) D 0\n');
+    assert.ok(await asksSystemd(), 'systemd hangs');
+    await stage().put('root/proc/1/stat', '1 (systemd) S 0\n');
     await rm(path(logind));
     await rests();
     await wake(3);
