@@ -22,6 +22,7 @@ import {
 } from './lab/bench-lab.ts';
 import { benchSoak } from './lab/soak.ts';
 import { benchWarm } from './lab/warm.ts';
+import { benchIdle } from './pacemaker/idle.ts';
 import { resultTable } from './result-table.ts';
 import { benchScale } from './scale/scale.ts';
 import { benchStartup } from './startup.ts';
@@ -106,6 +107,14 @@ function program(): Command {
       const lines = Object.entries(result).map(([name, value]) => `${name}: ${value}`);
       process.stdout.write(`${flags.json ? JSON.stringify(result) : lines.join('\n')}\n`);
     });
+  bench
+    .command('idle')
+    .description('CPU and memory of all machines of a packaged installation, beside a stock Pacemaker (root)')
+    .option('--seconds <number>', 'how long to measure', positiveInteger, 60)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { seconds: number; json?: boolean }) =>
+      print(await benchIdle(flags.seconds, tell), flags),
+    );
   bench
     .command('kubernetes')
     .description('from a patch of spec.primary to the new primary, on a real API server')

@@ -20,6 +20,6 @@ export function percentiles(values: readonly number[]): Percentiles {
   return { p50: hundredths(percentile(values, 50)), p99: hundredths(percentile(values, 99)) };
 }
 
-function hundredths(value: number): number {
+export function hundredths(value: number): number {
   return Math.round(value * 100) / 100;
 }

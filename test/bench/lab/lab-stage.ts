@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -5,6 +6,7 @@ import { keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
 import { ackedKeys, type BotRecord, overlapMs, readBotRecords, unitsGapMs } from '../../e2e/lab/bot-log.ts';
 import { Lab } from '../../e2e/lab/lab.ts';
 import { LabPaths } from '../../e2e/lab/lab-paths.ts';
+import { RootFileSystem } from '../../e2e/lab/root-file-system.ts';
 import { freshHosts } from '../../e2e/scenarios/fresh-hosts.ts';
 import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.ts';
 import { nodeNames } from '../../e2e/scenarios/group-document.ts';
@@ -20,15 +22,24 @@ export interface Seen {
 }
 
 /** A lab of its own, torn down when the work has ended, however. */
-export async function inLab<T>(progress: (line: string) => void, work: (lab: Lab) => Promise<T>): Promise<T> {
-  const lab = new Lab({ folder: join(LabPaths.shared, `bench-${process.pid}`), say: progress });
-  for (const signal of ['SIGINT', 'SIGTERM'] as const)
-    process.once(signal, () => void lab.clean().finally(() => process.exit(130)));
+export async function inLab<T>(
+  progress: (line: string) => void,
+  work: (lab: Lab) => Promise<T>,
+  { name = 'bench', nodes = 2, base = new RootFileSystem() } = {},
+): Promise<T> {
+  const lab = new Lab({ folder: join(LabPaths.shared, `${name}-${process.pid}`), say: progress, base });
+  // A signal makes the benchmark exit at once, so this clean-up cannot be asynchronous.
+  const cleanOnExit = () =>
+    spawnSync(process.execPath, [join(import.meta.dirname, '../../e2e/lab/main.ts'), 'clean'], {
+      env: { ...process.env, UNDERSTUDY_LAB: lab.folder },
+    });
+  process.once('exit', cleanOnExit);
   try {
-    await lab.up({ hypervisor: true });
+    await lab.up({ nodes, hypervisor: true });
     return await work(lab);
   } finally {
     await lab.clean();
+    process.off('exit', cleanOnExit);
   }
 }
 

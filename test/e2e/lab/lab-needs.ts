@@ -28,7 +28,12 @@ export async function installPackages(
   say: (line: string) => void,
 ): Promise<void> {
   say(`installing ${packages.join(' ')} with apt-get …`);
-  const install = ['apt-get', 'install', '-y', '-qq', '--no-install-recommends', ...packages];
+  await aptInstall(packages);
+}
+
+/** Runs `apt-get install`, and once more with fresh package lists if that fails. */
+export async function aptInstall(args: readonly string[]): Promise<void> {
+  const install = ['apt-get', 'install', '-y', '-qq', '--no-install-recommends', ...args];
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   if ((await attempt(install, { env })).code === 0) return;
   await run(['apt-get', 'update', '-qq']);

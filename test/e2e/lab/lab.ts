@@ -1,5 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { attempt, type CommandOptions, type CommandResult } from './command.ts';
+import { ControlGroup } from './control-group.ts';
 import { setClock } from './host-clock.ts';
 import { HostInstallation } from './host-installation.ts';
 import { HostPower } from './host-power.ts';
@@ -16,6 +17,8 @@ export interface LabOptions {
   readonly folder?: string;
   /** Told what takes long. */
   readonly say?: (line: string) => void;
+  /** The root file system of new hosts; the shared one by default. */
+  readonly base?: RootFileSystem;
 }
 
 export interface LabUp {
@@ -56,13 +59,18 @@ const bootTimeoutMs = 30_000;
 export class Lab {
   readonly #paths: LabPaths;
   readonly #say: (line: string) => void;
-  readonly #base = new RootFileSystem();
+  readonly #base: RootFileSystem;
   readonly #network: LabNetwork;
   readonly #ssh: LabSsh;
   readonly #hypervisor: Hypervisor;
   readonly #installation: HostInstallation;
 
-  constructor({ folder = LabPaths.default, say = () => undefined }: LabOptions = {}) {
+  constructor({
+    folder = LabPaths.default,
+    say = () => undefined,
+    base = new RootFileSystem(),
+  }: LabOptions = {}) {
+    this.#base = base;
     this.#paths = new LabPaths(folder);
     this.#say = say;
     this.#network = new LabNetwork(this.#paths);
@@ -101,6 +109,11 @@ export class Lab {
   /** The host's own disk as seen from here, whether the host is on or off. Holds only what differs from the base. */
   disk(node: string): string {
     return this.#paths.disk(findNode(node));
+  }
+
+  /** The folder of the control group that holds all processes of the host. */
+  controlGroup(node: string): string {
+    return new ControlGroup(this.#paths, findNode(node)).folder;
   }
 
   /** The argv that runs a command at the controller's place in the network. */
@@ -247,6 +260,11 @@ export class Lab {
   /** Runs a command of the host's shell as root over ssh, from the controller's address. Code 255 is ssh's own. */
   async ssh(node: string, command: string, options: CommandOptions = {}): Promise<CommandResult> {
     return this.#ssh.run(findNode(node), command, options);
+  }
+
+  /** Closes the persistent connection of `ssh`, whose keepalives cost the host CPU. The next call opens it again. */
+  async disconnect(node: string): Promise<void> {
+    await this.#ssh.close(findNode(node));
   }
 
   /** The argv of an ssh session on the caller's own terminal. */

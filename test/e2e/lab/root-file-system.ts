@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { basename, dirname, join } from 'node:path';
 import { attempt, run } from './command.ts';
 import { wrongClockLibrary } from './host-clock.ts';
+import { aptInstall } from './lab-needs.ts';
 import { LabPaths } from './lab-paths.ts';
 
 /** Hosts like Ubuntu 26.04: Debian 13, which can soft-reboot, with uutils and sudo-rs first on every PATH. */
@@ -75,12 +76,16 @@ export class RootFileSystem {
         if (name.startsWith(`${basename(this.folder)}.building-`))
           rmSync(join(shared, name), { recursive: true });
       const unfinished = `${this.folder}.building-${process.pid}`;
-      await this.#debootstrap(unfinished);
-      await run(['chroot', unfinished, '/bin/sh', '-c', finish], { input: wrongClock() });
+      await this.populate(unfinished, say);
       renameSync(unfinished, this.folder);
     } finally {
       await release();
     }
+  }
+
+  protected async populate(target: string, _say: (line: string) => void): Promise<void> {
+    await this.#debootstrap(target);
+    await run(['chroot', target, '/bin/sh', '-c', finish], { input: wrongClock() });
   }
 
   async #debootstrap(target: string): Promise<void> {
@@ -104,8 +109,45 @@ export class RootFileSystem {
   }
 }
 
-function currentFolder(): string {
-  const recipe = createHash('sha256').update(JSON.stringify([suite, packages, finish, wrongClock()]));
+/** Runs inside a copy of the base. The units that are enabled stay those of the base. */
+const installDownloads = `set -eu
+cp -a /etc/systemd/system /tmp/units
+echo 'exit 101' >/usr/sbin/policy-rc.d
+chmod +x /usr/sbin/policy-rc.d
+DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o DPkg::Options::=--force-unsafe-io /tmp/downloads/*.deb
+rm -r /usr/sbin/policy-rc.d /tmp/downloads /etc/systemd/system
+mv /tmp/units /etc/systemd/system`;
+
+/** A separate copy of the base with more packages, whose services are disabled. */
+export class ExtendedRootFileSystem extends RootFileSystem {
+  readonly #packages: readonly string[];
+
+  constructor(extraPackages: readonly string[]) {
+    super(currentFolder(installDownloads, ...extraPackages));
+    this.#packages = extraPackages;
+  }
+
+  protected override async populate(target: string, say: (line: string) => void): Promise<void> {
+    const base = new RootFileSystem();
+    await base.build(say);
+    await run(['cp', '-a', base.folder, target]);
+    const downloads = join(target, 'tmp/downloads');
+    mkdirSync(join(downloads, 'partial'), { recursive: true });
+    // This machine's apt knows the way to the mirror. It only downloads what the copy lacks.
+    const settings = [
+      `Dir::State::status=${join(target, 'var/lib/dpkg/status')}`,
+      `Dir::Cache=${downloads}`,
+      `Dir::Cache::archives=${downloads}`,
+    ];
+    await aptInstall(['--download-only', ...settings.flatMap((one) => ['-o', one]), ...this.#packages]);
+    await run([...boundToUs, '--net', `--root=${target}`, '/bin/sh', '-c', installDownloads]);
+  }
+}
+
+function currentFolder(...extras: string[]): string {
+  const recipe = createHash('sha256').update(
+    JSON.stringify([suite, packages, finish, wrongClock(), ...extras]),
+  );
   return join(LabPaths.shared, `base-${recipe.digest('hex').slice(0, 12)}`);
 }
 
