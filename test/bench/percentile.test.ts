@@ -11,7 +11,12 @@ test('a percentile is a value that was measured, by nearest rank', () => {
 });
 
 test('the order does not matter, and p99 of a few values is the greatest', () => {
-  assert.deepEqual(percentiles([9.126, 1, 100, 10, 2, 3, 4, 5, 6, 7]), { p50: 5, p99: 100 });
+  assert.deepEqual(percentiles([9.126, 1, 100, 10, 2, 3, 4, 5, 6, 7]), { p50: 5, p99: 100, worst: 100 });
+});
+
+test('the worst of many values lies beyond p99', () => {
+  const values = Array.from({ length: 200 }, (_, index) => index + 1);
+  assert.deepEqual(percentiles(values), { p50: 100, p99: 198, worst: 200 });
 });
 
 test('numbers are compared as numbers', () => {

@@ -1,7 +1,8 @@
-/** p50 and p99 of the values. */
 export interface Percentiles {
   p50: number;
+  /** The same as `worst` for fewer than 100 values. */
   p99: number;
+  worst: number;
 }
 
 /**
@@ -17,7 +18,8 @@ export function percentile(values: readonly number[], percent: number): number {
 
 /** Rounded to a hundredth. */
 export function percentiles(values: readonly number[]): Percentiles {
-  return { p50: hundredths(percentile(values, 50)), p99: hundredths(percentile(values, 99)) };
+  const at = (percent: number) => hundredths(percentile(values, percent));
+  return { p50: at(50), p99: at(99), worst: at(100) };
 }
 
 export function hundredths(value: number): number {

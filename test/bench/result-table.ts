@@ -1,6 +1,6 @@
 import Table from 'cli-table3';
 
-/** A bench's result as a person reads it: a row per contender, percentiles as `p50 / p99`. */
+/** A bench's result as a person reads it: a row per contender, with the median and the worst of the runs. */
 export function resultTable(result: { contenders: Readonly<Record<string, object>> }): string {
   const rows = Object.entries(result.contenders);
   const columns = [...new Set(rows.flatMap(([, summary]) => Object.keys(summary)))];
@@ -13,8 +13,8 @@ export function resultTable(result: { contenders: Readonly<Record<string, object
 }
 
 function cell(value: unknown): string {
-  if (typeof value === 'object' && value !== null && 'p50' in value && 'p99' in value) {
-    return `${value.p50} / ${value.p99}`;
+  if (typeof value === 'object' && value !== null && 'p50' in value && 'worst' in value) {
+    return `median ${value.p50}\nworst ${value.worst}`;
   }
   return typeof value === 'number' ? value.toLocaleString('en') : String(value ?? '');
 }
