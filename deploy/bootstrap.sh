@@ -158,6 +158,7 @@ for need in "$@"; do
     prometheus) unpacked usr/bin/promtool prometheus ;;
     alertmanager) unpacked usr/bin/prometheus-alertmanager prometheus-alertmanager ;;
     git-clients) program git && program ssh openssh-client && program gpg && program gpg-agent ;;
+    sftp) program scp openssh-client && unpacked usr/lib/openssh/sftp-server openssh-sftp-server ;;
     kubectl) kubernetes_client ;;
     postgresql) postgresql ;;
     seaweedfs) command -v weed >/dev/null 2>&1 || conda_forge seaweedfs weed 'put weed on PATH' seaweedfs ;;

@@ -15,17 +15,17 @@ interface Cost {
 
 interface Row {
   readonly own: Cost;
-  readonly reference: Cost;
-  readonly cpuRatio: number;
+  readonly reference?: Cost;
+  readonly cpuRatio?: number;
 }
 
 const reportUsage =
   'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
 const rounded = (value: number): number => Math.round(value * 10) / 10;
 
-/** `diff` and `restore --keys`, in turn with another checkout. CPU and memory are those of the command's own process. */
+/** `diff` and `restore --keys`, in turn with the reference, if any. CPU and memory are those of the command's own process. */
 export async function benchKeys(
-  { keys, reference }: { readonly keys: number; readonly reference: string },
+  { keys, reference }: { readonly keys: number; readonly reference?: string },
   tell: (line: string) => void,
 ): Promise<{ ok: boolean; keys: number; diff: Row; restore: Row }> {
   putRedisOnPath();
@@ -47,6 +47,7 @@ export async function benchKeys(
   };
   const here = join(import.meta.dirname, '../../..');
   const inTurn = async (measure: (checkout: string) => Promise<Cost>): Promise<Row> => {
+    if (reference === undefined) return { own: await measure(here) };
     const costs = { own: await measure(here), reference: await measure(reference) };
     return { ...costs, cpuRatio: rounded(costs.reference.cpuSeconds / costs.own.cpuSeconds) };
   };
@@ -64,7 +65,8 @@ export async function benchKeys(
       await admin.flushall('ASYNC');
       return run(checkout, ['restore', 'latest', '--keys', '*'], 'restored');
     });
-    return { ok: Math.min(diff.cpuRatio, restore.cpuRatio) >= mark, keys, diff, restore };
+    const ok = [diff, restore].every(({ cpuRatio }) => cpuRatio === undefined || cpuRatio >= mark);
+    return { ok, keys, diff, restore };
   } finally {
     await stage.stop();
   }

@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
-import { findProgram, foldersOnPath } from '../../../controller/backup/server-program.ts';
 import { SshStore } from '../../../controller/backup/ssh-store.ts';
 import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
@@ -28,8 +27,8 @@ interface Row {
 
 /** OpenSSH's sftp-server behind an SSH server on loopback, which needs no account. One key serves both sides. */
 async function startServer(keyFile: string): Promise<Server> {
-  const program = findProgram([...foldersOnPath(), '/usr/lib/openssh'], ['sftp-server']);
-  assert.ok(program, 'This bench needs sftp-server. Run: apt-get install openssh-sftp-server');
+  const program = join(import.meta.dirname, '../../../.cache/debian/usr/lib/openssh/sftp-server');
+  assert.ok(existsSync(program), 'sftp-server is missing. Run: npm run bench -- sftp');
   await run(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', keyFile]);
   const hostKey = await readFile(keyFile);
   const key = ssh2.utils.parseKey(hostKey) as ssh2.ParsedKey;
