@@ -22,6 +22,7 @@ import {
 } from './lab/bench-lab.ts';
 import { benchSoak } from './lab/soak.ts';
 import { benchWarm } from './lab/warm.ts';
+import { benchPacemaker, causes } from './pacemaker/downtime.ts';
 import { benchIdle } from './pacemaker/idle.ts';
 import { resultTable } from './result-table.ts';
 import { benchScale } from './scale/scale.ts';
@@ -116,6 +117,18 @@ function program(): Command {
       print(await benchIdle(flags.seconds, tell), flags),
     );
   bench
+    .command('pacemaker')
+    .description('a planned move, a Redis crash and a fenced power loss, beside a tuned Pacemaker (root)')
+    .option('--runs <number>', 'runs of each', positiveInteger, 5)
+    .addOption(new Option('--only <event...>', 'only these').choices(Object.keys(causes)))
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: Flags & { only?: string[] }) => {
+      const result = await benchPacemaker(flags, tell);
+      if (flags.json) return print(result, flags);
+      for (const [event, contenders] of Object.entries(result.events))
+        process.stdout.write(`${event}\n${resultTable({ contenders })}\n`);
+    });
+  bench
     .command('kubernetes')
     .description('from a patch of spec.primary to the new primary, on a real API server')
     .option('--runs <number>', 'how many patches', positiveInteger, 20)
@@ -180,11 +193,11 @@ function program(): Command {
     });
   bench
     .command('keys')
-    .description('diff and restore --keys, in turn with an earlier release')
-    .requiredOption('--reference <folder>', 'a checkout of c86ff7c with its packages installed')
+    .description('CPU and memory of diff and restore --keys')
+    .option('--reference <folder>', 'compare with this checkout of c86ff7c, with its packages installed')
     .option('--keys <number>', 'how many', positiveInteger, 1_000_000)
     .option('--json', 'one JSON document as the last line')
-    .action(async (flags: { keys: number; reference: string; json?: boolean }) => {
+    .action(async (flags: { keys: number; reference?: string; json?: boolean }) => {
       const result = await benchKeys(flags, tell);
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;

@@ -24,7 +24,7 @@ export abstract class Cluster {
   /** Resolves when the planned move is complete. */
   abstract move(to: NodeName): Promise<void>;
 
-  /** Does what an operator must do before a failed node that has power can be the standby. */
+  /** Lets a failed node that has power become the standby. */
   abstract readmit(node: NodeName): Promise<void>;
 
   /** Throws unless the system itself reports that all is well. */

@@ -51,7 +51,7 @@ function attributes(element: string, id: string, values: object): string {
 const monitor = (id: string, seconds: number, role?: string): string =>
   `<op id="${id}-monitor" name="monitor" interval="${seconds}s" ${role ? `role="${role}"` : ''}/>`;
 
-/** The bots start in parallel, after the promotion. Like Understudy's fence, this one is not monitored. */
+/** The bots start in parallel, after the promotion. The fence has no monitor, so it costs nothing at rest. */
 export function cibConfiguration(profile: Profile): string {
   const { monitorSeconds, resourceDefaults } = pacemakerSettings[profile];
   const vmids = members.map(({ name, vmid }) => `${name}:${vmid}`).join(';');

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import { parseDocument } from 'yaml';
 import { prepareController, shell } from '../../e2e/lab/shell.ts';
 import { groupName, type NodeName, nodeNames, nodeSpec, units } from '../../e2e/scenarios/group-document.ts';
+import { areTrue } from '../../e2e/scenarios/installation.ts';
 import { buildPackage, upload } from '../../e2e/scenarios/shipped/debian-package.ts';
 import { until } from '../../support/redis/until.ts';
 import { Cluster, type Profile, thirdMachine } from './cluster.ts';
 
 const groupFile = `/var/lib/understudy-controller/${groupName}.yaml`;
+const statusFile = `/var/lib/understudy-controller/${groupName}.status.json`;
 
 /** The Debian package, installed as docs/two-hosts.md describes. */
 export class UnderstudyCluster extends Cluster {
@@ -27,11 +29,15 @@ export class UnderstudyCluster extends Cluster {
     await this.#run(`understudy switchover ${to}`);
   }
 
-  /** The controller needs no help. */
-  async readmit(): Promise<void> {}
+  /** The controller would start Redis too, but its backoff grows with every crash. */
+  async readmit(node: NodeName): Promise<void> {
+    await shell(this.lab, node, 'systemctl start redis-server');
+  }
 
   protected async checkOwnStatus(): Promise<void> {
-    assert.match(await this.#run('systemctl is-active understudy; understudy status'), /^Healthy/m);
+    const report = await this.#run('systemctl is-active understudy; understudy status');
+    const { status } = JSON.parse(await this.#run(`cat ${statusFile}`));
+    assert.ok(areTrue(status, 'Ready', 'FailoverReady') && status.transition === undefined, report);
   }
 
   async #prepareFailovers(): Promise<void> {

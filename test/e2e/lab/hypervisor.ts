@@ -20,7 +20,7 @@ export class Hypervisor {
     if (this.#pid() !== undefined) return;
     mkdirSync(this.#paths.desk, { recursive: true });
     rmSync(this.#paths.deskSocket, { force: true });
-    const log = openSync(join(this.#paths.run, 'desk.log'), 'a');
+    const log = openSync(this.#paths.deskLog, 'a');
     const args = [deskProgram, this.#paths.folder];
     const desk = spawn(process.execPath, args, { detached: true, stdio: ['ignore', log, log], cwd: '/' });
     closeSync(log);

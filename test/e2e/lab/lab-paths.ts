@@ -48,6 +48,11 @@ export class LabPaths {
     return join(this.desk, 'socket');
   }
 
+  /** Has a line for each call of `pct`. */
+  get deskLog(): string {
+    return join(this.run, 'desk.log');
+  }
+
   get deskProcess(): string {
     return join(this.run, 'desk.pid');
   }

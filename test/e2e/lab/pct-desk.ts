@@ -14,6 +14,7 @@ const failed = (stderr: string): PctAnswer => ({ code: 255, stdout: '', stderr: 
 const done = (stdout = ''): PctAnswer => ({ code: 0, stdout, stderr: '' });
 
 async function answer(lab: Lab, { args }: PctRequest): Promise<PctAnswer> {
+  process.stdout.write(`pct ${args.join(' ')}\n`);
   const [verb, vmid = ''] = args;
   const node = nodeOfVmid(Number(vmid));
   if (!node || !lab.isInstalled(node.name))

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { keysOf } from '../../../controller/demo/traffic/acked-keys.ts';
+import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { ackedKeys, monotonicMs, overlapMs, readBotRecords } from '../../e2e/lab/bot-log.ts';
+import type { Lab } from '../../e2e/lab/lab.ts';
+import { findNode } from '../../e2e/lab/lab-nodes.ts';
+import { LabPaths } from '../../e2e/lab/lab-paths.ts';
+import { shell } from '../../e2e/lab/shell.ts';
+import { type NodeName, nodeNames, otherThan } from '../../e2e/scenarios/group-document.ts';
+import { missingKeys } from '../../e2e/scenarios/held-keys.ts';
+import { longestPauseMs } from '../../e2e/scenarios/longest-pause.ts';
+import { until } from '../../support/redis/until.ts';
+import { type Percentiles, percentiles } from '../percentile.ts';
+import type { Cluster } from './cluster.ts';
+import { sum } from './machine-cost.ts';
+import { forBoth, type System, sideBySide, systems } from './side-by-side.ts';
+
+interface Downtime<Gap> {
+  /** The longest gap between the acknowledged writes of a remote client. */
+  readonly writeGapMs: Gap;
+  /** The same for the slower of the two programs, on whichever node it runs. */
+  readonly programGapMs: Gap;
+  /** Of the remote client. */
+  readonly lostWrites: number;
+  /** The lab cuts a host's network just before its power, so the last local writes are lost under any system. */
+  readonly lostProgramWrites: number;
+  /** Of the client and the programs together. */
+  readonly ackedWrites: number;
+  readonly overlapMs: number;
+}
+
+export interface DowntimeResult {
+  readonly bench: 'pacemaker';
+  readonly runs: number;
+  readonly events: Readonly<Record<string, Record<System, Downtime<Percentiles>>>>;
+}
+
+type Cause = (cluster: Cluster, primary: NodeName) => Promise<unknown>;
+
+export const causes: Readonly<Record<string, Cause>> = {
+  move: (cluster, primary) => cluster.move(otherThan(primary)),
+  crash: ({ lab }, primary) => shell(lab, primary, 'kill -KILL $(pidof redis-server)'),
+  powerLoss: ({ lab }, primary) => cutPower(lab, primary),
+};
+
+/** Also waits for the fence, so that a failover without it cannot count. */
+async function cutPower(lab: Lab, node: NodeName): Promise<void> {
+  const calls = () => readFileSync(new LabPaths(lab.folder).deskLog, 'utf8');
+  const { length } = calls();
+  await lab.kill(node);
+  await until(`${node} is fenced`, async () => calls().includes(`pct stop ${findNode(node).vmid}`, length), {
+    everyMs: 250,
+  });
+}
+
+/** The systems take turns at each event. The next event waits until both are healthy again. */
+export function benchPacemaker(
+  { runs, only }: { readonly runs: number; readonly only?: readonly string[] },
+  progress: (line: string) => void,
+): Promise<DowntimeResult> {
+  return sideBySide('failover', progress, async (clusters) => {
+    const events: Record<string, Record<System, Downtime<Percentiles>>> = {};
+    for (const [event, cause] of Object.entries(causes)) {
+      if (only?.includes(event) === false) continue;
+      const samples: Record<System, Downtime<number>[]> = { understudy: [], pacemaker: [] };
+      for (let run = 1; run <= runs; run += 1) {
+        const primaries = await forBoth((system) => clusters[system].untilHealthy());
+        for (const system of run % 2 === 1 ? systems : systems.toReversed()) {
+          const sample = await measure(clusters[system], primaries[system], cause);
+          samples[system].push(sample);
+          progress(`${event} ${run}/${runs}, ${system}: ${JSON.stringify(sample)}`);
+        }
+        if (event !== 'move') await forBoth((system) => repair(clusters[system], primaries[system]));
+      }
+      events[event] = { understudy: summarize(samples.understudy), pacemaker: summarize(samples.pacemaker) };
+    }
+    await forBoth((system) => clusters[system].untilHealthy());
+    return { bench: 'pacemaker' as const, runs, events };
+  });
+}
+
+/** Every client writes the same keys, so an earlier run's would hide a loss. Deleting them would raise Understudy's alarm. */
+const renameClientKeys = `for _, key in ipairs(redis.call('KEYS', 'w:*')) do redis.call('RENAME', key, ARGV[1] .. key) end
+return 'OK'`;
+
+async function measure(cluster: Cluster, primary: NodeName, cause: Cause): Promise<Downtime<number>> {
+  const { lab } = cluster;
+  const successor = otherThan(primary);
+  assert.equal(await lab.redis(primary, 'EVAL', renameClientKeys, '0', String(Date.now())), 'OK');
+  for (const node of nodeNames) await shell(lab, node, 'truncate -c -s 0 /var/lib/quantshift/*.log');
+  const client = await startClient(lab);
+  try {
+    // The event falls anywhere in the second between two probes.
+    await delay(500 + Math.random() * 1_000);
+    const from = monotonicMs();
+    await cause(cluster, primary);
+    await untilBotsWrite(cluster, successor);
+    await client.acked((await client.report()).ackedWrites + 50);
+    const window = { from, to: monotonicMs() };
+    await client.stop();
+    const records = readBotRecords(lab, nodeNames);
+    const clientKeys = [...keysOf((await client.report()).acked)];
+    const programKeys = ackedKeys(records);
+    return {
+      writeGapMs: Math.round((await client.report(window)).gap.gapMs),
+      programGapMs: Math.round(longestPauseMs(records, 'acked', window)),
+      lostWrites: (await missingKeys(lab, successor, clientKeys)).length,
+      lostProgramWrites: (await missingKeys(lab, successor, programKeys)).length,
+      ackedWrites: clientKeys.length + programKeys.length,
+      overlapMs: Math.round(overlapMs(records)),
+    };
+  } finally {
+    await client.close();
+  }
+}
+
+/** It tries the nodes in turn. Its timeouts are short, so that a dead or paused node adds little to a gap. */
+function startClient(lab: Lab): Promise<Traffic> {
+  return Traffic.start({
+    endpoints: nodeNames.map((node) => ({ host: lab.address(node), port: 6379 })),
+    password: readFileSync(lab.passwordFile, 'utf8'),
+    behind: lab.enter([]),
+    writers: 1,
+    restMs: 2,
+    client: { connectTimeoutMs: 100, commandTimeoutMs: 100 },
+  });
+}
+
+async function untilBotsWrite(cluster: Cluster, node: NodeName): Promise<void> {
+  const everyMs = 250;
+  const probe = async () => cluster.botsWriteOn(node, monotonicMs() - everyMs);
+  await until(`the bots write on ${node}`, probe, { timeoutMs: 180_000, everyMs });
+}
+
+async function repair(cluster: Cluster, node: NodeName): Promise<void> {
+  if (!cluster.lab.isOn(node)) await cluster.lab.boot(node);
+  await cluster.readmit(node);
+}
+
+function summarize(samples: readonly Downtime<number>[]): Downtime<Percentiles> {
+  const all = (field: keyof Downtime<number>) => samples.map((sample) => sample[field]);
+  return {
+    writeGapMs: percentiles(all('writeGapMs')),
+    programGapMs: percentiles(all('programGapMs')),
+    lostWrites: sum(all('lostWrites')),
+    lostProgramWrites: sum(all('lostProgramWrites')),
+    ackedWrites: sum(all('ackedWrites')),
+    overlapMs: sum(all('overlapMs')),
+  };
+}
