@@ -49,6 +49,8 @@ export async function benchSoak(switchovers: number, progress: (line: string) =>
         await move();
         if (run % 10 === 0) progress(`${run} of ${switchovers} switchovers`);
       }
+      // A primary holds more than a standby, so each host must end in its first role.
+      if (switchovers % 2 === 1) await move();
       await stage.settled(primary);
       const after = await held(stage, lab);
       const seen = await tally(stage, primary);
@@ -56,7 +58,7 @@ export async function benchSoak(switchovers: number, progress: (line: string) =>
       return {
         bench: 'soak',
         switchovers,
-        unitsGapMs: percentiles(gaps),
+        unitsGapMs: percentiles(gaps.slice(0, switchovers)),
         ...seen,
         leaks: { before, after },
         ok,
