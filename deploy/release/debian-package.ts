@@ -13,6 +13,8 @@ const home = 'usr/lib/understudy';
 const docs = 'usr/share/doc/understudy';
 const unusedInLibrary =
   /(^|\/)(\.[^/]+|node_modules|tests?|examples?|benchmarks?)$|\.([cm]?ts|map|md|exe|c|cc|gyp|sh|png|html)$/;
+/** See controller/stores/kubernetes/kube-library.ts. */
+const generatedApis = /\/@kubernetes\/client-node\/dist\/gen\/(apis|models|types)$/;
 const gzip = (text: string): Buffer => gzipSync(text, { level: 9 });
 
 /** Returns the path of the package. */
@@ -53,7 +55,8 @@ function addProgram(tree: string, node: string): void {
     copy(
       path,
       (file) =>
-        /licen[sc]e[^/]*$/i.test(file) || !unusedInLibrary.test(relative(join(repository, path), file)),
+        /licen[sc]e[^/]*$/i.test(file) ||
+        !(generatedApis.test(file) || unusedInLibrary.test(relative(join(repository, path), file))),
     );
   run('find', [join(tree, home), '-type', 'd', '-empty', '-delete']);
   run('chmod', ['-R', 'a-x+X', join(tree, home, 'node_modules')]);

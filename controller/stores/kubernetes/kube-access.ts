@@ -1,3 +1,6 @@
+import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
+import { KeptConnections } from './kept-connections.ts';
 import {
   HttpMethod,
   IsomorphicFetchHttpLibrary,
@@ -5,10 +8,7 @@ import {
   RequestContext,
   type ResponseContext,
   Watch,
-} from '@kubernetes/client-node';
-import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
-import { KeptConnections } from './kept-connections.ts';
+} from './kube-library.ts';
 
 /** The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply). */
 export const PatchType = {

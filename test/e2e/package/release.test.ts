@@ -54,7 +54,15 @@ test('the checksums cover every artifact', () => {
 });
 
 test('every dependency loads from the Debian package, on its own Node', () => {
-  const names = Object.keys(JSON.parse(source('package.json')).dependencies);
+  // The Kubernetes client ships without its generated APIs, so it loads only as the product loads it.
+  const loader = globSync(`${home}/deploy/dist/*.js`).find((file) =>
+    readFileSync(file, 'utf8').includes('client-node/dist/config.js'),
+  );
+  assert.ok(loader);
+  assert.ok(!existsSync(join(home, 'node_modules/@kubernetes/client-node/dist/gen/apis')));
+  const names = Object.keys(JSON.parse(source('package.json')).dependencies).map((name) =>
+    name === '@kubernetes/client-node' ? loader : name,
+  );
   const script = 'for (const name of process.argv.slice(1)) await import(name); console.log("loaded")';
   assert.equal(
     run('env', ['-C', home, 'node_modules/.bin/node', '--input-type=module', '-e', script, ...names]),
