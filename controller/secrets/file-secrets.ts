@@ -10,7 +10,7 @@ import { readablePath } from './secret-path.ts';
 import { decodeSecret } from './secret-text.ts';
 
 /** How often (ms) a file is checked for changes. The time and size of a link's target count, so a swapped link is noticed. */
-const lookMs = 1_000;
+const lookMs = 900;
 /** New content counts once it has not changed for this long (ms): before that, it may be half written. */
 const settleMs = 250;
 

@@ -1,5 +1,6 @@
 /** understudy-secrets.service: copies root's secrets to a folder that only the controller's sandbox can reach. */
 import {
+  existsSync,
   lstatSync,
   mkdirSync,
   readdirSync,
@@ -14,6 +15,7 @@ import {
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { attempt, codeOf } from '../ports/error-code.ts';
+import { entryPoint, shippedFile } from '../ports/shipped-files.ts';
 
 /** The mirror is in memory, and no key or certificate bundle is larger. */
 const maxBytes = 1024 * 1024;
@@ -78,7 +80,27 @@ async function nextChange(folder: string): Promise<void> {
   await delay(settleMs);
 }
 
-/** Runs until it is killed, or for one pass with --once. Returns the exit code. */
+const perl = '/usr/bin/perl';
+/** The numbers of the system calls inotify_init1 and inotify_add_watch. */
+const inotifyCalls: Partial<Record<string, readonly string[]>> = { x64: ['294', '254'], arm64: ['26', '27'] };
+
+/** Replaces this process by a far smaller one, which starts Node only after a change. Returns on a machine without Perl. */
+function becomeWatcher(source: string, target: string): void {
+  const calls = inotifyCalls[process.arch];
+  const script = shippedFile('deploy/systemd/watch-secrets.pl');
+  if (process.platform !== 'linux' || calls === undefined || ![perl, script].every(existsSync)) return;
+  const pass = [
+    process.execPath,
+    ...process.execArgv,
+    entryPoint('main'),
+    'mirror-secrets',
+    source,
+    '--report',
+  ];
+  process.execve?.(perl, [perl, script, ...calls, source, target, ...pass], { ...process.env, LC_ALL: 'C' });
+}
+
+/** Runs until it is killed, or for one pass with --once. --report is one pass that prints its problems. Returns the exit code. */
 export async function mirrorSecrets([source, mode]: readonly string[]): Promise<number> {
   const { RUNTIME_DIRECTORY: folder } = process.env;
   if (source === undefined || folder === undefined) {
@@ -86,11 +108,17 @@ export async function mirrorSecrets([source, mode]: readonly string[]): Promise<
     return 2;
   }
   const target = join(folder, 'files');
+  if (mode === '--once' || mode === '--report') {
+    for (const problem of syncMirror(source, target))
+      if (mode === '--report') process.stdout.write(`${problem}\n`);
+    return 0;
+  }
+  mkdirSync(target, { recursive: true });
+  becomeWatcher(source, target);
   for (let reported: readonly string[] = []; ; ) {
     // Watch first, so that a change during the pass triggers another.
     const changed = nextChange(source);
     const problems = syncMirror(source, target);
-    if (mode === '--once') return 0;
     for (const problem of problems) if (!reported.includes(problem)) process.stderr.write(`${problem}\n`);
     reported = problems;
     await changed;

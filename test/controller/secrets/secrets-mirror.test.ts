@@ -92,3 +92,28 @@ test('a running controller sees a new and a changed secret, also under its crede
     await service.stop();
   }
 });
+
+test('the service waits without Node, follows a link target and restores a deleted copy', async (context) => {
+  const { top, source, mirror } = folders(context);
+  const [original, copy] = [join(top, 'renewed.pem'), join(mirror, 'tls/http.pem')];
+  mkdirSync(join(source, 'tls'));
+  symlinkSync(original, join(source, 'tls/http.pem'));
+  symlinkSync('.', join(source, 'here'));
+  const service = new ControllerProcess(['mirror-secrets', source], {
+    spawn: { env: { RUNTIME_DIRECTORY: top } },
+  });
+  const holds = (text: string) =>
+    until(`the copy holds ${text}`, async () => existsSync(copy) && readFileSync(copy, 'utf8') === text);
+  try {
+    for (const text of ['one', 'two', 'one']) {
+      writeFileSync(original, text);
+      await holds(text);
+    }
+    rmSync(copy);
+    await holds('one');
+    assert.equal(readFileSync(`/proc/${service.pid}/comm`, 'utf8'), 'perl\n');
+    assert.equal(service.logTail().match(/here links to a folder/g)?.length, 1);
+  } finally {
+    await service.stop();
+  }
+});
