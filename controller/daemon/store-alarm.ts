@@ -12,6 +12,7 @@ import type { Clock } from '../ports/clock.ts';
 import { codeOf } from '../ports/error-code.ts';
 import type { SecretsPort, SecretValue } from '../ports/secrets.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
+import { onBeat } from '../time/shared-beat.ts';
 
 interface StoreAlarmOptions {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
@@ -37,7 +38,7 @@ interface Watched {
 export class StoreAlarm {
   readonly #options: StoreAlarmOptions;
   readonly #groups = new Map<string, Watched>();
-  readonly #timer = setInterval(() => this.check(), checkMs).unref();
+  readonly #stopChecks = onBeat(checkMs, () => this.check());
 
   constructor(options: StoreAlarmOptions) {
     this.#options = options;
@@ -81,7 +82,7 @@ export class StoreAlarm {
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#stopChecks();
   }
 
   #secretsOf({ group }: StoredGroup, { secrets }: Watched) {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Absence } from '../../reconcilers/facts/time/watched-time.ts';
 import type { Clock } from '../ports/clock.ts';
+import { onBeat } from './shared-beat.ts';
 
 /** Starts with the wall clock's time and then follows the monotonic clock, so a jump of the wall clock has no effect. */
 export function monotonicClock(): Clock {
@@ -22,9 +23,9 @@ export function monotonicClock(): Clock {
 /** A clock has no `close`, so the timer ends once its log has been collected. */
 function tickingLog(offset: number): AbsenceLog {
   const log = new WeakRef(new AbsenceLog(offset + performance.now()));
-  const timer = setInterval(() => {
-    if (log.deref()?.tick(offset + performance.now()) === undefined) clearInterval(timer);
-  }, tickMs).unref();
+  const stop = onBeat(tickMs, () => {
+    if (log.deref()?.tick(offset + performance.now()) === undefined) stop();
+  });
   // A new WeakRef keeps its target until the current job ends.
   return log.deref() as AbsenceLog;
 }

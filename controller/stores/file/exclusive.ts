@@ -3,6 +3,7 @@ import { access, mkdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import { onBeat } from '../../time/shared-beat.ts';
 import { Announcement, isControllerRunning } from './announcement.ts';
 import { type Claim, claimsOn } from './find-state.ts';
 import { groupFilesIn } from './group-text.ts';
@@ -147,15 +148,15 @@ async function keepClaim(
   const announce = (): Promise<void> => announcement.refresh(path, claim.stateDir);
   await announce();
   let renewing: Promise<void> | undefined;
-  const timer = setInterval(() => {
+  const stop = onBeat(renewMs, () => {
     renewing ??= relock()
       .then(announce)
       .finally(() => {
         renewing = undefined;
       });
-  }, renewMs).unref();
+  });
   return async () => {
-    clearInterval(timer);
+    stop();
     await renewing;
     announcement.close();
   };

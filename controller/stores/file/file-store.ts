@@ -7,6 +7,7 @@ import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts'
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import { untilBeat } from '../../time/shared-beat.ts';
 import { FolderWatch } from './folder-watch.ts';
 import { GroupFile } from './group-file.ts';
 import { groupFilesIn } from './group-text.ts';
@@ -71,7 +72,7 @@ export class FileStore implements StorePort {
       this.#looking = undefined;
     });
     this.#onChange = onChange;
-    this.#schedule(this.#lookOnceMore ? movingMs : pollMs);
+    this.#schedule(this.#lookOnceMore ? movingMs : untilBeat(pollMs));
   }
 
   /** The first look may meet a file in the middle of being written. */
@@ -178,7 +179,7 @@ export class FileStore implements StorePort {
     this.#timer = setTimeout(() => {
       this.#looking = this.#look().finally(() => {
         this.#looking = undefined;
-        this.#schedule(this.#lookOnceMore ? movingMs : pollMs);
+        this.#schedule(this.#lookOnceMore ? movingMs : untilBeat(pollMs));
       });
     }, milliseconds);
   }

@@ -51,7 +51,8 @@ async function logIn(
       ...(agent === undefined ? [] : ['agent' as const]),
     ],
     readyTimeout: limits.loginMs,
-    keepaliveInterval: keepaliveMs,
+    // Just above the default probe period, so that a host that answers its probes needs none.
+    keepaliveInterval: keepaliveMs + 50,
     // sshd answers none while PAM opens the session. After that, SshSession notices a dead host much sooner.
     keepaliveCountMax: Math.ceil(limits.loginMs / keepaliveMs),
     algorithms: { serverHostKey },
@@ -68,11 +69,18 @@ async function logIn(
     await connecting;
     const isServed = await deadline.race(untilServed(ssh), false);
     if (!isServed || socket.destroyed) throw new Error('the login was accepted, but no session followed');
+    postponeKeepalives(ssh, socket);
     return new SshSession(ssh, socket);
   } catch (cause) {
     socket.destroy();
     return refusal === undefined ? why(login, cause, places.privateKey) : unusable(refusal);
   }
+}
+
+/** ssh2 sends keepalives even while data arrives. It has no option for that; without this method it just goes on sending them. */
+function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
+  const client = ssh.connection as { _resetKA?: () => void } | null;
+  socket.on('data', () => client?._resetKA?.());
 }
 
 /** TCP keepalives end a login whose host has restarted meanwhile. */

@@ -4,6 +4,7 @@ import type { NodeSSH, SSHExecCommandResponse } from 'node-ssh';
 import PQueue from 'p-queue';
 import type { ClientChannel, SFTPWrapper } from 'ssh2';
 import { Deadline } from '../../../redis/transport/deadline.ts';
+import { onBeat } from '../../../time/shared-beat.ts';
 import { type Answer, HeldProgram } from '../held-program.ts';
 import { remoteText } from '../remote-text.ts';
 
@@ -70,13 +71,14 @@ export class SshSession {
   }
 
   #closeWhenQuiet(): void {
-    let [heard, quiet] = [this.#socket.bytesRead, 0];
-    const timer = setInterval(() => {
+    // The first check comes early, so it counts the login's bytes.
+    let [heard, quiet] = [0, 0];
+    const stop = onBeat(keepaliveMs / 2, () => {
       quiet = this.#socket.bytesRead === heard ? quiet + 1 : 0;
       heard = this.#socket.bytesRead;
       if (quiet >= mostQuietChecks) this.close();
-    }, keepaliveMs / 2).unref();
-    void this.ended.then(() => clearInterval(timer));
+    });
+    void this.ended.then(stop);
   }
 
   /** Runs a command line. Never rejects. */
