@@ -4,8 +4,6 @@ import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { formatProblem } from '../../crd/parse.ts';
 import { commandTimeoutMs, connectGroups, controllerPrefix } from '../connect-group.ts';
-import { folderDestination } from '../git/destinations.ts';
-import { GitFollower } from '../git/follower.ts';
 import { checkGitOptions, type GitOptions } from '../git/git-options.ts';
 import { heartbeatsFrom } from '../heartbeats/read-heartbeat.ts';
 import { Controller } from '../loop/controller.ts';
@@ -77,7 +75,11 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   const alarm = new StoreAlarm({ store, secrets, clock, probe: () => whyNotWritable(dirs.current) });
   const follower =
     source &&
-    new GitFollower(source, { destination: folderDestination(store, folder), stateDir: dirs.current, log });
+    new (await import('../git/follower.ts')).GitFollower(source, {
+      destination: (await import('../git/destinations.ts')).folderDestination(store, folder),
+      stateDir: dirs.current,
+      log,
+    });
   const controller = new Controller({
     specSource: follower,
     masker: log.masker,

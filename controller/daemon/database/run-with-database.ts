@@ -1,7 +1,5 @@
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { databaseDestination } from '../../git/destinations.ts';
-import { GitFollower } from '../../git/follower.ts';
 import { checkGitOptions } from '../../git/git-options.ts';
 import { toleratedFlaw } from '../../heartbeats/postgres/connection-string.ts';
 import { nodeElectionTimes } from '../../leadership/succession.ts';
@@ -61,8 +59,8 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   const leadsAny = (): boolean => [...contenders.values()].some(({ contender }) => contender.isLeading);
   const follower =
     source &&
-    new GitFollower(source, {
-      destination: databaseDestination(store, mirror.table),
+    new (await import('../../git/follower.ts')).GitFollower(source, {
+      destination: (await import('../../git/destinations.ts')).databaseDestination(store, mirror.table),
       stateDir: stateDirOf(copyFile),
       log,
       // An empty database has no leader.
