@@ -20,8 +20,9 @@ import { fileAdvice, gitAdvice } from '../../render/controller-advice.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { unitText } from '../../secrets/secret-path.ts';
 import { isControllerRunning, isControllerSilent } from '../../stores/file/announcement.ts';
-import { findStateDir, recordFileOf } from '../../stores/file/find-state.ts';
+import { findStateDir, recordFileOf, unrenamedRecord } from '../../stores/file/find-state.ts';
 import { hashOf } from '../../stores/file/group-record.ts';
+import { preparedDraftOf } from '../../stores/file/prepared-drafts.ts';
 import { changeRequest } from '../../stores/file/request-files.ts';
 import { knownStateDirs } from '../../stores/file/state-dir.ts';
 import { withFullDisk } from '../../stores/file/state-disk.ts';
@@ -129,7 +130,9 @@ export async function readRecordedStatus(
     return code === 'ENOENT' ? nothing : { ...nothing, problem: `${statusFile} cannot be read (${code}).` };
   }
   try {
-    const record = JSON.parse(text) as { generation?: unknown; specHash?: unknown; status?: unknown };
+    const record =
+      (await unrenamedRecord(statusFile)) ??
+      (JSON.parse(text) as { generation?: unknown; specHash?: unknown; status?: unknown });
     // The controller counts a generation only when it has read the edit.
     const isEdited = group !== undefined && hashOf(group.spec) !== record.specHash;
     const generation = (typeof record.generation === 'number' ? record.generation : 0) + Number(isEdited);
@@ -170,7 +173,12 @@ export async function forgetState(file: string, group: string, stateDir: string 
     ...(await knownStateDirs(folder)),
   ]) {
     const status = statusFileOf(file, dir);
-    for (const path of [status, `${status}.spec`, join(dir, `.${group}.requests.json`)])
+    for (const path of [
+      status,
+      preparedDraftOf(status),
+      `${status}.spec`,
+      join(dir, `.${group}.requests.json`),
+    ])
       await rm(path, { force: true });
   }
 }

@@ -68,7 +68,7 @@ export async function clearDrafts(file: string): Promise<void> {
 }
 
 /** A failover waits for each trip to the thread pool, so only the call that can block on the disk goes there. */
-async function flushFolder(path: string): Promise<void> {
+export async function flushFolder(path: string): Promise<void> {
   const folder = openSync(path, 'r');
   try {
     await promisify(fsync)(folder);

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { announcedStateDir } from './announcement.ts';
 import { folderLockName, lockNameOf } from './lock-file.ts';
+import { preparedDraftOf } from './prepared-drafts.ts';
 import { knownStateDirs, sharesServer } from './state-dir.ts';
 import { peekStatusFile, type StatusRecord, statusFileOf } from './status-file.ts';
 
@@ -57,10 +58,17 @@ export interface FoundRecord {
   readonly record: StatusRecord;
 }
 
+/** A record that is newer than the one in the status file, because a power loss has undone its rename. */
+export async function unrenamedRecord(path: string): Promise<StatusRecord | undefined> {
+  const draft = await peekStatusFile(preparedDraftOf(path));
+  const current = draft && (await peekStatusFile(path));
+  return draft && current && isNewer(draft, current) ? draft : undefined;
+}
+
 async function recordsAt(paths: readonly string[]): Promise<FoundRecord[]> {
   const found: FoundRecord[] = [];
   for (const path of new Set(paths)) {
-    const record = await peekStatusFile(path);
+    const record = (await unrenamedRecord(path)) ?? (await peekStatusFile(path));
     if (record !== undefined) found.push({ path, record });
   }
   return found;

@@ -9,6 +9,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { clearDrafts, NotFlushed, writeDurably } from './durable-write.ts';
 import { newestRecord } from './find-state.ts';
+import { PreparedDrafts } from './prepared-drafts.ts';
 import { stampNow } from './stamp.ts';
 import { serversOf } from './state-dir.ts';
 import {
@@ -26,6 +27,7 @@ export class GroupRecord {
   readonly #file: string;
   readonly #path: string;
   readonly #copy: string | undefined;
+  readonly #drafts: PreparedDrafts;
   #record = absent;
   #version = '';
   #problem: string | undefined;
@@ -42,6 +44,7 @@ export class GroupRecord {
     this.#file = file;
     this.#path = statusFileOf(file, stateDir);
     this.#copy = this.#path === statusFileOf(file) ? undefined : statusFileOf(file);
+    this.#drafts = new PreparedDrafts(this.#path, this.#copy);
   }
 
   get value(): StatusRecord {
@@ -103,7 +106,7 @@ export class GroupRecord {
   }
 
   async settled(): Promise<void> {
-    await this.#writing;
+    await this.#inTurn(() => this.#drafts.discard());
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -131,7 +134,12 @@ export class GroupRecord {
         await Promise.allSettled([this.#path, this.#copy ?? []].flat().map(clearDrafts));
       this.#hasClearedDrafts = true;
       const revision = sameRevision ?? Math.max(Date.now(), (this.#record.revision ?? 0) + 1);
-      this.#version = await writeStatusFile(this.#path, { ...this.#record, revision, status }, this.#copy);
+      this.#version = await writeStatusFile(
+        this.#path,
+        { ...this.#record, revision, status },
+        this.#copy,
+        this.#drafts,
+      );
       // The spec may have been edited meanwhile: only the status is new.
       this.#record = { ...this.#record, revision, status };
       this.#problem = undefined;

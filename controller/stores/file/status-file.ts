@@ -8,6 +8,7 @@ import { partlyRead, readStatus } from '../../../crd/read-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { attempt } from '../../ports/error-code.ts';
 import { writeDurably } from './durable-write.ts';
+import type { PreparedDrafts } from './prepared-drafts.ts';
 import { readOrAbsent, stampNow } from './stamp.ts';
 
 const recordSchema = z.looseObject({
@@ -93,10 +94,17 @@ export function versionOnDisk(file: string, known: string): string {
 }
 
 /** Writes the record to the disk and gives its new version. */
-export async function writeStatusFile(file: string, record: StatusRecord, copy?: string): Promise<string> {
+export async function writeStatusFile(
+  file: string,
+  record: StatusRecord,
+  copy?: string,
+  drafts?: PreparedDrafts,
+): Promise<string> {
   const stored = { ...record, status: withFormerNames(record.status) };
   const text = `${JSON.stringify(stored, undefined, 2)}\n`;
-  await writeWithSpare(file, text, copy);
+  if (!(await drafts?.commit(text))) await writeWithSpare(file, text, copy);
+  await keepSpare(spareOf(file));
+  void drafts?.prepare();
   return versionOf(text);
 }
 
@@ -105,17 +113,20 @@ export async function writeStatusFile(file: string, record: StatusRecord, copy?:
  * bytes, since some file systems keep no room for others.
  */
 const spareBytes = 262_144;
+const spareOf = (file: string): string => join(dirname(file), `.${basename(file)}.spare`);
 
 async function writeWithSpare(file: string, text: string, copy?: string): Promise<void> {
-  const spare = join(dirname(file), `.${basename(file)}.spare`);
   try {
     await writeDurably(file, text, 0o644, { copy });
   } catch (error) {
     const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
     if (!isFull) throw error;
-    await rm(spare, { force: true });
+    await rm(spareOf(file), { force: true });
     await writeDurably(file, text, 0o644, { copy });
   }
+}
+
+async function keepSpare(spare: string): Promise<void> {
   const kept = stampNow(spare);
   const isWhole = kept !== 'missing' && 'size' in kept && kept.size === BigInt(spareBytes);
   // On a disk that is still full, as much as there is room for.
