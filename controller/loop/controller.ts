@@ -252,9 +252,11 @@ export class Controller {
     await this.#flushEvents(key, held, result);
     held.busy = result === 'idle' ? 0 : held.busy + 1;
     held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
+    // The first probe renews no lease, and an election may have used up most of it.
+    const owesRenewal = pass === 1 && renewals(group.spec, stored.status, memory).size > 0;
     if (held.failures > 0)
       this.#queue.addAfter(key, backoffMs(held.failures, firstBackoffMs, longestBackoffMs));
-    else if (result === 'acted') this.#queue.add(key);
+    else if (result === 'acted' || owesRenewal) this.#queue.add(key);
     else this.#scheduleProbe(key, held, lookAgainInMs);
   }
 
