@@ -100,11 +100,29 @@ function programLines(hosts: readonly SurveyedHost[]): string[] {
 /** The fastest failover that a wired LAN and a controller on a third machine allow. docs/two-hosts.md has the trade-off. */
 export const lanFailover = { unreachableAfterSeconds: 2, leaseSeconds: 5, killAfterSeconds: 2 } as const;
 
-/** The lines that add them to the end of a draft. */
-export const lanLines: string = [
-  '  # Fast settings for a LAN. A Redis that hangs for 2 s is replaced, and the programs',
-  '  # stop if controller and standby are both away for 5 s. Remove them for the defaults.',
-  '  failover:',
-  ...Object.entries(lanFailover).map(([name, value]) => `    ${name}: ${value}`),
-  '',
-].join('\n');
+/**
+ * The same with a controller on each node. The lease is the shortest that outlasts an election (docs/design/database.md).
+ * Detection keeps its default, so that in a partition the leader hands over before it would fail over.
+ */
+export const pairFailover = { leaseSeconds: 9, killAfterSeconds: 2 } as const;
+
+/** The lines that add such settings to the end of a draft. */
+const failoverLines = (settings: object, ...comment: readonly string[]): string =>
+  [
+    ...comment.map((line) => `  # ${line}`),
+    '  failover:',
+    ...Object.entries(settings).map(([name, value]) => `    ${name}: ${value}`),
+    '',
+  ].join('\n');
+
+export const lanLines: string = failoverLines(
+  lanFailover,
+  'Fast settings for a LAN. A Redis that hangs for 2 s is replaced, and the programs',
+  'stop if controller and standby are both away for 5 s. Remove them for the defaults.',
+);
+
+export const pairLines: string = failoverLines(
+  pairFailover,
+  'Fast settings for a LAN. The programs stop if the standby is away and no controller',
+  `leads for ${pairFailover.leaseSeconds} s. Remove them for the defaults.`,
+);

@@ -1,5 +1,6 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../../crd/spec/secret-source.ts';
+import { pairFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import { hasSameRedis } from '../../loop/retire.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { groupNamesIn, readGroupRows } from '../../stores/postgres/group-rows.ts';
@@ -7,7 +8,7 @@ import { rowOf } from '../../stores/postgres/stored-groups.ts';
 import type { ListedRow } from '../../stores/postgres/table.ts';
 
 /** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
-const shortestLeaseSeconds = 10;
+const shortestLeaseSeconds = pairFailover.leaseSeconds;
 
 /** A spec in a database must mean the same on every machine, and allow for an election. Throws UnderstudyError. */
 export function checkPortable({ spec }: FailoverGroup, location: string): void {

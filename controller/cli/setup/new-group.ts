@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { formatProblem, parseFailoverGroup } from '../../../crd/parse.ts';
-import { groupDraft, lanLines } from '../../../reconcilers/adopt/group-draft.ts';
+import { groupDraft, lanLines, pairLines } from '../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
@@ -72,8 +72,8 @@ export async function newGroup(
   if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
   await checkFree(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
-  // With a controller on each node, the lease has to outlast an election.
-  const text = groupDraft(name, hosts, groupSchemaUrl()) + (databaseOf(flags) === undefined ? lanLines : '');
+  const settings = databaseOf(flags) === undefined ? lanLines : pairLines;
+  const text = groupDraft(name, hosts, groupSchemaUrl()) + settings;
   return drafted(name, text, terms, await serviceGroups(flags));
 }
 

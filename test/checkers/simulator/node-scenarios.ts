@@ -1,3 +1,4 @@
+import { pairFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import type { Expected, Scenario, ScenarioEvent } from './scenario.ts';
 import { two } from './scenarios.ts';
 
@@ -118,9 +119,25 @@ function scenarioOf(row: Row, ledFrom: 'a' | 'b'): Scenario {
   };
 }
 
+/** The lease that `setup` writes shortens a failover, and must outlast the other failures, even with an election. */
+function asSetUp(row: Row): Scenario[] {
+  const faster = {
+    ...row,
+    limits: { ...row.limits, programsDown: 15 },
+    ledFromPrimary: { programsDown: 22, writesDown: 22 },
+  };
+  const waitsForLease = row.ledFromPrimary === failover.ledFromPrimary;
+  const played = waitsForLease ? [scenarioOf(faster, 'a'), scenarioOf(faster, 'b')] : [scenarioOf(row, 'b')];
+  return played.map((scenario) => ({
+    ...scenario,
+    name: `with the settings of setup, ${scenario.name}`,
+    setting: { ...setting, leaseSeconds: pairFailover.leaseSeconds, watchdog: 'fast' },
+  }));
+}
+
 /** Failures of two nodes with a controller on each, and of their database. Node a is the primary. */
 export const nodeScenarios: readonly Scenario[] = [
-  ...rows.flatMap((row) => [scenarioOf(row, 'a'), scenarioOf(row, 'b')]),
+  ...rows.flatMap((row) => [scenarioOf(row, 'a'), scenarioOf(row, 'b'), ...asSetUp(row)]),
   ...['a', 'b'].map(
     (ledFrom): Scenario => ({
       name: `the database is restored to before a failover, no controller has a copy, and the primary stays (leader on ${ledFrom})`,

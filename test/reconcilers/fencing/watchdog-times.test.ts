@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lanFailover } from '../../../reconcilers/adopt/group-draft.ts';
+import { lanFailover, pairFailover } from '../../../reconcilers/adopt/group-draft.ts';
 import { worstDowntime } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { groupOf } from '../group-of.ts';
@@ -45,6 +45,13 @@ test('the settings for a LAN bound the downtime at 12 s', () => {
   const lease = { state: 'armed', seconds: 5, killAfterSeconds: 2 } as const;
   const { spec, status } = groupOf({ failover: lanFailover, nodes: { ct100: { recorded: { lease } } } });
   assert.deepEqual(worstDowntime(spec, status), { node: 'ct100', byLeaseSeconds: 12 });
+});
+
+test('the settings for two machines bound the downtime at 15 s', () => {
+  const { leaseSeconds: seconds, killAfterSeconds } = pairFailover;
+  const lease = { state: 'armed', seconds, killAfterSeconds } as const;
+  const { spec, status } = groupOf({ failover: pairFailover, nodes: { ct100: { recorded: { lease } } } });
+  assert.deepEqual(worstDowntime(spec, status), { node: 'ct100', byLeaseSeconds: 15 });
 });
 
 test('a group that waits for an operator has no bound', () => {

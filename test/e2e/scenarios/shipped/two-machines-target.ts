@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
 import type { Status } from '../../../../crd/status.ts';
+import { pairFailover } from '../../../../reconcilers/adopt/group-draft.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import type { PostgresServer } from '../../../support/postgres/postgres-server.ts';
 import type { CommandResult } from '../../lab/command.ts';
@@ -82,7 +84,10 @@ class TwoMachines implements Target {
     );
     for (const [name, value] of Object.entries(secrets))
       await this.#on('ct100', `umask 077; cat >/etc/understudy/${name}`, `${value}\n`);
-    await this.#on('ct100', 'cat >/root/edited.yaml', await this.#edited(spec));
+    const exported = await this.#on('ct100', 'understudy export');
+    assert.deepEqual(parse(exported).spec.failover, pairFailover);
+    const failover = { ...pairFailover, ...(spec.failover as object) };
+    await this.#on('ct100', 'cat >/root/edited.yaml', withFields(exported, { ...spec, failover }));
     const [change] = blocksOf(guide('two-machines'), 'Change the group');
     await this.#on(
       'ct100',
@@ -98,7 +103,7 @@ class TwoMachines implements Target {
     await this.#on(
       this.#next(),
       'cat >/root/next.yaml; understudy apply -f /root/next.yaml',
-      await this.#edited(fields),
+      withFields(await this.#on('ct100', 'understudy export'), fields),
     );
   }
 
@@ -167,10 +172,6 @@ class TwoMachines implements Target {
   #next(): string {
     this.#commands += 1;
     return this.#commands % 2 === 0 ? 'ct100' : 'ct101';
-  }
-
-  async #edited(fields: SpecFields): Promise<string> {
-    return withFields(await this.#on('ct100', 'understudy export'), fields);
   }
 
   #on(node: string, script: string, input = ''): Promise<string> {
