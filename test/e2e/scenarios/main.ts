@@ -3,8 +3,9 @@ import { mkdtempSync, readdirSync, rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
+import { unfencedRounds } from './cases/unfenced-downtime.ts';
 import type { Played } from './play.ts';
-import { table } from './report.ts';
+import { downtimes, table } from './report.ts';
 import { cleanUp, playAll } from './runner.ts';
 import { type ShippedWay, shippedWays, type Way } from './scenario.ts';
 import { isKnown, type Selection, select } from './selection.ts';
@@ -29,6 +30,11 @@ const program = new Command(isShipped ? 'test:shipped' : 'test:lab')
 if (isShipped)
   program
     .addOption(new Option('--target <name...>', 'only these targets').choices(shippedWays))
+    .addOption(
+      new Option('--repeat <runs>', 'two-machines: measure each failover without a fence so many times')
+        .argParser(Number)
+        .conflicts(['only', 'gate']),
+    )
     .option('--short', 'shorter waits, and without --only fewer cases; needs no Git history')
     .option('--keep', 'leave the lab UNDERSTUDY_LAB up; the next run continues with its installation');
 else
@@ -43,6 +49,11 @@ const ways: readonly Way[] = isShipped ? shippedWays : ['checkout'];
 const chosenWays = ways.filter((way) => flags.target?.some((name) => name === way) ?? true);
 for (const name of flags.only ?? [])
   if (!isKnown(name, ways)) program.error(`there is no case '${name}'; --list shows which there are`);
+if (flags.repeat !== undefined) {
+  if (!Number.isInteger(flags.repeat) || flags.repeat < 1)
+    program.error('--repeat must be a whole number, at least 1');
+  if (chosenWays.join() !== 'two-machines') program.error('--repeat needs --target two-machines');
+}
 
 function list(): void {
   const cases = chosenWays.flatMap((way) =>
@@ -57,7 +68,7 @@ async function run(): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM'])
     process.on(signal, () => void cleanUp().then(() => process.exit(isShipped ? 130 : 1)));
   const folder = mkdtempSync(join(tmpdir(), 'understudy-scenarios-'));
-  const timings = flags.short || flags.gate ? shortTimings : fullTimings;
+  const timings = flags.short || flags.gate || flags.repeat ? shortTimings : fullTimings;
   const options = { folder, timings, keep: flags.keep === true, jobs: Number(flags.jobs ?? 1) };
   if (!(options.jobs >= 1)) program.error('--jobs must be at least 1');
   const targets: { name: Way; events: Played[] }[] = [];
@@ -66,8 +77,12 @@ async function run(): Promise<void> {
   if (readdirSync(folder).length === 0) rmdirSync(folder);
   else console.error(`Logs are in ${folder}`);
   const ok = targets.every(({ events }) => events.every((event) => event.ok));
+  const downtime = flags.repeat && downtimes(unfencedRounds(1), targets[0]?.events ?? []);
   if (flags.json)
-    console.log(JSON.stringify(isShipped ? { ok, targets } : { ok, scenarios: targets[0]?.events }));
+    console.log(
+      JSON.stringify(isShipped ? { ok, targets, downtime } : { ok, scenarios: targets[0]?.events }),
+    );
+  else if (downtime) console.table(downtime);
   else for (const { name, events } of targets) console.log(table(name, events));
   process.exitCode = ok ? 0 : 1;
 }

@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Table from 'cli-table3';
 import { describeStatus } from '../../../controller/demo/status-watch.ts';
+import { percentile } from '../../bench/percentile.ts';
 import { nodeNames } from './group-document.ts';
 import type { Installation } from './installation.ts';
 import type { Played } from './play.ts';
@@ -18,6 +19,25 @@ export function table(way: string, results: readonly Played[]): string {
   for (const one of results)
     rows.push([one.name, one.ok ? 'yes' : 'NO', ...figures.map((name) => one[name].toLocaleString('en'))]);
   return rows.toString();
+}
+
+interface Downtime {
+  readonly name: string;
+  readonly runs: number;
+  readonly medianMs: number;
+  readonly worstMs: number;
+}
+
+/** `downMs` of the runs that passed, for each of these cases that has one. */
+export function downtimes(
+  cases: readonly Pick<Played, 'name'>[],
+  results: readonly Pick<Played, 'name' | 'ok' | 'downMs'>[],
+): Downtime[] {
+  return cases.flatMap(({ name }) => {
+    const times = results.filter((one) => one.ok && one.name === name).map(({ downMs }) => downMs);
+    if (times.length === 0) return [];
+    return { name, runs: times.length, medianMs: percentile(times, 50), worstMs: Math.max(...times) };
+  });
 }
 
 const diagnostics = [

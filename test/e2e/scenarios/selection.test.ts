@@ -31,3 +31,10 @@ test('a series begins with the installation, and has the removal before the upgr
   assert.deepEqual(names('deb', { only }), ['installation', 'every feature', 'crash', 'removal', only[0]]);
   assert.deepEqual(names('two-machines', { only }), ['installation', 'every feature', 'crash']);
 });
+
+test('a repetition installs once, and then plays four cases in each round', () => {
+  const all = names('two-machines', { repeat: 2 });
+  assert.deepEqual(all.slice(0, 3), ['installation', 'every feature', 'no fence']);
+  assert.equal(new Set(all.slice(3)).size, 4);
+  assert.deepEqual(all.slice(3, 7), all.slice(7));
+});

@@ -1,3 +1,4 @@
+import { unfencedRounds, withoutFence } from './cases/unfenced-downtime.ts';
 import { catalogue, type Mark } from './catalogue.ts';
 import type { Scenario, Way } from './scenario.ts';
 
@@ -7,6 +8,7 @@ export interface Selection {
   readonly brief?: true;
   readonly short?: true;
   readonly gate?: true;
+  readonly repeat?: number;
 }
 
 export interface Selected extends Scenario<Way> {
@@ -33,7 +35,9 @@ function isSelected(marks: readonly Mark[], way: Way, { all, brief, short, gate 
 
 /** The cases to play on that installation, in order. A case that was asked for by name is reported under that name. */
 export function select(way: Way, selection: Selection): Selected[] {
-  const { only } = selection;
+  const { only, repeat } = selection;
+  if (repeat !== undefined)
+    return [...select(way, { only: [] }), { ...withoutFence, isPlayedOnce: true }, ...unfencedRounds(repeat)];
   const rows = rowsOn(way);
   if (way === 'checkout' && only !== undefined)
     return only.flatMap((name) =>
