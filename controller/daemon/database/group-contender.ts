@@ -1,17 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../connect-group.ts';
 import { Election, type ElectionEvent, logElection, type Term } from '../../leadership/election.ts';
-import { ReplicaSightings } from '../../leadership/replica-sightings.ts';
 import { runTerm } from '../../leadership/run-term.ts';
+import { Sightings } from '../../leadership/sightings.ts';
 import { nodeElectionTimes, type Reach, reachOf, Succession } from '../../leadership/succession.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
 import { ownNode } from '../../loop/own-machine.ts';
+import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
 import { Looker } from '../../operations/look.ts';
 import { performTask } from '../../operations/tasks/perform-task.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import type { SpecSource, StoredGroup } from '../../ports/store.ts';
 import type { GroupDocument, Look } from '../../render/look.ts';
@@ -24,7 +27,7 @@ import { type Member, Roster } from '../../stores/postgres/roster.ts';
 import { RowLease } from '../../stores/postgres/row-lease.ts';
 import { describeFault, EventLog } from '../../telemetry/event-log.ts';
 import type { Log } from '../../telemetry/log.ts';
-import { expectingSilence } from './leader-nodes.ts';
+import { expectingSilence, type FollowerNodes, keepingLogins } from './leader-nodes.ts';
 import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
 
 export interface ContenderOptions {
@@ -57,7 +60,7 @@ export class GroupContender {
   readonly #options: ContenderOptions;
   readonly #secrets: FileSecrets;
   readonly #probe: FollowerProbe;
-  readonly #sightings = new ReplicaSightings();
+  readonly #sightings = new Sightings();
   readonly #roster: Roster;
   #member: Member = { identity: '', reach: nowhere };
   #look: Look | undefined;
@@ -156,8 +159,10 @@ export class GroupContender {
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
     const seen = this.#look?.situation.observation.nodes ?? [];
     [this.#leadership, this.#look] = ['leading', undefined];
-    const connect = over(
+    const logins = keepingLogins(
       connectGroups({ secrets, commandTimeoutMs, hasPeers: true, connectionPrefix: controllerPrefix }),
+      this.#probe.release(),
+      seen,
     );
     const [lines, findings, succession] = [
       new EventLog(log, randomBytes(4).toString('hex')),
@@ -191,7 +196,7 @@ export class GroupContender {
       ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource },
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#sightings.memory(now),
-      connect: expectingSilence(connect, seen),
+      connect: expectingSilence(over(logins.connect), seen),
       performTask: (task, context) => performTask(task, context, { over, hasPeers: true }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
       tell: (event) => {
@@ -210,6 +215,7 @@ export class GroupContender {
       },
     });
     clearInterval(timer);
+    logins.close();
     this.#leadership = 'none';
     note({ kind: 'waiting', key });
   }
@@ -219,6 +225,7 @@ export class GroupContender {
 class FollowerProbe {
   readonly #secrets: SecretsPort;
   #looker: Looker | undefined;
+  #nodes: readonly GroupNode[] = [];
   /** The group and secrets that the looker was connected with. */
   #version = '';
   #stored: StoredGroup | undefined;
@@ -232,10 +239,10 @@ class FollowerProbe {
   async look(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<Look> {
     const { group } = stored;
     [this.#stored, this.#hasLeader] = [stored, hasLeader];
-    const version = JSON.stringify([group, this.#secrets.version(group)]);
+    const version = this.#versionOf(group);
     if (version !== this.#version) this.close();
     this.#version = version;
-    this.#looker ??= await Looker.connect({
+    const source = {
       ...document,
       hasPeers: true,
       secrets: this.#secrets,
@@ -244,13 +251,27 @@ class FollowerProbe {
         status: this.#stored?.status ?? {},
       }),
       isControllerRunning: async () => this.#hasLeader,
-    });
+    };
+    if (this.#looker === undefined) {
+      this.#nodes = await connectNodes(source, { status: stored.status, commandTimeoutMs });
+      this.#looker = new Looker(source, this.#nodes);
+    }
     return this.#looker.look();
   }
 
+  /** Gives up its connections, which the caller must close. */
+  release(): FollowerNodes {
+    const [nodes, version] = [this.#nodes, this.#version];
+    [this.#nodes, this.#looker] = [[], undefined];
+    return { nodes, fit: (group) => this.#versionOf(group) === version };
+  }
+
   close(): void {
-    this.#looker?.close();
-    this.#looker = undefined;
+    closeNodes(this.release().nodes);
+  }
+
+  #versionOf(group: FailoverGroup): string {
+    return JSON.stringify([group, this.#secrets.version(group)]);
   }
 }
 

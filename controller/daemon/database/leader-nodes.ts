@@ -1,7 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
+import { closeNodes } from '../../operations/connect-nodes.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { HostPort } from '../../ports/host.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 const firstProbeMs = 100;
@@ -15,6 +18,50 @@ export const withoutLocalHosts =
     const message = `spec.nodes[${index}].local would be another host for each controller. Use ssh.`;
     throw new UnderstudyError('NotSupported', message);
   };
+
+/** The connections that a controller probed over while it followed. */
+export interface FollowerNodes {
+  readonly nodes: readonly GroupNode[];
+  /** Whether they were made for this spec and the current secrets. */
+  readonly fit: (group: FailoverGroup) => boolean;
+}
+
+/**
+ * A new leader keeps its SSH logins to the nodes that answered: the primary's lease is running out, and a new login can
+ * take seconds. It owns the follower's connections from here on, and `close` ends those that no term has taken.
+ */
+export function keepingLogins(
+  connect: ConnectGroup,
+  { nodes, fit }: FollowerNodes,
+  seen: readonly NodeObservation[],
+): { readonly connect: ConnectGroup; readonly close: () => void } {
+  const kept = new Map<string, HostPort>();
+  for (const { host, ...rest } of nodes) {
+    const last = seen.find(({ name }) => name === rest.name);
+    if (host && last?.host.state === 'answers' && last.redis.state === 'answers') kept.set(rest.name, host);
+    else host?.close();
+    closeNodes([rest]);
+  }
+  const close = (): void => {
+    for (const host of kept.values()) host.close();
+    kept.clear();
+  };
+  const withLogin = (node: GroupNode): GroupNode => {
+    const host = kept.get(node.name);
+    if (host === undefined) return node;
+    kept.delete(node.name);
+    node.host?.close();
+    return { ...node, host };
+  };
+  return {
+    close,
+    connect: async (group, status) => {
+      const fresh = await connect(group, status);
+      if (!fit(group)) close();
+      return fresh.map(withLogin);
+    },
+  };
+}
 
 /**
  * A new leader does not wait for a machine that was unreachable a moment ago: the primary may be refusing writes until
