@@ -57,7 +57,7 @@ has_announced_nothing() {
   is_systemd_waiting || return 1
   [ -L "$root/run/systemd/units/invocation:systemd-logind.service" ] && time_bus && [ "$bus" = "$kept_bus" ] || return 1
   # It also wakes when the clock is set, and the times of files mean nothing if that went back.
-  echo 2>/dev/null >"$mark.now" && [ "$mark.now" -nt "$mark" ]
+  echo 2>/dev/null >"$mark.now" && [ ! "$mark" -nt "$mark.now" ]
 }
 time_bus() { # $bus: its processor time
   local name
