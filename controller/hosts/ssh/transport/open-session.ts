@@ -70,6 +70,7 @@ async function logIn(
     const isServed = await deadline.race(untilServed(ssh), false);
     if (!isServed || socket.destroyed) throw new Error('the login was accepted, but no session followed');
     postponeKeepalives(ssh, socket);
+    joinWrites(socket);
     return new SshSession(ssh, socket);
   } catch (cause) {
     socket.destroy();
@@ -81,6 +82,19 @@ async function logIn(
 function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
   const client = ssh.connection as { _resetKA?: () => void } | null;
   socket.on('data', () => client?._resetKA?.());
+}
+
+/** ssh2 writes a message in three parts. Each would be a packet of its own, and wake sshd. */
+function joinWrites(socket: Socket): void {
+  socket.write = new Proxy(socket.write, {
+    apply(write, _this, parts): boolean {
+      if (socket.writableCorked === 0) {
+        socket.cork();
+        queueMicrotask(() => socket.uncork());
+      }
+      return Reflect.apply(write, socket, parts);
+    },
+  });
 }
 
 /** TCP keepalives end a login whose host has restarted meanwhile. */
