@@ -34,6 +34,8 @@ export class LoopbackDoor {
   }
 
   #carry(client: Socket): void {
+    // A host that loses power closes nothing, and the server behind the door cannot find that out.
+    client.setKeepAlive(true, 180_000);
     const server = connect(this.#port, '127.0.0.1');
     for (const [one, other] of [
       [client, server],
