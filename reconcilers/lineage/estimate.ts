@@ -12,15 +12,21 @@ type Holder = History & Pick<LastSeen, 'keys'>;
  * restarts whose loss is only estimated. It may choose a primary and report a loss, but never allow a resync.
  */
 export function missingBytes(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
-  if (probe.keys === 0 && holder.keys === 0) return 0;
+  return areEmpty(probe, holder) ? 0 : missingByHistory(ledger, probe, holder);
+}
+
+const areEmpty = (probe: Probe, holder: Holder): boolean => probe.keys === 0 && holder.keys === 0;
+
+/** The loss of a restart counts only if its history is related to the probe. That both were empty does not relate them. */
+function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   const relation = compare(ledger, probe, holder);
   if (relation.kind !== 'unknown') return withoutPings(probe, extraBytesOf(relation));
   const estimates = restartsBehind(ledger, holder).flatMap((restart) => {
     const earlier = ledger.map((entry) =>
       entry.restart === restart ? { ...entry, restart: undefined } : entry,
     );
-    const before = missingBytes(earlier, probe, restart);
-    return before === undefined ? [] : [before + restart.lostBytes];
+    const before = missingByHistory(earlier, probe, restart);
+    return before === undefined ? [] : [(areEmpty(probe, restart) ? 0 : before) + restart.lostBytes];
   });
   return estimates.length === 0 ? undefined : Math.min(...estimates);
 }

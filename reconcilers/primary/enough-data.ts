@@ -61,7 +61,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   if (relation.kind === 'unknown') {
     if (holdsWhatItWasPromotedFor(group, node.name, data)) return undefined;
     // The old primary was demoted by hand and follows a node whose history is not recorded.
-    if (alive !== undefined && !planned) return undefined;
+    if (alive !== undefined && !planned && !lacksMostOf(group, data, alive)) return undefined;
     return orGiveUp(candidacy, {
       reason: Reason.CandidateHistoryUnknown,
       message: `The data of ${node.name} is not a copy of ${from.name}'s.`,
@@ -74,6 +74,10 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
     message: `${node.name} lacks more of ${from.name}'s writes than failover.maxLagBytes allows.`,
   });
 };
+
+/** Whether `data` has less than half the keys of `other`, and no known deletions explain that. */
+const lacksMostOf = (group: GroupFacts, data: ServerView, other: ServerView): boolean =>
+  hasLostMostKeys(other, data) && !holdsDeletions(ledgerOf(group), data, other);
 
 /**
  * Whether the node still has the data that it was promoted for. It was promoted in this change and restarted as a replica,

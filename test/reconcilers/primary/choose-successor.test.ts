@@ -155,3 +155,31 @@ test('a replica does not take over with less than another one that may lack rece
   assert.equal(choice(5_000), 'ct102');
   assert.deepEqual(choice(4_999), ['CandidateStalenessUnknown']);
 });
+
+test('a replica that restarted empty does not replace a primary that restarted as a replica with older data', () => {
+  const lastSeen = { replicationId: 'id-1', offset: 5_000_000, keys: 10, time: ago(60) };
+  const group = groupOf({
+    nodes: {
+      ct100: { redis: replicaOf('ct101', { ...megabytes, link: 'down', keys: 8 }), memory: { lastSeen } },
+      ct101: { redis: replicaOf('ct100', { replicationId: 'id-9', offset: 1, link: 'down', keys: 0 }) },
+    },
+  });
+  const choice = chooseSuccessor(group, nodeOf(group, 'ct100'));
+  assert.deepEqual('refusals' in choice ? choice.refusals.map(({ reason }) => reason) : choice, [
+    'CandidateHistoryUnknown',
+    'CandidateTooFarBehind',
+  ]);
+});
+
+test('a replica that restarted empty is not preferred because the group once began with an empty restart', () => {
+  const restart = { replicationId: 'id-0', offset: 100, lostBytes: 100, keys: 0 };
+  const group = groupOf({
+    ledger: [{ replicationId: 'id-1', node: 'ct100', restart }],
+    nodes: {
+      ct100: { redis: replicaOf('ct101', { link: 'down' }) },
+      ct101: { redis: replicaOf('ct100', { ...kilobyte, link: 'down', linkDownSeconds: 5 }) },
+      ct102: { redis: replicaOf('ct100', { replicationId: 'id-9', offset: 1, link: 'down', keys: 0 }) },
+    },
+  });
+  assert.deepEqual(chooseSuccessor(group, nodeOf(group, 'ct100')), { name: 'ct101' });
+});
