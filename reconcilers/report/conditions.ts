@@ -149,9 +149,12 @@ function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State
     .map((type) => states.get(type))
     .find((state) => state && state.status !== 'True' && state.reason !== Reason.HeartbeatUnreadable);
   // Why no other node takes over helps more than what is wrong with the primary.
-  const cause =
-    own.find(({ overrides }) => overrides) ?? ownOf(found, 'PrimaryAvailable').at(-1) ?? part ?? own[0];
-  return cause === undefined ? yes(Reason.Converged, 'Healthy') : { ...cause, status: 'False' };
+  const outage = ownOf(found, 'PrimaryAvailable').at(-1);
+  const cause = own.find(({ overrides }) => overrides) ?? outage ?? part ?? own[0];
+  if (cause === undefined) return yes(Reason.Converged, 'Healthy');
+  // Writes may wait for that command, and no other condition has to show it.
+  const hidesRemedy = outage?.remedies !== undefined && cause !== outage;
+  return { ...cause, ...(hidesRemedy ? joined([cause, outage], '\n') : {}), status: 'False' };
 }
 
 const paused = (group: GroupFacts): State =>
