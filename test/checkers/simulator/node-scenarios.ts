@@ -153,4 +153,13 @@ export const nodeScenarios: readonly Scenario[] = [
       ],
     }),
   ),
+  {
+    name: "the standby's controller returns to a quiet group when the faults stop, and the group comes to rest",
+    setting,
+    minutes: 5,
+    events: [
+      { at: 5, fault: 'leadFrom', node: 'b' },
+      { at: 10, fault: 'kill', lasts: 3_600 },
+    ],
+  },
 ];

@@ -200,7 +200,7 @@ export class Simulation {
     const latest = healed + convergeMs + this.#stage.options.loadMs;
     while (this.#verdict() === 'ok' && this.#time.now < latest) {
       await this.#until(this.#time.now + 5_000);
-      if (!this.#isAtRest() || this.#idleAt < Math.max(healed, this.#judge.lastEffectAt)) continue;
+      if (!this.#isAtRest(healed) || this.#idleAt < Math.max(healed, this.#judge.lastEffectAt)) continue;
       convergedInMs = this.#time.now - healed;
       this.#judge.confirmed.closeEpisode();
       if (waitsAfterRollback(this.#store))
@@ -368,12 +368,13 @@ export class Simulation {
     return true;
   }
 
-  #isAtRest(): boolean {
+  #isAtRest(healed: number): boolean {
     const { now, lastUnderWay } = this.#time;
+    // The end of the faults starts waits too: a controller that is back is handed the leadership after 10 s.
     // What was sent before the faults stopped arrives still: a late write of a status that was true then.
     return (
       unrest(this.#stage, this.#store) === '' &&
-      now - Math.max(this.#judge.lastEffectAt, lastUnderWay) > restlessMs
+      now - Math.max(this.#judge.lastEffectAt, lastUnderWay, healed) > restlessMs
     );
   }
 }
