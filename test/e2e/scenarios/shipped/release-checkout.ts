@@ -8,7 +8,8 @@ const extract = `git -C "$1" cat-file -e "$2" || { echo "this clone lacks $2: ru
   mkdir -p "$draft"
   git -C "$1" archive "$2" | tar -xC "$draft"
   sh "$draft/deploy/bootstrap.sh"
-  mv -T "$draft" "$3"`;
+  # Another stage of the gate may have been faster.
+  mv -T "$draft" "$3" || { [ -d "$3" ] && rm -rf "$draft"; }`;
 
 /** A released commit with its dependencies, cached inside the repository so that the lab's hosts see it. */
 export async function releaseCheckout(commit: string): Promise<string> {
