@@ -179,8 +179,8 @@ export class RedisServer {
   /** One field of INFO. */
   async info(field: string): Promise<string | undefined> {
     const read = () => this.withClient((client) => info(client, 'default'));
-    // A demotion may close the first connection.
-    return (await read().catch(read))[field];
+    // A demotion closes the connections of clients more than once.
+    return (await read().catch(read).catch(read).catch(read))[field];
   }
 
   async keys(): Promise<number> {
