@@ -70,7 +70,7 @@ test('a script that was replaced in place answers the very next look', async (co
   const { stage, server, verbs } = await installedHost(context);
   const host = hostAt(context, server.login());
   await look(host);
-  await stage.installed((text) => text.replace('free_bytes "$place" || free=-', 'free=4711'));
+  await stage.installed((text) => text.replace('disk $free', 'disk 4711'));
   assert.equal((await look(host)).freeDiskBytes, 4711);
   await look(host);
   assert.deepEqual(verbs(), ['hello', 'serve', 'serve']);
