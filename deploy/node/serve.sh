@@ -79,6 +79,8 @@ serve_lines() {
       *) break ;;
     esac
     reply=$(run_line "$line" </dev/null) || break
+    # This subshell outlives a script that was killed.
+    [ -e "$own_file" ] || break
     printf '%s\nend %s\n' "$reply" "$number" || break
   done
   exit 1
