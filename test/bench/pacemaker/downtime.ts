@@ -45,14 +45,13 @@ export const causes: Readonly<Record<string, Cause>> = {
   powerLoss: ({ lab }, primary) => cutPower(lab, primary),
 };
 
-/** Also waits for the fence, so that a failover without it cannot count. */
+/** Also waits for the fence, so that a failover without it cannot count. Of a host that may be booting, Understudy only asks its state. */
 async function cutPower(lab: Lab, node: NodeName): Promise<void> {
   const calls = () => readFileSync(new LabPaths(lab.folder).deskLog, 'utf8');
   const { length } = calls();
   await lab.kill(node);
-  await until(`${node} is fenced`, async () => calls().includes(`pct stop ${findNode(node).vmid}`, length), {
-    everyMs: 250,
-  });
+  const fenced = new RegExp(`pct (stop|status) ${findNode(node).vmid}`);
+  await until(`${node} is fenced`, async () => fenced.test(calls().slice(length)), { everyMs: 250 });
 }
 
 /** The systems take turns at each event. The next event waits until both are healthy again. */
