@@ -7,6 +7,7 @@ import { repository } from '../docs/reference/extract/source-tree.ts';
 import { info } from '../support/redis/info.ts';
 import { until } from '../support/redis/until.ts';
 import { Deployment } from './deployment.ts';
+import { untilStandbyAdmits } from './record-guard.ts';
 import { installFiles } from './recording.ts';
 import { releaseFile, releasesWith } from './releases.ts';
 import { advanceOffset } from './sample-data.ts';
@@ -35,6 +36,7 @@ async function resume(group: Deployment): Promise<void> {
     'the guard to be on',
     (status) => isTrue(status, 'Ready') && isTrue(status, 'ResyncGuarded') && !status.configNotSaved?.length,
   );
+  await untilStandbyAdmits(group);
 }
 
 async function assertGuardIsAsRecorded(group: Deployment): Promise<void> {

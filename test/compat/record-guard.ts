@@ -1,8 +1,16 @@
 import { cp, writeFile } from 'node:fs/promises';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
+import { until } from '../support/redis/until.ts';
 import { Deployment } from './deployment.ts';
 import { originOf, saveFiles } from './recording.ts';
 import { releaseFile } from './releases.ts';
+
+/** The pass that finds the standby in sync reports Ready, and then gives it the primary's admissions. */
+export async function untilStandbyAdmits(group: Deployment): Promise<void> {
+  await until('the standby to admit the primary', async () =>
+    String(await group.servers.b.call('ACL', 'LIST')).includes('understudy-replica-a on'),
+  );
+}
 
 /** Has the release in `root` turn the resync guard on, and saves each server's redis.conf and ACL LIST. */
 export async function recordGuard(root: string, release: string): Promise<void> {
@@ -13,6 +21,7 @@ export async function recordGuard(root: string, release: string): Promise<void> 
     'the guard to be saved',
     (status) => isTrue(status, 'ResyncGuarded') && !status.configNotSaved?.length,
   );
+  await untilStandbyAdmits(group);
   await group.killController();
   for (const [node, server] of Object.entries(group.servers)) {
     await cp(server.configFile, group.path(`${node}.conf`));
