@@ -7,10 +7,7 @@
 # passwords are never printed.
 print_declarations() ( # CONFIG_FILE
   directives=$(read_config "$1") || exit 0
-  printf '%s\n' "$directives" | declarations_in "$1"
-)
-declarations_in() { # CONFIG_FILE, whose directives are on stdin
-  FILE=$1 awk '
+  printf '%s\n' "$directives" | FILE=$1 awk '
     BEGIN { print "declarations"; role = ENVIRON["FILE"] " no one" }
     $4 ~ /^(replicaof|slaveof)$/ && $1 != "-" { role = $1 " " $5 " " $6 }
     { gsub(/\\0040/, " ", $1) }
@@ -22,7 +19,7 @@ declarations_in() { # CONFIG_FILE, whose directives are on stdin
       print "declares", state, $5, $1
     }
     END { print "role", role }'
-}
+)
 
 # Runs a function that reads the config of this group's Redis.
 with_config_unit() ( # FUNCTION CONFIG_FILE

@@ -3,11 +3,7 @@
 file_state() {
   local file
   { read -r _ file <"$lib/start/directives"; } 2>/dev/null || return 0
-  read_config "$file" | state_in
-}
-state_in() {
-  awk '
-    $1 == "-" { next }
+  read_config "$file" | awk '
     $3 == "generated" && !marked++ { print "rewritten" }
     $4 ~ /^(replicaof|slaveof)$/ { role = tolower($5 $6) == "noone" ? "" : $5 ":" $6 }
     $4 ~ /^(master|primary)user$/ { print "login", $5 }
@@ -18,9 +14,9 @@ state_in() {
 
 # Takes over what was saved in the config file after the record: by the CONFIG REWRITE of a Redis that had the guard or,
 # with the guard off, by an edit of its replicaof. Fails if there is nothing. A template that is put back is neither.
-adopt_file_state() { # [STATE]
+adopt_file_state() {
   local state added kind value
-  [ -s "$lib/start/file-state" ] && state=${1-$(file_state)} && [ -n "$state" ] || return 1
+  [ -s "$lib/start/file-state" ] && state=$(file_state) && [ -n "$state" ] || return 1
   added=$(printf '%s\n' "$state" | grep -vxFf "$lib/start/file-state") || return 1
   if [ "$own_user" = - ]; then
     case $newline$added in *"${newline}role "*) primary=${state##*role } && return ;; esac
@@ -43,13 +39,11 @@ END
 
 # As print_declarations, but as the hook would start Redis: in the recorded role, and without admissions from its config.
 print_start() { # FILE
-  local own_user primary fence redis_port named_peers directives file='' role='no one'
+  local own_user primary fence redis_port named_peers file='' role='no one'
   { has_start_hook && read_record && read -r _ file <"$lib/start/directives"; } 2>/dev/null
   [ "$file" = "$1" ] || { with_config_unit print_declarations "$1"; return; }
-  directives=$(with_config_unit read_config "$1")
-  [ -z "$directives" ] || adopt_file_state "$(printf '%s\n' "$directives" | state_in)"
+  adopt_file_state
   [ "$primary" = - ] || role="${primary%:*} ${primary##*:}"
-  [ -z "$directives" ] || printf '%s\n' "$directives" | declarations_in "$1" |
-    sed '/^role /d; / -$/!s/^declares enabled/declares disabled/'
+  with_config_unit print_declarations "$1" | sed '/^role /d; / -$/!s/^declares enabled/declares disabled/'
   printf 'role %s %s\n' "$1" "$role"
 }

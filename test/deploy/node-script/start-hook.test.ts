@@ -133,6 +133,18 @@ onShells('the start hook', (stage) => {
     assert.deepEqual(stdout.match(/^role .*|enabled/gm), [`role ${file} no one`]);
   });
 
+  it('reports the role that it would apply, also with an include on the command line', async () => {
+    await stage().put(`root/run/systemd/generator/understudy-redis-${group}.service`, '');
+    await stage().put('root/role.conf', 'replicaof c 1\n');
+    await stage().command(
+      'systemctl',
+      `#!/bin/sh\necho 'ExecStart={ argv[]=redis-server ${file} --include /role.conf ; }'\n`,
+    );
+    assert.match(await afterChange('port 1\n', 'port 1\n', asReplica.with(0, '-')), /fd00::2 6379$/);
+    const { stdout } = await stage().run(['role-at-start', group, file]);
+    assert.match(stdout, /^role \S+ fd00::2 6379$/m);
+  });
+
   it('adds nothing if the record is missing or damaged', async () => {
     assert.equal(await options(), '');
     await record(asReplica);
