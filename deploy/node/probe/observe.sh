@@ -82,7 +82,7 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH]: adds to $unsent. FINDER
   [ ! -r "$run/address-taken" ] || read -r taken <"$run/address-taken" || :
   # In this order, a copy that has just ended is in the list.
   look_at_copying
-  [ "$mark" -nt "$lib/preserved" ] || list_copies
+  is_newer "$mark" "$lib/preserved" || list_copies
   look_at_gates $probed
   ended=''
   [ ! -r "$run/ended" ] || { read -r ended <"$run/ended" && ended="ended $ended$newline"; }

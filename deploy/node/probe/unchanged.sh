@@ -89,7 +89,12 @@ list_sources() { # UNIT...: $kept_files
     [ $folder != lib ] || [ ! -L "$root/lib" ] || continue
     folder=$root/$folder/systemd/system
     set +f
-    add_sources "$folder" "$folder/multi-user.target.wants" "$folder/timers.target.wants"
+    add_sources "$folder"
+    # Only links in these two folders enable a unit.
+    case $folder in "$root"/etc/* | "$root"/run/*) add_sources "$folder"/*.wants "$folder"/*.requires ;; esac
+    for file in "$folder/service.d" "$folder/timer.d" "$folder"/*-.service.d "$folder"/*-.timer.d; do
+      add_sources "$file" "$file"/*
+    done
     for unit in "$@" $jobs; do
       case $unit in *@*) file=$folder/${unit%%@*}@.${unit##*.} && add_sources "$file" "$file.d" "$file.d"/* ;; esac
       add_sources "$folder/$unit" "$folder/$unit.d" "$folder/$unit.d"/*

@@ -11,6 +11,9 @@ const redis = 'redis-server.service';
 const bus = 'root/sys/fs/cgroup/system.slice/dbus.service/cpu.stat';
 const logind = 'root/run/systemd/units/invocation:systemd-logind.service';
 const dropIn = `root/etc/systemd/system/${unit}.d/own.conf`;
+const sharedFiles = ['service.d/all.conf', 'redis-.service.d/all.conf', 'own.target.wants/other.service'].map(
+  (file) => `root/etc/systemd/system/${file}`,
+);
 const lib = `root/var/lib/understudy/${group}`;
 
 onShells('probes at rest', (stage) => {
@@ -31,6 +34,7 @@ onShells('probes at rest', (stage) => {
       [`${lib}/preserved/index`]: '',
     }))
       await stage().put(file, text);
+    for (const file of sharedFiles) await stage().put(file, '');
     await symlink('0', path(logind));
     await wake(1);
     await stage().unit(unit);
@@ -72,6 +76,7 @@ onShells('probes at rest', (stage) => {
       'a clock that went back': () => Promise.all([wake(3), utimes(mark, 4e9, 4e9)]),
       'a start': () => stage().put(`root/run/systemd/units/invocation:${unit}`, ''),
       'an edited drop-in': () => stage().put(dropIn, 'edited'),
+      ...Object.fromEntries(sharedFiles.map((file) => [file, () => rm(path(file))])),
       'a new conf': () => stage().put(`root/etc/understudy/${group}.conf`, `unit ${unit}\n`),
       'a new start record': () => stage().put(`${lib}/start/record`, 'new'),
       'a new snapshot': () => stage().put(`${lib}/preserved/a.rdb`, ''),
