@@ -16,7 +16,7 @@ rest() {
   uptime_now
   hundredths "$up"
   [ $learn_at -gt $((hundredths + 200)) ] || learn_at=$((hundredths + 200))
-  [ $# -ge 2 ] || return 0
+  [ $# -ge 2 ] || { recall_extension && return; }
   extended_to=$1 sampled_id=$2
   shift 2
   samples=$*
