@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../connect-group.ts';
 import { Election, type ElectionEvent, logElection, type Term } from '../../leadership/election.ts';
 import { runTerm } from '../../leadership/run-term.ts';
@@ -10,14 +9,10 @@ import { nodeElectionTimes, type Reach, reachOf, Succession } from '../../leader
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
 import { ownNode } from '../../loop/own-machine.ts';
-import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
-import { Looker } from '../../operations/look.ts';
 import { performTask } from '../../operations/tasks/perform-task.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
-import type { GroupNode } from '../../ports/group-nodes.ts';
-import type { SecretsPort } from '../../ports/secrets.ts';
-import type { SpecSource, StoredGroup } from '../../ports/store.ts';
-import type { GroupDocument, Look } from '../../render/look.ts';
+import type { SpecSource } from '../../ports/store.ts';
+import type { Look } from '../../render/look.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import type { FindDocument } from '../../serve/page/group-feed.ts';
 import type { DatabaseFault } from '../../stores/postgres/database.ts';
@@ -27,7 +22,8 @@ import { type Member, Roster } from '../../stores/postgres/roster.ts';
 import { RowLease } from '../../stores/postgres/row-lease.ts';
 import { describeFault, EventLog } from '../../telemetry/event-log.ts';
 import type { Log } from '../../telemetry/log.ts';
-import { expectingSilence, type FollowerNodes, keepingLogins } from './leader-nodes.ts';
+import { FollowerProbe } from './follower-probe.ts';
+import { expectingSilence, keepingLogins } from './leader-nodes.ts';
 import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
 
 export interface ContenderOptions {
@@ -218,60 +214,6 @@ export class GroupContender {
     logins.close();
     this.#leadership = 'none';
     note({ kind: 'waiting', key });
-  }
-}
-
-/** Probes a group read-only while another controller leads it, so that a broken follower is known before it is needed. */
-class FollowerProbe {
-  readonly #secrets: SecretsPort;
-  #looker: Looker | undefined;
-  #nodes: readonly GroupNode[] = [];
-  /** The group and secrets that the looker was connected with. */
-  #version = '';
-  #stored: StoredGroup | undefined;
-  #hasLeader = false;
-
-  constructor(secrets: SecretsPort) {
-    this.#secrets = secrets;
-  }
-
-  /** One call at a time. Throws UnderstudyError. */
-  async look(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<Look> {
-    const { group } = stored;
-    [this.#stored, this.#hasLeader] = [stored, hasLeader];
-    const version = this.#versionOf(group);
-    if (version !== this.#version) this.close();
-    this.#version = version;
-    const source = {
-      ...document,
-      hasPeers: true,
-      secrets: this.#secrets,
-      record: async () => ({
-        generation: group.metadata.generation ?? 0,
-        status: this.#stored?.status ?? {},
-      }),
-      isControllerRunning: async () => this.#hasLeader,
-    };
-    if (this.#looker === undefined) {
-      this.#nodes = await connectNodes(source, { status: stored.status, commandTimeoutMs });
-      this.#looker = new Looker(source, this.#nodes);
-    }
-    return this.#looker.look();
-  }
-
-  /** Gives up its connections, which the caller must close. */
-  release(): FollowerNodes {
-    const [nodes, version] = [this.#nodes, this.#version];
-    [this.#nodes, this.#looker] = [[], undefined];
-    return { nodes, fit: (group) => this.#versionOf(group) === version };
-  }
-
-  close(): void {
-    closeNodes(this.release().nodes);
-  }
-
-  #versionOf(group: FailoverGroup): string {
-    return JSON.stringify([group, this.#secrets.version(group)]);
   }
 }
 

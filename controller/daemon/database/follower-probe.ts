@@ -1,0 +1,63 @@
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { commandTimeoutMs } from '../../connect-group.ts';
+import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
+import { Looker } from '../../operations/look.ts';
+import type { GroupNode } from '../../ports/group-nodes.ts';
+import type { SecretsPort } from '../../ports/secrets.ts';
+import type { StoredGroup } from '../../ports/store.ts';
+import type { GroupDocument, Look } from '../../render/look.ts';
+import type { FollowerNodes } from './leader-nodes.ts';
+
+/** Probes a group read-only while another controller leads it, so that a broken follower is known before it is needed. */
+export class FollowerProbe {
+  readonly #secrets: SecretsPort;
+  #looker: Looker | undefined;
+  #nodes: readonly GroupNode[] = [];
+  /** The group and secrets that the looker was connected with. */
+  #version = '';
+  #stored: StoredGroup | undefined;
+  #hasLeader = false;
+
+  constructor(secrets: SecretsPort) {
+    this.#secrets = secrets;
+  }
+
+  /** One call at a time. Throws UnderstudyError. */
+  async look(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<Look> {
+    const { group } = stored;
+    [this.#stored, this.#hasLeader] = [stored, hasLeader];
+    const version = this.#versionOf(group);
+    if (version !== this.#version) this.close();
+    this.#version = version;
+    const source = {
+      ...document,
+      hasPeers: true,
+      secrets: this.#secrets,
+      record: async () => ({
+        generation: group.metadata.generation ?? 0,
+        status: this.#stored?.status ?? {},
+      }),
+      isControllerRunning: async () => this.#hasLeader,
+    };
+    if (this.#looker === undefined) {
+      this.#nodes = await connectNodes(source, { status: stored.status, commandTimeoutMs });
+      this.#looker = new Looker(source, this.#nodes);
+    }
+    return this.#looker.look();
+  }
+
+  /** Gives up its connections, which the caller must close. */
+  release(): FollowerNodes {
+    const [nodes, version] = [this.#nodes, this.#version];
+    [this.#nodes, this.#looker] = [[], undefined];
+    return { nodes, fit: (group) => this.#versionOf(group) === version };
+  }
+
+  close(): void {
+    closeNodes(this.release().nodes);
+  }
+
+  #versionOf(group: FailoverGroup): string {
+    return JSON.stringify([group, this.#secrets.version(group)]);
+  }
+}
