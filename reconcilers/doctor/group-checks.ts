@@ -5,6 +5,7 @@ import { redisCommand } from '../facts/redis-command.ts';
 import type { DoctorFinding, Patient } from './patient.ts';
 
 export const groupFindings = (patient: Patient): DoctorFinding[] => [
+  ...unguardedUnits(patient),
   ...timerFindings(patient),
   ...refusedFindings(patient),
   ...patient.openSecrets.map(
@@ -30,6 +31,22 @@ const refusedFindings = ({ group, refusedLogins }: Patient): DoctorFinding[] =>
       remedies: [redisCommand(group.spec, node, ['ACL', 'LOG', 'RESET'])],
     };
   });
+
+const restoreGuard =
+  'The command restores its drop-in understudy.conf. If a later drop-in has an empty Assert line, which cancels the guard, delete that line.';
+
+export const unguardedUnits = ({ group }: Pick<Patient, 'group'>): DoctorFinding[] =>
+  group.nodes.flatMap(({ name: node, host }) =>
+    (host.state === 'answers' ? host.units : [])
+      .filter(({ isUnguarded }) => isUnguarded === true)
+      .map(({ name }) => ({
+        reason: 'unit-unguarded',
+        subject: `${node}/${name}`,
+        severity: 'warning',
+        message: `${name} has no guard on ${node}, so it can be started there while another node is primary. ${restoreGuard}`,
+        remedies: [installNode(group, node)],
+      })),
+  );
 
 /** A timer's job on one node. */
 interface Job extends NonNullable<UnitView['job']> {
@@ -61,7 +78,7 @@ const unguarded: JobCheck = ({ name, isUnguarded, timer, node }, { group }) =>
   timer.notSetUp !== true && {
     reason: 'job-unguarded',
     severity: 'warning',
-    message: `${name}, the job of ${timer.name}, has no guard on ${node}, so it can be started there while another node is primary.`,
+    message: `${name}, the job of ${timer.name}, has no guard on ${node}, so it can be started there while another node is primary. ${restoreGuard}`,
     remedies: [installNode(group, node)],
   };
 

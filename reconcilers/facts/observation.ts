@@ -192,13 +192,15 @@ export interface UnitView {
   readonly tellsReady?: boolean;
   /** Type=oneshot: it runs once and ends, so nothing can keep it running. */
   readonly runsOnce?: boolean;
+  /** The drop-in that lets it start only with a permit was deleted or overridden. */
+  readonly isUnguarded?: boolean;
   /** Of a timer: the service that it triggers. `state` covers both, and is `stopped` only when neither runs. */
   readonly job?: {
     readonly name: string;
     readonly enabledAtBoot: boolean;
     /** systemd's Result, if its last run failed. */
     readonly failedWith?: string;
-    /** `node install` has not guarded it: the timer triggered another service then. */
+    /** As above, or the timer triggered another service during `node install`. */
     readonly isUnguarded?: boolean;
   };
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */

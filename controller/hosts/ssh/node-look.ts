@@ -47,6 +47,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     return {
       ...view,
       ...(strange.has(name) ? { notSetUp: true } : {}),
+      ...(unguarded.has(name) ? { isUnguarded: true } : {}),
       ...(gate === undefined ? {} : { gate }),
     };
   });

@@ -26,11 +26,13 @@ check_data() { # PID: $data, a line when it is another one
 find_lasting_facts() { # REDISUNIT UNIT...
   local unit
   need service "${1-}" 'the unit of Redis'
-  probed=$* strange=''
+  probed=$* strange='' unguarded=''
   allowed redis-unit "$1" || strange=" $1"
   shift
   need_units "$@"
-  for unit; do allowed unit "$unit" || strange="$strange $unit"; done
+  for unit; do
+    if allowed unit "$unit"; then check_guard "$unit"; else strange="$strange $unit"; fi
+  done
   ask_for_states $probed
   watch_is_old=no
   ! runs_replaced_script "$watch_pid" || watch_is_old=yes
@@ -96,5 +98,5 @@ disk $free
 cpu $cpu
 lease $lease
 ${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
-  unsent=$unsent$data$start_line$ended$gate_lines$copies$copy_line$blocks$job_blocks
+  unsent=$unsent$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks
 }

@@ -77,8 +77,7 @@ look_at_jobs() { # INDEX/TIMER/JOB...; JOB may be empty
     if is_service "$job"; then record_job "$timer" "$job"; else job=''; fi
     recall_jobs "$timer"
     [ -z "$job" ] || names="$names $job" indexes="$indexes ${entry%%/*}"
-    [ -z "$job" ] || [ "$mode" = piped ] || [ -e "$root/etc/systemd/system/$job.d/understudy.conf" ] ||
-      job_blocks="${job_blocks}unguarded $job$newline"
+    [ -z "$job" ] || check_guard "$job"
     for other in $jobs; do [ "$other" = "$job" ] || names="$names $other" indexes="$indexes ${entry%%/*}"; done
   done
   [ -n "$names" ] || return 0
