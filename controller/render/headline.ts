@@ -46,7 +46,9 @@ function troubleOf(
   if (transition !== undefined) {
     const { kind, from, to, startTime } = transition;
     const change = `${kind}${from === undefined ? '' : ` from ${from}`} to ${to} in progress, started ${formatAge(startTime, now)} ago.`;
-    const waits = faults ?? findings.find(({ severity, condition }) => severity === 'warning' && !condition);
+    const waits =
+      faults ??
+      findings.find(({ severity, condition, until }) => severity === 'warning' && !condition && !until);
     return waits === undefined ? say`${change}` : say`${change} ${waits}`;
   }
   const cause = faults ?? causeOf(account, 'Ready');

@@ -99,9 +99,11 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
     if (earlier.reason === reason && Date.parse(earlier.until ?? '') > now)
       found.push({ ...earlier, reason });
   // The operator has got what they wanted after all.
-  return found.filter(({ subject }) =>
-    ['role', ...group.held.map(({ name }) => name)].every(
-      (name) => subject !== `${status.currentPrimary}/${name}`,
-    ),
-  );
+  const prefix = `${status.currentPrimary}/`;
+  const isFulfilled = ({ subject = '', remedies = [] }: Found): boolean =>
+    subject.startsWith(prefix) &&
+    (subject === `${prefix}role` ||
+      isHeld(group, subject.slice(prefix.length)) ||
+      remedies.some(({ args }) => args.includes('switchover')));
+  return found.filter((one) => !isFulfilled(one));
 }

@@ -1,4 +1,3 @@
-import { isTimer } from '../../crd/spec/unit-spec.ts';
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
@@ -6,6 +5,7 @@ import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSightOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
+import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
@@ -182,17 +182,13 @@ export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | un
       reason: Reason.CandidateHostSilent,
       message: `${hostTrouble(name, host)}, so its units can neither be started nor checked.`,
     };
-  const finding = whyNotSetUp(group, node);
-  if (finding !== undefined) return finding;
-  const missing = units.find(
-    (unit) => !host.units.some((seen) => seen.name === unit.name && seen.state !== 'unknownUnit'),
+  return (
+    whyNotSetUp(group, node) ??
+    missingUnit(
+      units.map((unit) => unit.name),
+      node,
+    )
   );
-  if (missing === undefined) return undefined;
-  return {
-    reason: Reason.CandidateUnitMissing,
-    subject: `${name}/${missing.name}`,
-    message: `The unit ${missing.name}${isTimer(missing.name) ? ', or the service that it triggers,' : ''} is not installed on ${name}. Install it there.`,
-  };
 }
 
 /** A node that was found too small counts as large enough again only below this part of its limit: memory use varies. */

@@ -22,7 +22,7 @@ reasons:
     remedy: Give the node host access and the start hook, or take the precautions in the message.
     repaired: { ground: reach }
   UnitEnabledAtBoot:
-    meaning: A program would start at boot even on a standby.
+    meaning: systemd would try to start a program at boot even on a standby. Only its guard prevents that.
     remedy: Run `systemctl disable UNIT` on every node.
     repaired:
       partly: stops a copy that starts on a standby

@@ -92,8 +92,8 @@ reasons:
     remedy: Check sshd and the network; run `understudy doctor`.
     repaired: { ground: reach }
   CandidateUnitMissing:
-    meaning: A unit in `spec.units` is not installed on the standby.
-    remedy: Install the unit file there.
+    meaning: A unit in `spec.units` is missing, masked or invalid on a node.
+    remedy: Install, unmask or correct the unit file there.
     repaired: { ground: reach }
   NodeDrained:
     severity: info

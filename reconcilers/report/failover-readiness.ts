@@ -177,7 +177,7 @@ const enabledAtBoot: Checks<Place> = ({ node: { name, host } }) => {
   return enabled.map((unit) => ({
     reason: Reason.UnitEnabledAtBoot,
     subject: `${name}/${unit.name}`,
-    ...say`${unit.name} is enabled at boot on ${name}: after a reboot it would start though ${name} is not the primary. Run there: ${runOn(name, 'systemctl', 'disable', unit.name)}`,
+    ...say`${unit.name} is enabled at boot on ${name}: after a reboot, systemd would try to start it even on a standby. Run there: ${runOn(name, 'systemctl', 'disable', unit.name)}`,
   }));
 };
 

@@ -1,5 +1,7 @@
 import { say } from '../facts/advice.ts';
 import { othersThan } from '../facts/group-facts.ts';
+import { unitsToRun } from '../facts/programs/held-units.ts';
+import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import {
   failedProgramFindings,
@@ -136,7 +138,7 @@ function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined
 function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   if (group.spec.units.length === 0 || primary === undefined || !verdict.settled) return [];
   const { host, name } = primary;
-  const fault = plan.unitsBlocked ?? unitsFinding(group, primary);
+  const fault = plan.unitsBlocked ?? unitsFinding(group, primary) ?? missingUnit(unitsToRun(group), primary);
   if (fault === undefined) return [];
   const first = isSetUpOtherwise({ group }) ?? { ...fault, subject: name };
   const others = (host.state === 'answers' ? host.units : []).flatMap((unit) => {

@@ -272,3 +272,33 @@ test('doctor shows the findings of the controller, whatever its own probe finds'
     'MaxClientsNear on ct100',
   ]);
 });
+
+test('a unit that the primary cannot load is never called placed, and the remedy fits its cause', () => {
+  const remedies = { masked: /systemctl unmask/, 'bad-setting': /systemctl status/, success: /Install it/ };
+  for (const [result, remedy] of Object.entries(remedies)) {
+    const host = machine('running', {
+      units: units.map((name) => ({ ...plainUnit(name, 'unknownUnit'), result })),
+    });
+    const placed = judged(groupOf({ nodes: { ct100: { host } } })).conditions.find(
+      ({ type }) => type === 'UnitsPlaced',
+    );
+    assert.equal(placed?.status, 'False');
+    assert.match(placed.message, remedy);
+  }
+});
+
+test('advice to switch over to a node ends once that node is primary', () => {
+  const findings = ['ct100', 'ct101'].map(
+    (node): ReportedFinding => ({
+      reason: 'ManualChangeUndone',
+      severity: 'warning',
+      subject: `${node}/bot-a.service`,
+      message: 'It was started on the standby.',
+      remedies: [{ on: 'the controller', args: ['understudy', 'switchover', node] }],
+      until: ago(-60),
+    }),
+  );
+  assert.deepEqual(listed(groupOf({ status: { findings } })), [
+    'warning ManualChangeUndone ct101/bot-a.service',
+  ]);
+});

@@ -1,0 +1,27 @@
+import { isTimer } from '../../../crd/spec/unit-spec.ts';
+import { type Advice, type Finding, Reason } from '../../reasons.ts';
+import { runOn, say } from '../advice.ts';
+import type { NodeFacts } from '../group-facts.ts';
+
+/** The first of these units that the node's host cannot load. */
+export function missingUnit(units: readonly string[], { name: node, host }: NodeFacts): Finding | undefined {
+  if (host.state !== 'answers') return undefined;
+  for (const unit of units) {
+    const seen = host.units.find(({ name }) => name === unit);
+    if (seen === undefined || seen.state === 'unknownUnit')
+      return {
+        reason: Reason.CandidateUnitMissing,
+        subject: `${node}/${unit}`,
+        ...advice(node, unit, seen?.result),
+      };
+  }
+  return undefined;
+}
+
+function advice(node: string, unit: string, loadState: string | undefined): Advice {
+  if (loadState === 'masked')
+    return say`The unit ${unit} is masked on ${node}, so it cannot start. Run there: ${runOn(node, 'systemctl', 'unmask', unit)}`;
+  if (loadState === 'bad-setting' || loadState === 'error')
+    return say`systemd cannot load ${unit} on ${node}. To see why, run there: ${runOn(node, 'systemctl', 'status', unit)}`;
+  return say`The unit ${unit}${isTimer(unit) ? ', or the service that it triggers,' : ''} is not installed on ${node}. Install it there.`;
+}
