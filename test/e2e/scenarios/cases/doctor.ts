@@ -52,7 +52,7 @@ const byCommand = (subject: string, ...words: string[]): Fault => ({
 const [equity = '', crypto = ''] = units;
 const script = '/usr/local/lib/understudy/understudy-node';
 
-/** Forty faults of real installations. */
+/** Faults of real installations. */
 const faults: readonly Fault[] = [
   ...['ct100', 'ct101'].flatMap((node) => [
     setting(node, 'repl-backlog-size', '16384'),
@@ -89,6 +89,7 @@ const faults: readonly Fault[] = [
     },
     setting(node, 'auto-aof-rewrite-percentage', '0'),
   ]),
+  onHost('ct101', 'a guard is gone', 'unit-unguarded', `rm /etc/systemd/system/${equity}.d/understudy.conf`),
   {
     what: 'an ACL user that only the standby has',
     subject: 'SettingsDiffer',
@@ -151,7 +152,7 @@ async function follow(stage: Stage, { on = '', command = '' }: Ailment): Promise
 export const doctor: Scenario = {
   name: 'R9-doctor',
   about:
-    'Forty faults are planted, one after the other: the doctor names each, with a command that makes it go away.',
+    'Over forty faults are planted, one after the other: the doctor names each, with a command that makes it go away.',
   group: { user: 'understudy', failover: { leaseSeconds: 15 } },
   before: (stage) => stage.install(),
   run: async (stage) => {
