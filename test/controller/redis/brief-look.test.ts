@@ -42,7 +42,7 @@ function atRest(view: RedisView): object {
     fullResyncs: _resyncs,
     ...rest
   } = view;
-  if (!('replicas' in rest)) return rest;
+  if (!('replicas' in rest)) return { ...rest, lastIoSeconds: typeof rest.lastIoSeconds };
   return {
     ...rest,
     replicas: rest.replicas.map(({ offset: _also, lagSeconds: _lag, ...replica }) => replica),
