@@ -5,6 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { livingProcess, processStat } from '../../../../controller/hosts/local/process-stat.ts';
+import { killAndWait } from '../../../support/kill.ts';
 import { until } from '../../../support/redis/until.ts';
 import { UnitFolderStage } from './unit-folder-stage.ts';
 
@@ -82,7 +83,7 @@ test('without its supervisor a unit is seen, not started twice, and stopped', as
   await host.startUnits(['bot.service'], 1);
   await pidsIn(stage.runsFile('bot.service'), 1);
   const main = await stage.pidOf('bot.service');
-  process.kill(await stage.pidOf('bot.service', 'supervisor'), 'SIGKILL');
+  await killAndWait(await stage.pidOf('bot.service', 'supervisor'));
   assert.equal((await host.startUnits(['bot.service'], 1)).kind, 'done');
   assert.deepEqual(await stage.runs('bot.service'), [main]);
   assert.equal((await host.stopUnits(['bot.service'], 1)).kind, 'done');
@@ -97,7 +98,7 @@ test('a unit that ended with nobody to see why has failed, and says that it is n
   await stage.writeShell('bot.service', 'exec sleep 600');
   const host = stage.host();
   await host.startUnits(['bot.service'], 1);
-  process.kill(await stage.pidOf('bot.service', 'supervisor'), 'SIGKILL');
+  await killAndWait(await stage.pidOf('bot.service', 'supervisor'));
   const main = await stage.pidOf('bot.service');
   process.kill(main, 'SIGKILL');
   await until('it is gone', async () => !isThere(main));

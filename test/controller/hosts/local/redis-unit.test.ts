@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startUnit } from '../../../../controller/hosts/local/unit-start.ts';
+import { killAndWait } from '../../../support/kill.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { redisBinary } from '../../../support/redis/redis-binary.ts';
 import { RedisServer } from '../../../support/redis/redis-server.ts';
@@ -61,7 +62,7 @@ test('a Redis that has written its title over its environment, and lost its supe
   const stage = await UnitFolderStage.set();
   context.after(() => stage.strike());
   const { host, socket } = await redis(stage, await freePort());
-  process.kill(await stage.pidOf('redis.service', 'supervisor'), 'SIGKILL');
+  await killAndWait(await stage.pidOf('redis.service', 'supervisor'));
   const closed = ended(socket);
   assert.deepEqual(await host.order('stopRedis', 2), { kind: 'done' });
   await closed;

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import type { SshHost } from '../../../../controller/hosts/ssh/ssh-host.ts';
 import { group, NodeStage } from '../../../deploy/node-script/node-stage.ts';
+import { killAndWait } from '../../../support/kill.ts';
 import { until } from '../../../support/redis/until.ts';
 import { forcedNode } from './forced-node.ts';
 import { hostAt, startServer } from './ssh-stage.ts';
@@ -103,7 +104,7 @@ test('a channel whose script was killed is opened again', async (context) => {
   const { server, verbs, pid } = await installedHost(context);
   const host = hostAt(context, server.login());
   await look(host);
-  process.kill(await pid(), 'SIGKILL');
+  await killAndWait(await pid());
   await look(host);
   assert.deepEqual(verbs(), ['hello', 'serve', 'serve']);
   assert.equal(server.logins, 1);
@@ -179,7 +180,7 @@ test('an order that takes long delays no look', async (context) => {
 
 test('an order whose script was killed is not sent again: it may have been carried out', async (context) => {
   const { stage, host, starting, release, verbs, pid } = await longOrder(context);
-  process.kill(await pid(), 'SIGKILL');
+  await killAndWait(await pid());
   await release();
   assert.equal((await starting).kind, 'unknown');
   assert.deepEqual(verbs(), ['hello', 'serve']);

@@ -1,0 +1,9 @@
+import { livingProcess, processStat } from '../../controller/hosts/local/process-stat.ts';
+import { until } from './redis/until.ts';
+
+/** kill(2) returns before the process has exited. On a busy machine it keeps its files and locks for a while. */
+export async function killAndWait(pid: number): Promise<void> {
+  const victim = processStat(pid);
+  process.kill(pid, 'SIGKILL');
+  await until(`process ${pid} to exit`, async () => !victim || livingProcess(victim) === undefined);
+}
