@@ -16,8 +16,10 @@ const trials: readonly (readonly [command: string, trial: Command])[] = [
 
 /** While a right is missing, only one look in this many asks again: each refusal adds an entry to the server's ACL LOG. */
 const looksBetween = 30;
+/** The same for a user who may not list the users, and so cannot see its rules change. Each trial counts in INFO errorstats. */
+const looksBetweenBlind = 600;
 
-/** Whether the server would accept the commands of a failover. Asked once for each connection, together with a look. */
+/** Whether the server would accept the commands of a failover. Asked for each connection, and when its ACL has changed. */
 export class CommandTrial {
   static readonly questions: readonly Command[] = trials.map(([, trial]) => trial);
 
@@ -25,6 +27,7 @@ export class CommandTrial {
   #renamed: readonly string[] = [];
   /** The connection over which the server has answered every question. */
   #settledOver: object | undefined;
+  #acl: string | undefined;
   #looksLeft = 0;
 
   /** Commands that the user has no right to, and those that redis.conf renames. */
@@ -35,16 +38,16 @@ export class CommandTrial {
     };
   }
 
-  /** Call this exactly once for each look, since it counts the looks. */
-  isDue(connection: object): boolean {
-    if (this.#settledOver !== connection) return true;
-    if (this.#denied.length === 0) return false;
+  /** Call this exactly once for each look, since it counts the looks. `acl` changes with any user's rules, if they are known. */
+  isDue(connection: object, acl: string | undefined): boolean {
+    if (this.#settledOver !== connection || this.#acl !== acl) return true;
+    if (this.#denied.length === 0 && acl !== undefined) return false;
     this.#looksLeft -= 1;
     return this.#looksLeft < 0;
   }
 
   /** The answers to `questions`, in their order. */
-  take(connection: object, answers: readonly (Answer | undefined)[]): void {
+  take(connection: object, acl: string | undefined, answers: readonly (Answer | undefined)[]): void {
     const errors = answers.map(errorOf);
     // LOADING, BUSY: the server has not looked at the command yet.
     if (!errors.every((error) => /^(ERR|NOPERM)\b/.test(error))) return;
@@ -53,6 +56,7 @@ export class CommandTrial {
     this.#denied = commandsWith(/^NOPERM/);
     this.#renamed = commandsWith(/^ERR unknown command/);
     this.#settledOver = connection;
-    this.#looksLeft = looksBetween;
+    this.#acl = acl;
+    this.#looksLeft = this.#denied.length > 0 ? looksBetween : looksBetweenBlind;
   }
 }

@@ -21,11 +21,17 @@ class UserList {
   static readonly question: Command = ['acl', 'LIST'];
 
   #known: Readonly<Record<string, string>> | undefined;
+  #fingerprint = '';
   #looksLeft = 0;
 
   /** undefined when the server has not been asked yet, or refuses to answer. */
   get known(): Readonly<Record<string, string>> | undefined {
     return this.#known;
+  }
+
+  /** Changes whenever `known` does. */
+  get fingerprint(): string | undefined {
+    return this.#known && this.#fingerprint;
   }
 
   /** Call this exactly once for each look, since it counts the looks. */
@@ -41,6 +47,7 @@ class UserList {
     if (answer === undefined || !('value' in answer) || !Array.isArray(answer.value)) return;
     const users = answer.value.map((line) => digested(String(line)));
     this.#known = Object.fromEntries(users.filter(([name]) => !isGuardUser(name)));
+    this.#fingerprint = JSON.stringify(this.#known);
   }
 }
 
@@ -138,7 +145,7 @@ export class Look {
   commands(connection: object, mayRecall = false): readonly Command[] {
     const optional = [
       ...(this.#users.isDue() ? [UserList.question] : []),
-      ...(this.#trial.isDue(connection) ? CommandTrial.questions : []),
+      ...(this.#trial.isDue(connection, this.#users.fingerprint) ? CommandTrial.questions : []),
       ...(this.#isLinkDown ? [linkQuestion] : []),
     ];
     const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
@@ -171,7 +178,7 @@ export class Look {
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
     if (commands.includes(UserList.question)) this.#users.take(answerTo(UserList.question));
     const trials = CommandTrial.questions.map(answerTo);
-    if (!trials.includes(undefined)) this.#trial.take(connection, trials);
+    if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.fingerprint, trials);
     this.#guard?.take(connection, answerTo);
     this.#linkStep = answerTo(linkQuestion);
     const own = answers.filter((_, at) => !asides.has(commands[at] ?? linkQuestion));

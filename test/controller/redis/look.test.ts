@@ -77,8 +77,16 @@ test('a server that does not let its users be seen is no fault, and is not asked
   const seen = view(look, refusingUsers);
   assert.ok(seen.state === 'answers');
   assert.equal(seen.users, undefined);
-  for (let second = 0; second < 3600; second += 1) assert.equal(look.commands(connection).length, 3);
-  assert.equal(look.commands(connection).length, 4);
+  const asked: string[] = [];
+  const noting = (command: readonly (string | number)[]): Answer => {
+    asked.push(String(command[0]));
+    return refusingUsers(command);
+  };
+  const count = (name: string) => asked.filter((one) => one === name).length;
+  for (let second = 0; second < 3600; second += 1) view(look, noting);
+  assert.deepEqual([count('acl'), count('replicaof'), asked.length], [0, 5, 3600 * 3 + 5 * 6]);
+  view(look, noting);
+  assert.equal(count('acl'), 1);
 });
 
 const withoutRight =

@@ -197,6 +197,25 @@ describe('the ACL user of docs/redis-acl.md', () => {
     assert.deepEqual(view.state === 'answers' && view.deniedCommands, lacking);
   });
 
+  for (const [how, more, looks] of [
+    ['may list the users', ['+acl|list'], 32],
+    ['may not list the users', [], 601],
+  ] as const)
+    it(`is seen to lose a right while it is connected, if it ${how}`, async (t) => {
+      await trial.grant([...rules, ...more]);
+      const node = trial.connect(trial.pair.replica);
+      t.after(() => node.close());
+      const denied = async () => {
+        const view = await node.observe();
+        assert.ok(view.state === 'answers', inspect(view));
+        return view.deniedCommands;
+      };
+      assert.equal(await denied(), undefined);
+      await trial.pair.replica.call('ACL', 'SETUSER', 'understudy', '-replicaof');
+      for (let look = 1; look < looks; look += 1) await denied();
+      assert.deepEqual(await denied(), ['replicaof']);
+    });
+
   it('is enough for a hand-over, and for what follows it', async (t) => {
     await trial.grant(rules);
     await trial.pair.replica.untilLinked();
