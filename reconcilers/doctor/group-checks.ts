@@ -1,11 +1,9 @@
 import { runOn, theController } from '../facts/advice.ts';
 import type { UnitView } from '../facts/observation.ts';
-import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import type { DoctorFinding, Patient } from './patient.ts';
 
 export const groupFindings = (patient: Patient): DoctorFinding[] => [
-  ...unguardedUnits(patient),
   ...timerFindings(patient),
   ...refusedFindings(patient),
   ...patient.openSecrets.map(
@@ -32,29 +30,13 @@ const refusedFindings = ({ group, refusedLogins }: Patient): DoctorFinding[] =>
     };
   });
 
-const restoreGuard =
-  'The command restores its drop-in understudy.conf. If a later drop-in has an empty Assert line, which cancels the guard, delete that line.';
-
-export const unguardedUnits = ({ group }: Pick<Patient, 'group'>): DoctorFinding[] =>
-  group.nodes.flatMap(({ name: node, host }) =>
-    (host.state === 'answers' ? host.units : [])
-      .filter(({ isUnguarded }) => isUnguarded === true)
-      .map(({ name }) => ({
-        reason: 'unit-unguarded',
-        subject: `${node}/${name}`,
-        severity: 'warning',
-        message: `${name} has no guard on ${node}, so it can be started there while another node is primary. ${restoreGuard}`,
-        remedies: [installNode(group, node)],
-      })),
-  );
-
 /** A timer's job on one node. */
 interface Job extends NonNullable<UnitView['job']> {
   readonly timer: UnitView;
   readonly node: string;
 }
 
-type JobCheck = (job: Job, patient: Pick<Patient, 'group'>) => DoctorFinding | false | undefined;
+type JobCheck = (job: Job) => DoctorFinding | false | undefined;
 
 const failed: JobCheck = ({ name, failedWith, timer, node }) =>
   failedWith !== undefined &&
@@ -73,22 +55,13 @@ const atBoot: JobCheck = ({ name, enabledAtBoot, timer, node }) =>
     remedies: [runOn(node, 'systemctl', 'disable', name)],
   };
 
-const unguarded: JobCheck = ({ name, isUnguarded, timer, node }, { group }) =>
-  isUnguarded === true &&
-  timer.notSetUp !== true && {
-    reason: 'job-unguarded',
-    severity: 'warning',
-    message: `${name}, the job of ${timer.name}, has no guard on ${node}, so it can be started there while another node is primary. ${restoreGuard}`,
-    remedies: [installNode(group, node)],
-  };
-
 export const timerFindings = ({ group }: Pick<Patient, 'group'>): DoctorFinding[] =>
   group.nodes.flatMap(({ name: node, host }) =>
     (host.state === 'answers' ? host.units : []).flatMap((timer) => {
       const { job } = timer;
       if (job === undefined) return [];
-      return [failed, atBoot, unguarded]
-        .flatMap((check) => check({ ...job, timer, node }, { group }) || [])
+      return [failed, atBoot]
+        .flatMap((check) => check({ ...job, timer, node }) || [])
         .map((finding) => ({ ...finding, subject: `${node}/${job.name}` }));
     }),
   );

@@ -85,6 +85,7 @@ export const catalogue = {
   ConfigFileReadable: {},
   ConfigFileRewritten: {"severity":"info"},
   UnitEnabledAtBoot: {},
+  UnitUnguarded: {"title":"A program has lost its guard"},
   RedisRestartsItself: {},
   RedisOutsideUnit: {},
   HostUnusable: {},

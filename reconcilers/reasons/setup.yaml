@@ -28,6 +28,14 @@ reasons:
       partly: stops a copy that starts on a standby
       left: "`systemctl disable`"
       ground: notBuilt
+  UnitUnguarded:
+    title: A program has lost its guard
+    meaning: The drop-in that guards a program, a timer or its job is gone, or a later one cancels it. The unit can then be started on a standby.
+    remedy: Run `understudy node install`, and delete any empty `Assert` line from the unit's other drop-ins.
+    repaired:
+      partly: stops a copy that starts on a standby
+      left: restoring the drop-in
+      ground: reach
   RedisRestartsItself:
     meaning: systemd restarts Redis after a crash, possibly with an old snapshot and before a standby takes over.
     remedy: Set `Restart=no` on the Redis unit.

@@ -13,6 +13,7 @@ import {
 import { undoneChanges } from '../findings/manual-changes.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { type Found, type Pass, severityOf } from '../findings/reported.ts';
+import { unguardedUnits } from '../findings/unguarded-units.ts';
 import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { switchedOff } from '../plan/switched-off.ts';
@@ -59,6 +60,7 @@ const checks: readonly Check[] = [
   { find: ({ group, primary }) => redisFindings(group, primary) },
   { find: ({ group, primary }) => splitBrain(group, primary) },
   { find: ({ group, primary }) => failedProgramFindings(group, primary) },
+  { find: ({ group }) => unguardedUnits(group) },
   { find: ({ group }) => cooldownFindings(group) },
   { find: ({ group }) => preservedSnapshots(group) },
   { find: ({ group, plan }) => undoneChanges(group, plan.actions) },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { nodeLook } from '../../../controller/hosts/ssh/node-look.ts';
-import { unguardedUnits } from '../../../reconcilers/doctor/group-checks.ts';
+import { unguardedUnits } from '../../../reconcilers/findings/unguarded-units.ts';
 import { groupOf, machine } from '../../reconcilers/group-of.ts';
 import { group } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
@@ -18,10 +18,10 @@ onShells('the guard of a program', (stage) => {
     const look = nodeLook(stdout.split('\n'), [redis, unit]);
     assert.ok(look);
     const nodes = { ct101: { host: machine('stopped', { units: look.units }) } };
-    return unguardedUnits({ group: groupOf({ nodes }) }).map(({ subject }) => subject);
+    return unguardedUnits(groupOf({ nodes })).map(({ subject }) => subject);
   };
 
-  it('is reported by doctor once it is deleted, emptied, or reset by a later drop-in', async () => {
+  it('is reported once it is deleted, emptied, or reset by a later drop-in', async () => {
     await stage().put(`root/etc/understudy/${group}.conf`, `unit ${unit}\nredis-unit ${redis}\n`);
     await stage().unit(unit);
     assert.deepEqual(await warnings(), [`ct101/${unit}`]);

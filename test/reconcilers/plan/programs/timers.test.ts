@@ -4,6 +4,7 @@ import { timerFindings } from '../../../../reconcilers/doctor/group-checks.ts';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { programsOf } from '../../../../reconcilers/facts/programs/rolling-out.ts';
+import { unguardedUnits } from '../../../../reconcilers/findings/unguarded-units.ts';
 import { startBeside, stopElsewhere } from '../../../../reconcilers/plan/programs/unit-placement.ts';
 import { plainUnit } from '../../../support/world/plain-unit.ts';
 import { groupOf, machine } from '../../group-of.ts';
@@ -49,11 +50,13 @@ test('doctor reports a failed run on the primary, and a job that could start on 
     { job: { ...failed, enabledAtBoot: true, isUnguarded: true } },
   );
   assert.deepEqual(
-    timerFindings({ group }).map(({ reason, subject }) => `${reason} ${subject}`),
+    [...timerFindings({ group }), ...unguardedUnits(group)].map(
+      ({ reason, subject }) => `${reason} ${subject}`,
+    ),
     [
       'job-failed ct100/report.service',
       'job-at-boot ct101/report.service',
-      'job-unguarded ct101/report.service',
+      'UnitUnguarded ct101/report.service',
     ],
   );
 });
