@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { chmodSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { until } from '../../../support/redis/until.ts';
 import { redisUnit, units } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
@@ -89,7 +90,7 @@ const faults: readonly Fault[] = [
     },
     setting(node, 'auto-aof-rewrite-percentage', '0'),
   ]),
-  onHost('ct101', 'a guard is gone', 'unit-unguarded', `rm /etc/systemd/system/${equity}.d/understudy.conf`),
+  onHost('ct101', 'a guard is gone', 'UnitUnguarded', `rm /etc/systemd/system/${equity}.d/understudy.conf`),
   {
     what: 'an ACL user that only the standby has',
     subject: 'SettingsDiffer',
@@ -126,6 +127,13 @@ const isOf =
     ailment.subject === subject &&
     ailment.message.includes(says) &&
     ailment.message.includes(/ on (ct\d+)$/.exec(what)?.[1] ?? '');
+
+/** Once the controller has recorded one of these, it stays until its next reading (docs/design/status.md). */
+const readRarely = ['CommandDenied', 'SettingsDiffer'];
+const untilCleared = (stage: Stage, fault: Fault): Promise<unknown> =>
+  until(`${fault.what} to be cleared`, async () => !(await examined(stage)).some(isOf(fault)), {
+    timeoutMs: 40_000,
+  });
 
 /** Runs it as printed. The password that redis-cli asks for is given. */
 async function follow(stage: Stage, { on = '', command = '' }: Ailment): Promise<void> {
@@ -172,6 +180,7 @@ export const doctor: Scenario = {
         missed.push(`${fault.what}: not found among ${ailments.map(({ subject }) => subject)}`);
       else {
         await follow(stage, found);
+        if (readRarely.includes(fault.subject)) await untilCleared(stage, fault);
         before = fault;
       }
     }
