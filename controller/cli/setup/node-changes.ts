@@ -110,6 +110,7 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
   const helpers = [
     ...(spec.switchover.shutdownHoldSeconds > 0 ? ['handover'] : []),
     ...(spec.units.some(({ standby }) => standby === 'Warm') ? ['keepalive'] : []),
+    'reset',
   ];
   return [
     `the user ${user}, which can run only the node script, and /etc/sudoers.d/understudy`,
@@ -121,9 +122,14 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
       .filter((unit) => isTimer(unit.name))
       .map((unit) => `the same drop-in for the job of ${unit.name}`),
     ...helpers.map((kind) => `/etc/systemd/system/understudy-${kind}-${name}.service`),
+    `/etc/systemd/system/soft-reboot.target.d/understudy-${name}.conf`,
     ...(spec.address === undefined ? [] : [`the unit of the virtual IP ${spec.address.ip}`]),
   ];
 }
+
+/** A removal keeps these, since Redis may still listen on the virtual IP. */
+const lastingParts = ({ metadata: { name }, spec }: FailoverGroup): string[] =>
+  spec.address === undefined ? [] : [`/etc/sysctl.d/60-understudy-${name}.conf`];
 
 /** Runs `node install`, or with `removal` (more arguments) `node uninstall`. Returns the installer's changes. */
 export function runInstaller(
@@ -193,7 +199,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       summary: node.isInstalled
         ? 'Update the node script and guards where they differ'
         : 'Install the node script and guards',
-      details: installedParts(group, node),
+      details: [...installedParts(group, node), ...lastingParts(group)],
       apply: async (report) =>
         report((await runInstaller(choiceOf(found), node)).join('\n      ') || 'up to date'),
     });
