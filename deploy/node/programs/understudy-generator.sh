@@ -54,7 +54,7 @@ arguments=/${arguments#*/}
 mkdir -p "$out/$unit.d"
 cat >"$out/$unit.d/zz-understudy.conf" <<END
 [Unit]
-Wants=understudy-redis-$group.service
+Wants=understudy-redis-$group.service understudy-config-$group.service
 
 [Service]
 ExecStartPre=-+/bin/rm -f /run/understudy/$group/redis-options
@@ -79,4 +79,16 @@ RemainAfterExit=yes
 ExecStart=-/bin/sh $script after-redis-start $group
 ExecStop=-/bin/sh $script before-redis-stop $group
 TimeoutStopSec=5
+END
+# The unit above stays active when Redis crashes, so it does not run at every start. This one does.
+cat >"$out/understudy-config-$group.service" <<END
+[Unit]
+Description=Understudy: points Redis back at its own config file ($group)
+BindsTo=$unit
+After=$unit
+ConditionPathExists=/run/understudy-redis/$group/copy
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=-/bin/sh $script drop-config-copy $group
 END

@@ -71,9 +71,9 @@ config_merger() {
 
 # Once Redis listens, it has read its config.
 drop_config_copy() {
-  local staging tries=0
+  local own_user primary fence redis_port named_peers redis_host='' login_folder="$lib/start" staging tries=0
   find_staging
-  [ -d "$staging/copy" ] || return 0
+  [ -d "$staging/copy" ] && read_record || return 0
   while find_redis; ask_redis ping >/dev/null; [ $? = 1 ] && [ $((tries += 1)) -le 30 ]; do sleep 1; done
   ln -sfn "$root/" "$staging/root" && rm -r "$staging/copy"
 }

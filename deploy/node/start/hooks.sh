@@ -75,7 +75,6 @@ after_redis_start() {
   local history='' storage='' process='' sightings=0
   [ ! -r "$run/restarted-whole" ] || { read -r history && read -r storage; } <"$run/restarted-whole"
   rm -f "$run/restarted-whole"
-  ! read_record || drop_config_copy
   while [ $sightings -lt 3 ] && read_record && [ "$own_user" != - ] && { [ "$primary" = - ] || [ -n "$history" ]; } && sleep 1; do
     find_redis
     if controller_asks; then

@@ -130,6 +130,7 @@ export const catalogue: readonly Row[] = [
   [redis.redisRestarted, 'variant'],
   [startHook.oldConfigFiles, 'variant', gate],
   [startHook.managedConfig, gate],
+  [startHook.rewriteAfterCrash, 'variant', gate],
   [startHook.withoutController, 'variant'],
   [hosts.hostFrozen, gate],
   [hosts.sshdDead, 'variant'],

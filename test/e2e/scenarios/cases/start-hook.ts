@@ -117,6 +117,26 @@ export const managedConfig: Scenario = {
   },
 };
 
+export const rewriteAfterCrash: Scenario = {
+  name: 'rewrite-after-crash',
+  about:
+    "The controller starts a crashed Redis from a copy of its config. An administrator's CONFIG REWRITE still reaches the real file.",
+  group,
+  before: (stage) => stage.install(),
+  run: async (stage) => {
+    await recorded(stage, 'ct100');
+    // It saves an enabled guard user, which only a copy can leave out.
+    assert.equal(await stage.lab.redis('ct100', 'CONFIG', 'REWRITE'), 'OK');
+    await stage.moves('ct101', () => stage.crash('ct100', redisUnit), 'Failover');
+    await stage.settled('ct101');
+    assert.match(await stage.lab.redis('ct100', 'INFO', 'server'), /config_file:\/run\//);
+    const rewrite = () => stage.lab.redis('ct100', 'CONFIG', 'REWRITE').catch(String);
+    await until('CONFIG REWRITE to succeed', async () => (await rewrite()) === 'OK', { everyMs: 250 });
+    await stage.on('ct100', `grep ^replicaof ${config}`);
+    return { primary: 'ct101', mayLose: true };
+  },
+};
+
 export const withoutController: Scenario = {
   name: 'restarts-without-controller',
   about: 'With no controller, replication comes back after ACL LOAD, a restart of the primary, and a reboot.',
