@@ -14,7 +14,7 @@ export const placeholderPassword = 'understudy-no-password';
 const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '+ping'];
 
 /** Rules that `reset` implies, and that only some servers list. */
-const implied = ['sanitize-payload', 'alldbs'];
+export const impliedRules: readonly string[] = ['sanitize-payload', 'alldbs'];
 
 export interface AclUser {
   readonly isEnabled: boolean;
@@ -34,7 +34,9 @@ export function parseUsers(lines: readonly string[]): ReadonlyMap<string, Listed
   return new Map(
     lines.map((line): [string, ListedUser] => {
       const [, name = '', ...rules] = line.split(' ');
-      const others = rules.filter((rule) => !isPassword(rule) && !['on', 'off', ...implied].includes(rule));
+      const others = rules.filter(
+        (rule) => !isPassword(rule) && !['on', 'off', ...impliedRules].includes(rule),
+      );
       const hasGuardRules =
         others.length === permissions.length && permissions.every((rule) => others.includes(rule));
       const passwords = rules.filter(isPassword).sort();

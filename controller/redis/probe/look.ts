@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { type Answer, type Command, list, textOf } from '../answers.ts';
 import { GuardProbe } from '../guard/guard-probe.ts';
-import { isGuardUser, type ReplicationLogin } from '../guard/guard-users.ts';
+import { impliedRules, isGuardUser, type ReplicationLogin } from '../guard/guard-users.ts';
 import type { NodePassword } from '../node-password.ts';
 import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
@@ -53,7 +53,8 @@ class UserList {
 
 /** Reads a line such as `user NAME on #HASH ~* +@all`. The order of the rules does not matter. */
 function digested(line: string): readonly [string, string] {
-  const [, name = '', ...rules] = line.split(' ');
+  const [, name = '', ...listed] = line.split(' ');
+  const rules = listed.filter((rule) => !impliedRules.includes(rule));
   const digest = createHash('sha256').update(rules.sort().join(' ')).digest('hex');
   return [name, digest.slice(0, 16)];
 }

@@ -72,6 +72,15 @@ test('users are asked for now and then, and their rules compare whatever their o
   assert.deepEqual(reordered, first);
 });
 
+test('a flag that Redis adds when it loads a user from a file is no difference', () => {
+  const withRules = (rules: string) =>
+    view(new Look([]), (command) =>
+      command[0] === 'acl' ? { value: [`user bot ${rules}`] } : answerTo(command),
+    );
+  assert.deepEqual(withRules('on sanitize-payload +get'), withRules('on +get'));
+  assert.notDeepEqual(withRules('on skip-sanitize-payload +get'), withRules('on +get'));
+});
+
 test('a server that does not let its users be seen is no fault, and is not asked again for an hour of looks', () => {
   const look = new Look([]);
   const seen = view(look, refusingUsers);
