@@ -34,6 +34,8 @@ export function redisCommand(
 }
 
 export const keepInConfig = 'To keep that after a restart, put it into redis.conf too.';
+export const keepInAcl =
+  'To keep the change after a restart, make it in redis.conf too, or run ACL SAVE if Redis has an aclfile.';
 
 /** Sets something for good. CONFIG REWRITE is advised only where it is safe, and the controller runs it anyway. */
 export function lastingRedisCommand(

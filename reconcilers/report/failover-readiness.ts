@@ -6,7 +6,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { installNode, understudy } from '../facts/operator-command.ts';
 import { calmMs } from '../facts/programs/unit-failures.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
-import { redisCommand } from '../facts/redis-command.ts';
+import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { isWatched } from '../fencing/lease.ts';
@@ -147,7 +147,7 @@ function missingCommand({ group: { spec }, node }: Place): Finding | undefined {
   const user = spec.redis.auth?.username ?? 'default';
   const rules = deniedCommands.map((command) => `+${command}`);
   const command = redisCommand(spec, node, ['ACL', 'SETUSER', user, ...rules]);
-  const advice = say`The Redis user ${user} may not run ${deniedCommands.join(', ')} on ${name}: a failover would fail there. To allow it, run on ${name}: ${command}\nTo keep that after a restart, then run ACL SAVE in the same way, or CONFIG REWRITE if Redis has no aclfile.`;
+  const advice = say`The Redis user ${user} may not run ${deniedCommands.join(', ')} on ${name}: a failover would fail there. To allow it, run on ${name}: ${command}\n${keepInAcl}`;
   return { reason, ...advice };
 }
 

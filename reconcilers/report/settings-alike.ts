@@ -2,7 +2,7 @@ import { say } from '../facts/advice.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
+import { keepInAcl, lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -136,7 +136,7 @@ function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pa
       return [
         {
           subject,
-          ...say`The ACL user ${name} is missing on ${primary}. Add it there, or remove it by running on ${node}: ${redisCommand(spec, other, ['ACL', 'DELUSER', name])}`,
+          ...say`The ACL user ${name} is missing on ${primary}. Add it there, or remove it by running on ${node}: ${redisCommand(spec, other, ['ACL', 'DELUSER', name])}\n${keepInAcl}`,
         },
       ];
     const what =
@@ -146,7 +146,7 @@ function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pa
     return [
       {
         subject,
-        ...say`${what} Set it there with ACL SETUSER, as on ${primary}. To see its rules, run on ${primary}: ${redisCommand(spec, from, ['ACL', 'LIST'])}`,
+        ...say`${what} Set it there with ACL SETUSER, as on ${primary}. To see its rules, run on ${primary}: ${redisCommand(spec, from, ['ACL', 'LIST'])}\n${keepInAcl}`,
       },
     ];
   });

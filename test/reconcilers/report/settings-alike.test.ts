@@ -33,6 +33,7 @@ test('each difference between the nodes is named with the command that helps, an
     "databases is 4 on b and 16 on a. Set it in b's redis.conf",
     'The ACL user bot has other rules or passwords on b',
     'The ACL user web is missing on b',
+    'run ACL SAVE if Redis has an aclfile',
   ])
     assert.ok(message.includes(words), `${words}\n${message}`);
   assert.doesNotMatch(message, /appendonly|default/);
