@@ -30,7 +30,7 @@ export const commandTimeoutMs = 500;
 
 export interface ConnectOptions {
   readonly secrets: Pick<SecretsPort, 'read'>;
-  /** No Redis command takes longer (ms) before its outcome counts as unknown. */
+  /** After this long (ms), plus a few round trips, the outcome of a Redis command counts as unknown. */
   readonly commandTimeoutMs: number;
   /** The prefix of connection names; a colon and the group's name follow. */
   readonly connectionPrefix: string;

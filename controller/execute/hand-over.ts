@@ -27,26 +27,36 @@ export async function handOver(
     () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
   if (claimed.kind !== 'done') return claimed;
-  // The demotion takes effect at most one command timeout after the last look at the clock.
-  let step = beginHandOver(reach.clock.now(), terms.budgetMs, reach.commandTimeoutMs, terms.history);
+  // The pause is longer by the round trips of the handover's own commands, so the replica keeps its whole budget.
+  const linkMs = Math.floor(allowanceOf(from) + Math.max(allowanceOf(from), allowanceOf(to)));
+  // The demotion takes effect at most one command timeout after the last look at the clock. That timeout may grow meanwhile.
+  const reserveMs = (): number => reach.commandTimeoutMs + allowanceOf(from) - linkMs;
+  let step = beginHandOver(reach.clock.now(), terms.budgetMs, reserveMs(), terms.history);
   const { knownErrorReplies, knownEvictedKeys } = terms;
   step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
   while (!isEnd(step.next)) {
     if (step.state.stage === 'poll' && step.state.polls > busyPolls) await reach.clock.sleep(1);
     if (step.next.run === 'follow') reach.demoting?.(from.name);
     if (step.next.run === 'dropClients') reach.promoted?.(to.name);
-    const reply = await run(step.next, from, to);
-    step = advanceHandOver(step.state, reply, reach.clock.now());
+    const reply = await run(step.next, from, to, linkMs);
+    step = advanceHandOver({ ...step.state, reserveMs: reserveMs() }, reply, reach.clock.now());
   }
   if (step.next.kind !== 'done') return step.next;
   return { kind: 'done', detail: { writeGapMs: step.next.writeGapMs, polls: step.next.polls } };
 }
 
-async function run(command: HandOverCommand, from: GroupNode, to: GroupNode): Promise<HandOverReply> {
+const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;
+
+async function run(
+  command: HandOverCommand,
+  from: GroupNode,
+  to: GroupNode,
+  linkMs: number,
+): Promise<HandOverReply> {
   const node = command.node === 'from' ? from : to;
   switch (command.run) {
     case 'pauseWrites':
-      return located(await node.redis.pauseWrites(command.milliseconds));
+      return located(await node.redis.pauseWrites(command.milliseconds + linkMs));
     case 'position':
       return located(await node.redis.position());
     case 'follow':

@@ -6,10 +6,12 @@ import type { GroupNode } from '../ports/group-nodes.ts';
 import type { HostPort } from '../ports/host.ts';
 import type { RedisNodePort } from '../ports/redis-node.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { commandTrips } from '../redis/options.ts';
+import { supportedRoundTripMs } from '../redis/transport/round-trip.ts';
 import type { Leadership } from './leadership.ts';
 
-/** A Redis command takes effect within this time (ms), or never. */
-const commandMs = 1_000;
+/** A Redis command takes effect within this time (ms), or never: its timeout on the slowest link, and a margin. */
+const commandMs = 1_000 + commandTrips * supportedRoundTripMs;
 /** An order reaches its host within this time (ms). After that the epoch protects the host. */
 const orderMs = 3_000;
 
@@ -66,6 +68,7 @@ function guardedRedis(inner: RedisNodePort, leadership: Leadership): RedisNodePo
     startSave: async () => refusal() ?? inner.startSave(),
     savedFile: () => inner.savedFile(),
     signOfLife: async (key) => inner.signOfLife?.(key) ?? notAsked,
+    allowanceMs: () => inner.allowanceMs?.() ?? 0,
     onLost: (listener) => inner.onLost(listener),
     close: () => inner.close(),
   };

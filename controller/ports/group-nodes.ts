@@ -59,7 +59,7 @@ export interface GroupNode {
 export interface Reach {
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly clock: Clock;
-  /** After this long (ms) without an answer, the outcome of a Redis command counts as unknown. */
+  /** After this long (ms) and the node's `allowanceMs()` without an answer, a Redis command's outcome is unknown. */
   readonly commandTimeoutMs: number;
   /** Called in a handover just before the primary's clients are disconnected and it is demoted. */
   readonly demoting?: (node: string) => void;

@@ -64,6 +64,8 @@ export interface RedisNodePort {
    * When a program last wrote this key: by the time in its value, or just now, if it has another value and exists.
    */
   signOfLife?(key: string): Promise<Reply<SignOfLife>>;
+  /** What a call that begins now gets on top of the command timeout (ms) for the round trip. Absent: nothing. */
+  allowanceMs?(): number;
   /** Called when the held connection ends: the fastest sign of a death. */
   onLost(listener: () => void): void;
   close(): void;

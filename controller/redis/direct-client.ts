@@ -4,10 +4,13 @@ import type { Endpoint } from '../ports/redis-node.ts';
 import type { Secret } from '../ports/secret.ts';
 import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { Deadline } from './transport/deadline.ts';
+import { supportedRoundTripMs } from './transport/round-trip.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 
 /** What a person asks for may take a while (ms). */
 const commandMs = 60_000;
+/** Until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the command. */
+const firstReplyTrips = 6;
 
 export function directClient(options: RedisNodeOptions, other?: OtherLogin): DirectClient {
   const { host, port, username, password } = options;
@@ -39,7 +42,9 @@ export async function acceptedSpelling(
 ): Promise<Secret | undefined> {
   for (const password of spellings) {
     const clients = servers.map((server) => directClient({ ...options, ...server, password }));
-    const deadline = new Deadline(2 * (options.commandTimeoutMs ?? defaultTimeoutMs));
+    const deadline = new Deadline(
+      2 * (options.commandTimeoutMs ?? defaultTimeoutMs) + firstReplyTrips * supportedRoundTripMs,
+    );
     const answered = Promise.any(clients.map((client) => client.callBuffer('PING')));
     const isAccepted = await deadline.race(answered, false).then(Boolean, () => false);
     for (const client of clients) client.disconnect();

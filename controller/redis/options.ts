@@ -19,7 +19,7 @@ export interface RedisNodeOptions {
   readonly addedHash?: string | undefined;
   /** `ca` in PEM; absent: the system's authorities. `serverName`: absent: the host. */
   readonly tls?: { readonly ca?: string; readonly serverName?: string };
-  /** For the TCP (and TLS) connection and the login together; absent: 500. */
+  /** For the TCP handshake; absent: 500. This limit and the next are floors, to which `RoundTrip` adds. */
   readonly connectTimeoutMs?: number;
   /** For one whole call, including a new connection and claim if needed; absent: 500. */
   readonly commandTimeoutMs?: number;
@@ -33,3 +33,8 @@ export interface RedisNodeOptions {
 }
 
 export const defaultTimeoutMs = 500;
+
+/** The round trips that a call is allowed. The 40 kB before a role change take two under TCP slow start. */
+export const commandTrips = 3;
+/** The round trips of a new connection: TCP, up to two for TLS, and the login. */
+export const connectTrips = 4;

@@ -1,7 +1,8 @@
 import type { ClientPort } from '../ports/client.ts';
 import type { Answers, Command } from './answers.ts';
-import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
+import { commandTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { Connection, type ConnectionTerms } from './transport/connection.ts';
+import { RoundTrip } from './transport/round-trip.ts';
 import { tlsTerms } from './transport/tls-terms.ts';
 
 /** How long (s) a key that was written stays. */
@@ -14,7 +15,7 @@ export class OrdinaryClient implements ClientPort {
 
   constructor(options: RedisNodeOptions) {
     const secure = tlsTerms(options);
-    this.#terms = { ...options, ...(secure && { secure }) };
+    this.#terms = { ...options, roundTrip: new RoundTrip(), ...(secure && { secure }) };
   }
 
   async write(key: string): Promise<'done' | 'lost' | { readonly refusal: string }> {
@@ -42,6 +43,7 @@ export class OrdinaryClient implements ClientPort {
       if (opened.kind !== 'open') return undefined;
       this.#connection = opened.connection;
     }
-    return this.#connection.run([command], this.#terms.commandTimeoutMs ?? defaultTimeoutMs);
+    const { roundTrip, commandTimeoutMs = defaultTimeoutMs } = this.#terms;
+    return this.#connection.run([command], commandTimeoutMs + roundTrip.allowanceMs(commandTrips));
   }
 }

@@ -9,7 +9,7 @@ import { ReplicationLogin } from './guard/guard-users.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { signInKey } from './key-sign.ts';
 import { NodePassword } from './node-password.ts';
-import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
+import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { positionIn, positionQuestions } from './position.ts';
 import { BriefLook } from './probe/brief-look.ts';
 import { Look } from './probe/look.ts';
@@ -19,13 +19,13 @@ import { dropLink, killReplica } from './replication-link.ts';
 import { Demotion, killClients, LastLook, readFirst } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import { garbledView } from './transport/connection.ts';
-import { Deadline } from './transport/deadline.ts';
+import type { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
 /**
  * A Redis server (6.2 or later) over one lasting connection. No call rejects. A call that changes something takes at most
- * `commandTimeoutMs`, including a new connection and a repeated claim if needed. Its command is never sent twice. Outcomes
- * give a reason of RedisReason; `refused` with NotConnected or NotClaimed means that nothing was sent.
+ * `commandTimeoutMs` plus `allowanceMs()`, including a new connection and a repeated claim if needed. Its command is never
+ * sent twice. Outcomes give a reason of RedisReason; `refused` with NotConnected or NotClaimed means that nothing was sent.
  */
 export class RedisNode implements RedisNodePort {
   readonly #held: HeldConnection;
@@ -73,11 +73,14 @@ export class RedisNode implements RedisNodePort {
   }
 
   async #observe(mayRecall: boolean): Promise<RedisView> {
-    const deadline = new Deadline(this.#connectTimeoutMs + this.#commandTimeoutMs);
+    const deadline = this.#held.roundTrip.deadline(
+      this.#connectTimeoutMs + this.#commandTimeoutMs,
+      connectTrips,
+    );
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const opened = await this.#held.get(deadline);
       if (opened.kind === 'none') return opened.view;
-      const timeoutMs = Math.min(this.#commandTimeoutMs, deadline.left);
+      const timeoutMs = Math.min(this.#commandTimeoutMs + this.allowanceMs(), deadline.left);
       // No time is left, because this controller was busy. Nothing was asked, so nothing is known about the server.
       if (timeoutMs <= 0) return { state: 'silent' };
       const { connection } = opened;
@@ -107,11 +110,11 @@ export class RedisNode implements RedisNodePort {
   }
 
   claim(epoch: number): Promise<Outcome> {
-    return this.#claim.claim(epoch, new Deadline(this.#commandTimeoutMs));
+    return this.#claim.claim(epoch, this.#deadline());
   }
 
   async position(): Promise<Reply<ReplicationPosition>> {
-    const deadline = new Deadline(this.#commandTimeoutMs);
+    const deadline = this.#deadline();
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
     const reply = await opened.connection.run([...positionQuestions, ['info', 'stats']], deadline.left);
@@ -123,7 +126,7 @@ export class RedisNode implements RedisNodePort {
 
   /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
   async query(commands: readonly Command[]): Promise<Reply<readonly Answer[]>> {
-    const deadline = new Deadline(this.#commandTimeoutMs);
+    const deadline = this.#deadline();
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
     return replyOf(await opened.connection.run(commands, deadline.left));
@@ -192,7 +195,7 @@ export class RedisNode implements RedisNodePort {
     if (password === undefined) return noPassword;
     const outcome = await this.#changePassword(password.acceptCommands());
     if (outcome.kind !== 'done') return outcome;
-    const opened = await this.#claim.connected(new Deadline(this.#commandTimeoutMs));
+    const opened = await this.#claim.connected(this.#deadline());
     if (opened.kind !== 'ready' || !opened.connection.isFormer) return outcome;
     const login = await this.#change(password.loginCommand());
     if (login.kind === 'done') opened.connection.isFormer = false;
@@ -239,6 +242,10 @@ export class RedisNode implements RedisNodePort {
     return reply.kind === 'done' ? signInKey(reply.value) : reply;
   }
 
+  allowanceMs(): number {
+    return this.#held.roundTrip.allowanceMs(commandTrips);
+  }
+
   onLost(listener: () => void): void {
     this.#held.onLost(listener);
   }
@@ -246,6 +253,10 @@ export class RedisNode implements RedisNodePort {
   close(): void {
     this.#held.close();
     this.#writes?.close();
+  }
+
+  #deadline(): Deadline {
+    return this.#held.roundTrip.deadline(this.#commandTimeoutMs, commandTrips);
   }
 
   /** Changes the password and saves it with ACL SAVE. Without an ACL file, CONFIG REWRITE saves the users instead. */
@@ -257,7 +268,7 @@ export class RedisNode implements RedisNodePort {
   }
 
   async #pipeline(): Promise<Reply<Pipeline>> {
-    const deadline = new Deadline(this.#commandTimeoutMs);
+    const deadline = this.#deadline();
     const ready = await this.#claim.ready(deadline);
     if (ready.kind !== 'ready') return ready;
     const run: Pipeline = async (commands) => {
@@ -281,7 +292,7 @@ export class RedisNode implements RedisNodePort {
     commands: readonly Command[],
     how?: 'looksAtIt' | 'onlyAsLookedAt',
   ): Promise<Reply<readonly Answer[]>> {
-    const deadline = new Deadline(this.#commandTimeoutMs);
+    const deadline = this.#deadline();
     const ready = await this.#claim.ready(deadline);
     if (ready.kind !== 'ready') return ready;
     this.#look.changing();

@@ -60,7 +60,11 @@ export class NodeCommands {
     this.#user = user;
   }
 
-  /** Never rejects; ends by the deadline, plus `startMs` in a session of its own. What is `Unreached` was not sent. */
+  deadline(floorMs: number): Deadline {
+    return this.#connection.deadline(floorMs);
+  }
+
+  /** Never rejects; ends by the deadline, plus what a slow link or host needs (SshSession). What is `Unreached` was not sent. */
   async ask(call: ScriptCall, deadline: Deadline): Promise<Asked | Unreached> {
     const words = [call.verb, ...call.words];
     if (!words.every(isScriptWord)) {
@@ -77,7 +81,7 @@ export class NodeCommands {
     const command = this.#script.command(end.mode, this.#user, known);
     const ran =
       (await this.#held(session, end, known, deadline)) ??
-      (await session.run({ ...command, limitMs: deadline.left }));
+      (await session.run({ ...command, limitMs: limitOf(session, deadline) }));
     return { kind: 'asked', ran, reply: scriptReply(ran) };
   }
 
@@ -104,13 +108,13 @@ export class NodeCommands {
     if (!end.servesLooks || session.isAsked) return undefined;
     const line = [verb, ...words].join(' ');
     if (end.servesOrders && orders.includes(verb)) {
-      const done = await session.order(line, deadline.left);
+      const done = await session.order(line, limitOf(session, deadline));
       // Somebody may have put an older script there, which takes no orders.
       if (done?.kind === 'lost') this.#ends.delete(session);
       return done;
     }
     if (!looks.includes(verb)) return undefined;
-    const ran = await session.ask(line, serve, deadline.left);
+    const ran = await session.ask(line, serve, limitOf(session, deadline));
     if (ran === undefined)
       this.#ends.set(session, { ...end, servesLooks: false, foundAt: performance.now() });
     return ran;
@@ -161,6 +165,9 @@ export class NodeCommands {
     return { state: 'unusable', detail, ...(installed ? { isOutdated: true } : {}) };
   }
 }
+
+const limitOf = (session: SshSession, deadline: Deadline): number =>
+  Math.max(deadline.left, session.leastLimitMs);
 
 /** An order says `EPOCH/UNTIL/BOOT`, and to a script of the former version the epoch alone. */
 const withoutTime = (call: ScriptCall): ScriptCall => ({

@@ -1,7 +1,7 @@
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import type { LeaseTerms } from '../../ports/host.ts';
-import { Deadline } from '../../redis/transport/deadline.ts';
+import type { Deadline } from '../../redis/transport/deadline.ts';
 import { type LeaseOptions, type LeaseOrder, leaseOrder } from './lease-order.ts';
 import type { NodeCommands } from './node-commands.ts';
 import { type NodeLook, nodeLook } from './node-look.ts';
@@ -134,7 +134,7 @@ export class NodeWitness {
   }
 
   #deadline(): Deadline {
-    return new Deadline(this.#options.lookMs ?? usualLookMs);
+    return this.#commands.deadline(this.#options.lookMs ?? usualLookMs);
   }
 
   /**

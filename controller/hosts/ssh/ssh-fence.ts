@@ -60,7 +60,15 @@ export class SshFence implements FencePort {
 
   async isOff(): Promise<Outcome> {
     const { confirm } = this.#options;
-    const asked = await this.#run(confirm.command, lookMs, new Deadline(lookMs));
+    const deadline = this.#connection.deadline(lookMs);
+    const session = await this.#connection.session(deadline);
+    const asked =
+      session instanceof SshSession
+        ? await session.run({
+            command: shellCommand(confirm.command),
+            limitMs: Math.max(deadline.left, session.leastLimitMs),
+          })
+        : session;
     const isOff = hasEnded(asked) && asked.stdout.trim() === confirm.stdout;
     return isOff ? { kind: 'done' } : this.#failure(asked, asked);
   }

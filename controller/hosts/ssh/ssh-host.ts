@@ -58,7 +58,8 @@ const limits = {
 } as const;
 /**
  * An order that has not begun there after so long (s) is refused by the node: its controller may have been stopped
- * and been followed by another. Less than what a leader's lease has left when it sends one.
+ * and been followed by another. Less than what a leader's lease has left when it sends one, so it does not grow with
+ * the round trip.
  */
 const orderSeconds = 3;
 /** What the way there and back may take (ms) beyond that. */
@@ -185,7 +186,7 @@ export class SshHost implements HostPort {
     if (!isPlainPath(configFile)) return undefined;
     const words = [this.#options.group, configFile];
     const call: ScriptCall = { verb: 'role-at-start', words, limitSeconds: limits.role };
-    const asked = await this.#commands.ask(call, new Deadline(limits.role * 1000));
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limits.role * 1000));
     if ('state' in asked || asked.reply.kind !== 'done') return undefined;
     return roleAtStartIn(asked.reply.value);
   }
@@ -260,7 +261,7 @@ export class SshHost implements HostPort {
     input = '',
   ): Promise<Reply<readonly string[]>> {
     const call: ScriptCall = { verb, words: [this.#options.group, ...words], limitSeconds, input };
-    const asked = await this.#commands.ask(call, new Deadline(limitSeconds * 1000 + wayMs));
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
     if ('state' in asked) return unknown(asked.detail);
     const { reply } = asked;
     return reply.kind === 'done'
@@ -278,7 +279,7 @@ export class SshHost implements HostPort {
     const until = await this.#witness.until(orderSeconds);
     const under = until === undefined ? String(epoch) : `${epoch}/${until}`;
     const call: ScriptCall = { verb, words: [this.#options.group, under, ...words], limitSeconds };
-    const asked = await this.#commands.ask(call, new Deadline(limitSeconds * 1000 + wayMs));
+    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + wayMs));
     const { name } = this.#connection;
     if ('state' in asked)
       return asked.state === 'unusable' ? refused('HostUnusable', asked.detail) : unknown(asked.detail);

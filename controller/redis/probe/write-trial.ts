@@ -1,7 +1,7 @@
 import type { RedisView, WriteBlock } from '../../../reconcilers/facts/observation.ts';
 import { errorOf, textOf } from '../answers.ts';
 import { listClients } from '../epoch-claim.ts';
-import type { RedisNodeOptions } from '../options.ts';
+import { connectTrips, type RedisNodeOptions } from '../options.ts';
 import type { Wire } from '../transport/connection.ts';
 import { Deadline } from '../transport/deadline.ts';
 import { HeldConnection } from '../transport/held-connection.ts';
@@ -77,7 +77,7 @@ export class WriteTrial {
     const generation = this.#generation;
     this.#isRunning = true;
     this.#last = new Deadline(restMs);
-    const opened = await this.#held.get(new Deadline(answerMs));
+    const opened = await this.#held.get(this.#held.roundTrip.deadline(answerMs, connectTrips));
     const result = opened.kind === 'open' ? await this.#try(opened.connection) : undefined;
     this.#isRunning = false;
     if (generation !== this.#generation) return;
@@ -89,7 +89,7 @@ export class WriteTrial {
 
   async #try(connection: Wire): Promise<WriteBlock | 'late' | undefined> {
     if ((this.#denied?.left ?? 0) <= 0) {
-      const reply = await connection.run([emptyWrite], answerMs);
+      const reply = await connection.run([emptyWrite], answerMs + this.#held.roundTrip.allowanceMs(1));
       if (reply.kind !== 'answered') return reply.kind === 'late' ? 'late' : undefined;
       const error = errorOf(reply.answers[0]);
       if (!/^(NOPERM|ERR unknown command)/.test(error)) return refusalIn(error);

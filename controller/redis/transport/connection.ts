@@ -2,10 +2,11 @@ import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
 import { type Answer, type Answers, type Command, textOf } from '../answers.ts';
-import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
+import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
 import { Deadline } from './deadline.ts';
 import { answersPlainly } from './port-checks.ts';
+import { type RoundTrip, supportedRoundTripMs } from './round-trip.ts';
 import { connectorOver, TcpSocket } from './tcp-socket.ts';
 import { ServerCertificate } from './tls-terms.ts';
 
@@ -20,6 +21,8 @@ export interface ClientIdentity {
 export interface ConnectionTerms extends RedisNodeOptions {
   /** Made from `tls` by tlsTerms. Absent: without TLS. */
   readonly secure?: ConnectionOptions;
+  /** Is told how long each handshake and reply took. */
+  readonly roundTrip: RoundTrip;
 }
 
 export type Opened =
@@ -71,12 +74,8 @@ export class Connection implements Wire {
    */
   static async open(options: ConnectionTerms, predecessor?: ClientIdentity): Promise<Opened> {
     const connection = new Connection(options);
-    const deadline = new Deadline(options.connectTimeoutMs ?? defaultTimeoutMs);
-    const connected = connection.#redis.connect().then(
-      () => 'connected' as const,
-      () => 'failed' as const,
-    );
-    const outcome = await connection.#settled(connected, deadline);
+    const deadline = new Deadline(longestLoginMs(options));
+    const outcome = await connection.#connect(deadline);
     if (outcome === 'connected') return connection.#logIn(predecessor, deadline);
     connection.close();
     if (outcome === 'late') return { kind: 'none', view: { state: 'silent' } };
@@ -90,17 +89,13 @@ export class Connection implements Wire {
    */
   static async once(options: ConnectionTerms, commands: readonly Command[]): Promise<Answers> {
     const connection = new Connection(options);
-    const deadline = new Deadline(options.connectTimeoutMs ?? defaultTimeoutMs);
-    const connected = connection.#redis.connect().then(
-      () => true,
-      () => false,
-    );
     try {
-      if (!(await deadline.race(connected, false))) return { kind: 'notSent' };
+      const outcome = await connection.#connect(new Deadline(longestLoginMs(options)));
+      if (outcome !== 'connected') return { kind: 'notSent' };
       const login = authentication(options);
       const reply = await connection.run(
         [...login, ...commands],
-        options.commandTimeoutMs ?? defaultTimeoutMs,
+        (options.commandTimeoutMs ?? defaultTimeoutMs) + options.roundTrip.allowanceMs(commandTrips),
       );
       return reply.kind === 'answered' ? { ...reply, answers: reply.answers.slice(login.length) } : reply;
     } finally {
@@ -145,8 +140,13 @@ export class Connection implements Wire {
       this.close();
       resolve({ kind: 'late' });
     }, timeoutMs);
+    const sentAt = performance.now();
     this.#send(commands).then(
-      (results) => resolve(this.#read(results)),
+      (results) => {
+        const reply = this.#read(results);
+        if (reply.kind === 'answered') this.#options.roundTrip.noteReply(performance.now() - sentAt);
+        resolve(reply);
+      },
       () => resolve({ kind: 'lost' }),
     );
     return promise.finally(() => clearTimeout(timer));
@@ -180,10 +180,32 @@ export class Connection implements Wire {
     this.#tcp.reset();
   }
 
-  /** `plain`: after half of the time TLS was still not established, and the server answers without TLS. */
-  async #settled(connected: Promise<'connected' | 'failed'>, deadline: Deadline): Promise<Settled> {
-    if (this.#options.secure === undefined) return deadline.race(connected, 'late');
-    const soon = await new Deadline(deadline.left / 2).race(connected, 'late' as const);
+  /** The TCP handshake has a short limit of its own, so that a host that returns is found without TCP's backoff. */
+  async #connect(deadline: Deadline): Promise<Settled> {
+    const { roundTrip, secure, connectTimeoutMs = defaultTimeoutMs } = this.#options;
+    const begunAt = performance.now();
+    const accepted = new Promise<'accepted'>((resolve) =>
+      this.#tcp.once('connect', () => resolve('accepted')),
+    );
+    const connected = this.#redis.connect().then(
+      () => 'connected' as const,
+      () => 'failed' as const,
+    );
+    const tcp = await roundTrip
+      .deadline(connectTimeoutMs, 1)
+      .race(Promise.race([accepted, connected]), 'late' as const);
+    if (tcp === 'late' || tcp === 'failed') return tcp;
+    const acceptedAt = performance.now();
+    roundTrip.noteHandshake(acceptedAt - begunAt);
+    if (secure === undefined) return deadline.race(connected, 'late');
+    const outcome = await this.#secured(connected, roundTrip.deadline(connectTimeoutMs / 2, 2), deadline);
+    if (outcome === 'connected') roundTrip.noteHandshake(performance.now() - acceptedAt);
+    return outcome;
+  }
+
+  /** `plain`: TLS was not established when it was `due`, and the server answers without TLS. */
+  async #secured(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
+    const soon = await due.race(connected, 'late' as const);
     if (soon !== 'late') return soon;
     const given = new AbortController();
     const plain: Promise<Settled> = answersPlainly(this.#options, given.signal).then((yes) =>
@@ -199,8 +221,10 @@ export class Connection implements Wire {
     deadline: Deadline,
     options: RedisNodeOptions = this.#options,
   ): Promise<Opened> {
+    const sentAt = performance.now();
     const reply = await this.run(logInCommands(options, predecessor), deadline.left);
     if (reply.kind === 'answered') {
+      this.#options.roundTrip.noteHandshake(performance.now() - sentAt);
       const fault = reply.answers.find((answer) => 'error' in answer);
       if (fault === undefined) {
         this.#identity = identityOf(reply.answers.at(-1));
@@ -244,6 +268,13 @@ export class Connection implements Wire {
   }
 }
 
+/**
+ * A server that has accepted the connection gets the time of the longest round trip, since behind a proxy the TCP handshake
+ * says nothing about the distance. A caller with less time leaves the login to go on, and a later call uses it.
+ */
+const longestLoginMs = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOptions): number =>
+  connectTimeoutMs + connectTrips * supportedRoundTripMs;
+
 export const garbledView: NoAnswer = { state: 'unusable', detail: 'it does not speak the Redis protocol' };
 
 const withoutTlsView: NoAnswer = {
@@ -284,7 +315,7 @@ function ioredisOptions(options: ConnectionTerms) {
     // The flat replies that every version since 6.0 gives.
     protocol: 2 as const,
     lazyConnect: true,
-    connectTimeout: options.connectTimeoutMs ?? defaultTimeoutMs,
+    connectTimeout: longestLoginMs(options),
     retryStrategy: () => null,
     maxRetriesPerRequest: 0,
     autoResendUnfulfilledCommands: false,

@@ -2,6 +2,7 @@ import type { Answers, Command } from '../answers.ts';
 import type { RedisNodeOptions } from '../options.ts';
 import { type ClientIdentity, Connection, type ConnectionTerms, type Opened } from './connection.ts';
 import type { Deadline } from './deadline.ts';
+import { RoundTrip } from './round-trip.ts';
 import { tlsTerms } from './tls-terms.ts';
 
 /** A server that accepts and closes this many connections in a row counts as unusable. */
@@ -9,6 +10,7 @@ const maxAttempts = 3;
 
 /** The one lasting connection to a node. It is opened when needed, with one attempt at a time. */
 export class HeldConnection {
+  readonly roundTrip: RoundTrip = new RoundTrip();
   readonly #terms: ConnectionTerms;
   readonly #lostListeners: (() => void)[] = [];
   #current: Connection | undefined;
@@ -18,7 +20,7 @@ export class HeldConnection {
 
   constructor(options: RedisNodeOptions) {
     const secure = tlsTerms(options);
-    this.#terms = { ...options, ...(secure && { secure }) };
+    this.#terms = { ...options, roundTrip: this.roundTrip, ...(secure && { secure }) };
   }
 
   /** The connection that is open, or a new one, or why there is none. */

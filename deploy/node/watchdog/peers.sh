@@ -20,7 +20,8 @@ learn_origins() {
   done
 }
 ask_peer() { # HOST:PORT COMMAND...
-  local redis_host="${1%:*}" redis_port="${1##*:}"
+  # TLS, the login and the command take five round trips.
+  local redis_host="${1%:*}" redis_port="${1##*:}" redis_seconds=2
   shift
   ask_redis "$@"
 }

@@ -349,6 +349,8 @@ function failing(suite: Suite): void {
     refusedWith(await node.position(), 'NotConnected');
     await primary.wake();
     await primary.kill();
+    // A login that was still waiting may have succeeded in between.
+    assert.notEqual((await node.observe()).state, 'answers');
     refusedWith(await node.pauseWrites(1), 'NotConnected');
     refusedWith(await node.claim(2), 'NotConnected');
   });

@@ -12,7 +12,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   // These need root, PostgreSQL, openssl or promtool.
   ['test:all', 'controller/heartbeats/postgres-*'],
   ['test:all', 'controller/loop/own-machine'],
-  ['test:all', 'controller/redis/{late-orders,redis-tls}'],
+  ['test:all', 'controller/redis/{distant-redis,late-orders,redis-tls}'],
   ['test:all', 'controller/serve/sentinel/server'],
   ['test:all', 'controller/stores/file/full-disk'],
   ['test:all', 'controller/stores/kubernetes/{http-version,rotated-authority}'],

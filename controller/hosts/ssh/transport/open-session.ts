@@ -2,6 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { NodeSSH } from 'node-ssh';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Deadline } from '../../../redis/transport/deadline.ts';
+import { RoundTrip } from '../../../redis/transport/round-trip.ts';
 import { remoteText } from '../remote-text.ts';
 import { fingerprint, hostKeyAlgorithms, KnownHosts, keyType, knownHostsName } from './known-hosts.ts';
 import { publicKeyOf } from './private-key.ts';
@@ -11,13 +12,19 @@ import { keepaliveMs, SshSession } from './ssh-session.ts';
 
 /** Limit (ms) for the TCP handshake. It is short, so that a host that returns is found without TCP's own backoff. */
 const connectMs = 2_000;
+/** The round trips until the keys are exchanged: TCP, the offers of algorithms, and the exchange itself. */
+const keyExchangeTrips = 3;
 
 /** Connects and logs in by key, to a host whose key is known, within `limitMs` if given. Never rejects. */
-export async function openSession(login: SshLogin, limitMs?: number): Promise<SshSession | Unreached> {
+export async function openSession(
+  login: SshLogin,
+  limitMs?: number,
+  roundTrip: RoundTrip = new RoundTrip(),
+): Promise<SshSession | Unreached> {
   try {
     const credentials = await login.read();
     const limits = { connectMs: limitMs ?? connectMs, loginMs: limitMs ?? loginMs };
-    return await logIn(login, credentials, new KnownHosts(credentials.knownHosts), limits);
+    return await logIn(login, credentials, new KnownHosts(credentials.knownHosts), { ...limits, roundTrip });
   } catch (cause) {
     if (cause instanceof UnderstudyError) return unusable(cause.message);
     const why = cause instanceof Error ? cause.name : 'no reason given';
@@ -29,7 +36,7 @@ async function logIn(
   login: SshLogin,
   credentials: SshCredentials,
   known: KnownHosts,
-  limits: { readonly connectMs: number; readonly loginMs: number },
+  limits: { readonly connectMs: number; readonly loginMs: number; readonly roundTrip: RoundTrip },
 ): Promise<SshSession | Unreached> {
   const { host, port, user, places, agent } = login;
   const privateKey = usableKey(login, credentials);
@@ -38,6 +45,12 @@ async function logIn(
   if (serverHostKey.length === 0) return unusable(unknownHost(login, keys.hasAuthority));
   let refusal: string | undefined;
   const deadline = new Deadline(limits.loginMs);
+  const methods = [
+    ...(privateKey === undefined ? [] : ['publickey' as const]),
+    ...(agent === undefined ? [] : ['agent' as const]),
+  ];
+  const begunAt = performance.now();
+  let exchangedAt = begunAt;
   const socket = connectWithin(login, limits.connectMs);
   const ssh = new NodeSSH();
   const connecting = ssh.connect({
@@ -45,11 +58,12 @@ async function logIn(
     username: user,
     ...(privateKey === undefined ? {} : { privateKey }),
     ...(agent === undefined ? {} : { agent }),
-    // As an array: by default an empty login is tried first.
-    authHandler: [
-      ...(privateKey === undefined ? [] : ['publickey' as const]),
-      ...(agent === undefined ? [] : ['agent' as const]),
-    ],
+    // By default an empty login is tried first.
+    authHandler: () => {
+      // The first call follows the key exchange by one round trip, without the time of its arithmetic.
+      limits.roundTrip.noteReply(performance.now() - exchangedAt);
+      return methods.shift() ?? false;
+    },
     readyTimeout: limits.loginMs,
     // Just above the default probe period, so that a host that answers its probes needs none.
     keepaliveInterval: keepaliveMs + 50,
@@ -65,13 +79,17 @@ async function logIn(
   });
   // node-ssh takes its own listener off when the login is done; an error after that would end the process.
   ssh.connection?.on('error', () => undefined);
+  ssh.connection?.once('handshake', () => {
+    exchangedAt = performance.now();
+    limits.roundTrip.noteHandshake((exchangedAt - begunAt) / keyExchangeTrips);
+  });
   try {
     await connecting;
     const isServed = await deadline.race(untilServed(ssh), false);
     if (!isServed || socket.destroyed) throw new Error('the login was accepted, but no session followed');
     postponeKeepalives(ssh, socket);
     joinWrites(socket);
-    return new SshSession(ssh, socket);
+    return new SshSession(ssh, socket, limits.roundTrip);
   } catch (cause) {
     socket.destroy();
     return refusal === undefined ? why(login, cause, places.privateKey) : unusable(refusal);

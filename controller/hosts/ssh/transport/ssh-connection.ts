@@ -1,4 +1,5 @@
 import type { Deadline } from '../../../redis/transport/deadline.ts';
+import { RoundTrip } from '../../../redis/transport/round-trip.ts';
 import { openSession } from './open-session.ts';
 import type { SshLogin, Unreached } from './ssh-login.ts';
 import { loginName } from './ssh-login.ts';
@@ -6,10 +7,13 @@ import { SshSession } from './ssh-session.ts';
 
 /** After a refusal by the host itself the next attempt waits (ms): hosts ban who tries a wrong key every second. */
 const refusedMs = 5_000;
+/** The round trips from the TCP handshake to the first reply of the node script. */
+const loginTrips = 16;
 
 /** One held connection to a host: made when it is needed, and again after it was lost. */
 export class SshConnection {
   readonly #login: SshLogin;
+  readonly #roundTrip = new RoundTrip();
   readonly #listeners: (() => void)[] = [];
   #session: SshSession | undefined;
   #attempt: Promise<SshSession | Unreached> | undefined;
@@ -22,6 +26,14 @@ export class SshConnection {
 
   get name(): string {
     return loginName(this.#login);
+  }
+
+  /**
+   * The deadline of a call. It includes the round trips of the first login, so that a distant host is not reported as
+   * unreachable at the start. No call waits longer for a later login, since that would delay the probes of other nodes.
+   */
+  deadline(floorMs: number): Deadline {
+    return this.#roundTrip.deadline(floorMs, this.#session === undefined ? loginTrips : 0);
   }
 
   /** The connection, or why there is none by the deadline. All who ask while it is made wait for the same. */
@@ -49,7 +61,7 @@ export class SshConnection {
   }
 
   async #open(): Promise<SshSession | Unreached> {
-    const opened = await openSession(this.#login);
+    const opened = await openSession(this.#login, undefined, this.#roundTrip);
     this.#refusal = undefined;
     if (!(opened instanceof SshSession)) {
       if (opened.refusesKey === true) this.#refusal = { unreached: opened, at: performance.now() };

@@ -4,6 +4,7 @@ import type { NodeSSH, SSHExecCommandResponse } from 'node-ssh';
 import PQueue from 'p-queue';
 import type { ClientChannel, SFTPWrapper } from 'ssh2';
 import { Deadline } from '../../../redis/transport/deadline.ts';
+import type { RoundTrip } from '../../../redis/transport/round-trip.ts';
 import { onBeat } from '../../../time/shared-beat.ts';
 import { type Answer, HeldProgram } from '../held-program.ts';
 import { remoteText } from '../remote-text.ts';
@@ -40,6 +41,10 @@ const mostOutputBytes = 1_048_576;
 export const keepaliveMs = 1_000;
 /** A connection is dead after this many half keepalive periods without a byte. They are counted, so our own pause is one. */
 const mostQuietChecks = 6;
+/** The round trips until the host has accepted a command: one for the channel, one for the request. */
+const openTrips = 2;
+/** The round trips after that. A piped node script takes four under TCP slow start. */
+const runTrips = 6;
 
 /** One connection that is logged in. It ends once and does not come back. */
 export class SshSession {
@@ -47,6 +52,7 @@ export class SshSession {
   readonly #socket: Socket;
   readonly #channels = new PQueue({ concurrency: mostChannels });
   readonly #held: HeldProgram;
+  readonly #roundTrip: RoundTrip;
   /** Resolves when the connection has ended, whoever ended it. */
   readonly ended: Promise<'ended'>;
   isOpen = true;
@@ -55,7 +61,8 @@ export class SshSession {
   /** How long (ms) the host needs to start a command, if that is slow. Each command that it accepts gets this on top. */
   startMs = 0;
 
-  constructor(ssh: NodeSSH, socket: Socket) {
+  constructor(ssh: NodeSSH, socket: Socket, roundTrip: RoundTrip) {
+    this.#roundTrip = roundTrip;
     this.#ssh = ssh;
     this.#socket = socket;
     this.#held = new HeldProgram(ssh);
@@ -68,6 +75,11 @@ export class SshSession {
       else socket.once('close', end);
     });
     this.#closeWhenQuiet();
+  }
+
+  /** The shortest limit (ms) that is of use on this link. A command that times out may close the connection. */
+  get leastLimitMs(): number {
+    return this.#roundTrip.allowanceMs(2 * openTrips);
   }
 
   #closeWhenQuiet(): void {
@@ -109,6 +121,7 @@ export class SshSession {
         const answer = await say(deadline);
         if (answer === 'cut') return lost('it ended without an answer');
         if (answer === 'starting') return lost('the node script is still starting');
+        if (typeof answer === 'object') this.#roundTrip.noteReply(answer.heardAt - answer.sentAt);
         if (answer !== 'late') return answer && { kind: 'ended', code: 0, stderr: '', ...answer };
         // A question brings nothing back before its answer, so this says nothing about the connection. While others wait
         // on it, the keepalives decide whether it is dead.
@@ -168,11 +181,13 @@ export class SshSession {
       let openedAt = sentAt;
       const running = this.#execute(command, stdin, channels, () => {
         openedAt = performance.now();
+        this.#roundTrip.noteReply((openedAt - sentAt) / openTrips);
       });
       const inTime = await deadline.race(running, 'late' as const);
       // A dead host opens no session, so it gets no more time.
-      const isStarting = inTime === 'late' && channels.length > 0 && this.startMs > 0;
-      const result = isStarting ? await new Deadline(this.startMs).race(running, inTime) : inTime;
+      const extraMs = this.startMs + this.#roundTrip.allowanceMs(runTrips);
+      const isStarting = inTime === 'late' && channels.length > 0;
+      const result = isStarting ? await new Deadline(extraMs).race(running, inTime) : inTime;
       if (result === 'late') {
         this.#abandon(channels, heardBefore);
         return lost('there was no answer in time');
@@ -193,8 +208,8 @@ export class SshSession {
         code,
         stdout: utf8(stdout),
         stderr: utf8(stderr),
-        // The command read the node's clock only after it had started.
-        sentAt: Math.min(sentAt + this.startMs, performance.now()),
+        // The command read the node's clock only after it had arrived and started.
+        sentAt: Math.min(sentAt + extraMs, performance.now()),
         heardAt: performance.now(),
         ranMs: performance.now() - openedAt,
       };

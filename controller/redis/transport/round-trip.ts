@@ -1,0 +1,34 @@
+import { Deadline } from './deadline.ts';
+
+/** The longest round trip (ms) that time limits grow with (docs/requirements.md). So every limit has a fixed upper bound. */
+export const supportedRoundTripMs = 300;
+
+/** One slow reply, or a few, must not count. */
+const keptReplies = 5;
+
+/**
+ * The round trip to one server, and the time limits that follow from it. A reply takes the round trip plus the server's own
+ * time, so the fastest of the last replies is the estimate. It is 0 until something has answered.
+ */
+export class RoundTrip {
+  #replies: readonly number[] = [];
+
+  noteReply(ms: number): void {
+    this.#replies = [...this.#replies.slice(1 - keptReplies), ms];
+  }
+
+  /** A new connection may take another route, so a slow step of its handshake counts at once, until a reply is faster. */
+  noteHandshake(ms: number): void {
+    this.#replies = [Math.max(ms, this.allowanceMs(1))];
+  }
+
+  /** What a time limit gets on top (ms) for this many round trips. */
+  allowanceMs(trips: number): number {
+    return this.#replies.length === 0 ? 0 : trips * Math.min(supportedRoundTripMs, ...this.#replies);
+  }
+
+  /** A deadline that also follows what is measured while it runs, as by the first connection. */
+  deadline(floorMs: number, trips: number): Deadline {
+    return new Deadline(floorMs, () => this.allowanceMs(trips));
+  }
+}
