@@ -2,7 +2,7 @@ import type { Observation } from '../../reconcilers/facts/observation.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { otherController, recordedRival } from '../../reconcilers/report/unconnected.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import { type ControllerConnection, expiredSeconds, isLive } from '../ports/presence.ts';
+import { type ControllerConnection, expiredSeconds, isLive, type PresencePort } from '../ports/presence.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import type { Timers } from '../ports/timers.ts';
 
@@ -12,7 +12,7 @@ const touchMs = 2_500;
 const maxTouchMs = 60_000;
 /** After this long without contact, another controller may have taken over. Redis rounds idle times to seconds. */
 const absenceMs = (expiredSeconds - 1) * 1_000;
-/** CLIENT LIST is expensive on a server with many clients. */
+/** How often the owner checks for other controllers. */
 const recheckMs = 10_000;
 /** How long the owner may be away, as for a restart, before a waiting controller takes over. */
 const restartGraceMs = 10_000;
@@ -104,7 +104,7 @@ export class Ownership {
     const wait = this.#wait;
     if (wait === undefined) return;
     const now = this.#timers.now();
-    const lists = await Promise.all(nodes.map((node) => connectionsAt(node, 'peek')));
+    const lists = await Promise.all(nodes.map((node) => connectionsAt(node, node.presence?.peek())));
     const rival = lists.flatMap((list) => list ?? []).find(isLive);
     if (rival !== undefined) {
       wait.rival = rival;
@@ -126,7 +126,9 @@ export class Ownership {
   async #check(nodes: readonly Node[], hasArrived: boolean): Promise<Rival | undefined> {
     const now = this.#timers.now();
     this.#checkedAt.clear();
-    const lists = await Promise.all(nodes.map((node) => connectionsAt(node, 'list')));
+    const lists = await Promise.all(
+      nodes.map((node) => connectionsAt(node, node.presence?.list(hasArrived))),
+    );
     const all = lists.flatMap((list) => list ?? []);
     const previous = [...this.#addresses.values()];
     for (const { node, address } of all.filter(({ rank }) => rank === 'own'))
@@ -160,8 +162,11 @@ export class Ownership {
   }
 }
 
-async function connectionsAt({ name, presence }: Node, how: 'list' | 'peek'): Promise<Rival[] | undefined> {
-  return (await presence?.[how]())?.map((connection) => ({ ...connection, node: name }));
+async function connectionsAt(
+  { name }: Node,
+  list?: ReturnType<PresencePort['list']>,
+): Promise<Rival[] | undefined> {
+  return (await list)?.map((connection) => ({ ...connection, node: name }));
 }
 
 type Nodes = ReadonlyMap<string, GroupNode>;

@@ -1,5 +1,7 @@
 import { type Failure, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
-import { type Answer, type Answers, type Command, textOf } from './answers.ts';
+import type { Reply } from '../ports/redis-node.ts';
+import type { Answer, Answers, Command } from './answers.ts';
+import { controllersIn, type ListedClient, listClients } from './client-list.ts';
 import { RedisReason } from './refusals.ts';
 import { type NoAnswer, reasonOfErrorReply, wordsOfErrorReply } from './transport/classify-fault.ts';
 import type { Wire } from './transport/connection.ts';
@@ -28,6 +30,7 @@ interface Held {
 export class EpochClaim {
   readonly #held: Held;
   readonly #connectionName: string;
+  readonly #read: typeof readAll;
   #claimed: { readonly epoch: number; readonly connection: Wire } | undefined;
   #highestMet = 0;
   /** The address of the controller with that epoch. */
@@ -35,8 +38,9 @@ export class EpochClaim {
   /** Announcements run one after the other, so that an older one cannot overwrite a newer name. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(held: Held, connectionName: string) {
+  constructor(held: Held, connectionName: string, read: typeof readAll = readAll) {
     this.#held = held;
+    this.#read = read;
     this.#connectionName = connectionName;
   }
 
@@ -79,30 +83,26 @@ export class EpochClaim {
   /** Announces the epoch, lists the others, and ends lower ones until none is left. undefined: the epoch is claimed. */
   async #announce(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
     if (epoch < this.#highestMet) return this.#tooOld(epoch);
-    const name = claimName(this.#connectionName, epoch);
-    let commands: Command[] = [['client', 'SETNAME', name], listClients];
+    let commands: Command[] = [['client', 'SETNAME', claimName(this.#connectionName, epoch)]];
+    // The claim holds while its connection lives: a lower epoch yields to it, and a higher one kills it.
+    if (this.#claimed?.connection === connection && this.#claimed.epoch === epoch)
+      return failureOf(await connection.run(commands, deadline.left));
     for (;;) {
-      const reply = await connection.run(commands, deadline.left);
-      const failure = failureOf(reply);
-      if (failure !== undefined) return failure;
-      const others = this.#others(reply, connection);
+      const listed = await this.#read(connection, commands, deadline);
+      if (listed.kind !== 'done') return listed;
+      const others = announcedClaims(listed.value, this.#connectionName).filter(
+        ({ clientId }) => clientId !== connection.identity.id,
+      );
       this.#highestMet = Math.max(this.#highestMet, epoch);
       for (const other of others)
         if (other.epoch > this.#highestMet) [this.#highestMet, this.#metAt] = [other.epoch, other.address];
       if (this.#highestMet > epoch) return this.#tooOld(epoch);
       const lower = others.filter((other) => other.epoch < epoch);
       if (lower.length === 0) break;
-      commands = [...lower.map(({ clientId }) => ['client', 'KILL', 'ID', clientId] as const), listClients];
+      commands = lower.map(({ clientId }) => ['client', 'KILL', 'ID', clientId]);
     }
     this.#claimed = { epoch, connection };
     return undefined;
-  }
-
-  #others(reply: Answers, connection: Wire) {
-    const list = reply.kind === 'answered' ? textOf(reply.answers.at(-1)) : '';
-    return announcedClaims(list, this.#connectionName).filter(
-      (claim) => claim.clientId !== connection.identity.id,
-    );
   }
 
   #tooOld(epoch: number): Failure {
@@ -112,7 +112,18 @@ export class EpochClaim {
   }
 }
 
-export const listClients: Command = ['client', 'LIST', 'TYPE', 'normal'];
+export { listClients };
+
+/** Runs `first`, then finds the controllers' connections in the list of all clients. */
+export async function readAll(
+  connection: Wire,
+  first: readonly Command[],
+  deadline: Deadline,
+): Promise<Reply<readonly ListedClient[]>> {
+  const reply = await connection.run([...first, listClients], deadline.left);
+  const listed = reply.kind === 'answered' ? reply.answers.at(-1) : undefined;
+  return failureOf(reply) ?? { kind: 'done', value: controllersIn(listed) };
+}
 
 /** The reason why a command was not carried out; undefined when all were. */
 export function failureOf(reply: Answers): Failure | undefined {
@@ -149,28 +160,10 @@ export function claimName(connectionName: string, epoch: number): string {
   return `${connectionName}:${epoch}`;
 }
 
-/** The claims in a CLIENT LIST. */
-function announcedClaims(clientList: string, connectionName: string): AnnouncedClaim[] {
+function announcedClaims(clients: readonly ListedClient[], connectionName: string): AnnouncedClaim[] {
   const prefix = `${connectionName}:`;
-  return clientsIn(clientList).flatMap(({ id, name, address }) => {
+  return clients.flatMap(({ id, name, address }) => {
     const epoch = name.startsWith(prefix) ? name.slice(prefix.length) : '';
-    return id === '' || !/^\d+$/.test(epoch) ? [] : [{ clientId: Number(id), epoch: Number(epoch), address }];
-  });
-}
-
-/**
- * A CLIENT LIST (https://redis.io/docs/latest/commands/client-list/) has a line for each connection, `id=3 addr=…
- * name=… …`. A name holds no spaces.
- */
-export function clientsIn(clientList: string): Record<'id' | 'name' | 'address' | 'idle', string>[] {
-  return clientList.split('\n').map((line) => {
-    const fields = line.split(' ');
-    const field = (name: string) => fields.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
-    return {
-      id: field('id') ?? '',
-      name: field('name') ?? '',
-      address: field('addr') ?? '',
-      idle: field('idle') ?? '',
-    };
+    return /^\d+$/.test(epoch) ? [{ clientId: id, epoch: Number(epoch), address }] : [];
   });
 }

@@ -3,6 +3,8 @@ import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
 import { type Answer, type Answers, type Command, list } from './answers.ts';
+import type { ListedClient } from './client-list.ts';
+import { ControllerList } from './controller-list.ts';
 import { EpochClaim, failureOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/guard-users.ts';
@@ -30,6 +32,7 @@ import { HeldConnection } from './transport/held-connection.ts';
 export class RedisNode implements RedisNodePort {
   readonly #held: HeldConnection;
   readonly #claim: EpochClaim;
+  readonly #controllers: ControllerList;
   readonly #demotion = new Demotion();
   readonly #lastLook = new LastLook();
   readonly #commandTimeoutMs: number;
@@ -44,7 +47,10 @@ export class RedisNode implements RedisNodePort {
   constructor(options: RedisNodeOptions) {
     this.#held = new HeldConnection(options);
     this.#writes = options.triesWrites === true ? new WriteTrial(options) : undefined;
-    this.#claim = new EpochClaim(this.#held, options.connectionName);
+    this.#controllers = new ControllerList(options);
+    this.#claim = new EpochClaim(this.#held, options.connectionName, (connection, first, deadline) =>
+      this.#controllers.read(connection, first, deadline),
+    );
     this.#commandTimeoutMs = options.commandTimeoutMs ?? defaultTimeoutMs;
     this.#connectTimeoutMs = options.connectTimeoutMs ?? defaultTimeoutMs;
     const { password, formerPasswords = [], username, isRotating = false } = options;
@@ -110,7 +116,20 @@ export class RedisNode implements RedisNodePort {
   }
 
   claim(epoch: number): Promise<Outcome> {
-    return this.#claim.claim(epoch, this.#deadline());
+    return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline()));
+  }
+
+  /** The controllers' connections, ours included. Only a controller that `hasArrived` waits for a scan. */
+  async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
+    const opened = await this.#claim.connected(this.#deadline());
+    if (opened.kind !== 'ready') return opened;
+    const { connection } = opened;
+    const read = () => this.#controllers.read(connection, [], this.#deadline());
+    if (hasArrived) this.#controllers.forgetUnlessRecent();
+    const reply = await (hasArrived ? this.#controllers.patiently(read) : read());
+    if (reply.kind !== 'done') return reply;
+    this.#controllers.prepare();
+    return { kind: 'done', value: { found: reply.value, ownId: connection.identity.id } };
   }
 
   async position(): Promise<Reply<ReplicationPosition>> {
@@ -125,8 +144,8 @@ export class RedisNode implements RedisNodePort {
   }
 
   /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
-  async query(commands: readonly Command[]): Promise<Reply<readonly Answer[]>> {
-    const deadline = this.#deadline();
+  async query(commands: readonly Command[], timeoutMs?: number): Promise<Reply<readonly Answer[]>> {
+    const deadline = this.#deadline(timeoutMs);
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
     return replyOf(await opened.connection.run(commands, deadline.left));
@@ -152,8 +171,10 @@ export class RedisNode implements RedisNodePort {
     return this.#changeRole('NO', 'ONE');
   }
 
-  dropClients(): Promise<Outcome> {
-    return this.#change(killClients, ['client', 'KILL', 'TYPE', 'pubsub']);
+  async dropClients(): Promise<Outcome> {
+    const outcome = await this.#change(killClients, ['client', 'KILL', 'TYPE', 'pubsub']);
+    if (outcome.kind === 'done') this.#controllers.noteClientsKilled();
+    return outcome;
   }
 
   dropLink(): Promise<Outcome> {
@@ -252,11 +273,12 @@ export class RedisNode implements RedisNodePort {
 
   close(): void {
     this.#held.close();
+    this.#controllers.close();
     this.#writes?.close();
   }
 
-  #deadline(): Deadline {
-    return this.#held.roundTrip.deadline(this.#commandTimeoutMs, commandTrips);
+  #deadline(timeoutMs: number = this.#commandTimeoutMs): Deadline {
+    return this.#held.roundTrip.deadline(timeoutMs, commandTrips);
   }
 
   /** Changes the password and saves it with ACL SAVE. Without an ACL file, CONFIG REWRITE saves the users instead. */

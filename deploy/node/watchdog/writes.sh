@@ -5,18 +5,17 @@ never=1000
 
 # Whether a controller asked this Redis within the last 3 s: it is not isolated, though the way to this machine's ssh may
 # be broken, and the controller decides whether it takes writes alone.
-controller_asks() {
-  local clients line
-  # Not in the here-document: a command that hangs would inherit its pipe, and hold it open.
+controller_asks() (
   clients=$(ask_redis client list type normal)
-  while IFS= read -r line; do
+  # `read` takes one byte at a time, which is too slow for the lines of a few thousand clients.
+  IFS=$newline
+  set -f
+  for line in $clients; do
     case $line in *" name=understudy:$group:"* | *" name=understudy:$group "*) ;; *) continue ;; esac
-    case $line in *' idle='[0-2]' '*) return 0 ;; esac
-  done <<END
-$clients
-END
-  return 1
-}
+    case $line in *' idle='[0-2]' '*) exit 0 ;; esac
+  done
+  exit 1
+)
 
 # Fails if Redis may still accept writes that it should not.
 refuse_writes() {
