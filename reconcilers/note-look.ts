@@ -15,7 +15,7 @@ import { closedNow, preservingAfterLook } from './facts/replication/preserving.t
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { absentMs } from './facts/time/watched-time.ts';
 import { lastQuiet } from './fencing/isolated-writes.ts';
-import { lastRenewalNow, watchDoubtNow } from './fencing/lease.ts';
+import { lastRenewalNow, leaseToldNow, watchDoubtNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
@@ -83,7 +83,6 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const { memory: before, redis, host, data } = node;
   const others = othersThan(nodes, node);
   const isHostHeard = host.state === 'answers' || host.state === 'none';
-  const isLeaseTold = before.hostAnswers === true && host.state === 'answers';
   const isSynced = primary !== undefined && node.inSyncWith === primary;
   const isAlone = others.every((other) => other.data !== undefined && other.follows !== node.name);
   const says = processEvidence(host);
@@ -112,8 +111,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     lastRenewal: isHostHeard ? undefined : lastRenewalNow(group, node),
     hostAnswers: host.state === 'answers',
     ...watchDoubtNow(node),
-    // This look renewed the leases of the hosts that had answered the previous look.
-    leaseTold: isLeaseTold ? group.spec.failover.leaseSeconds : before.leaseTold,
+    leaseTold: leaseToldNow(group, node),
     hostHeardAt: says === undefined ? before.hostHeardAt : begunAt,
     redisProcess: processNow(before.redisProcess, says, begunAt),
     runBesideEndedUnit: node.runsOutsideUnit || hasUnitEnded(host) ? data?.runId : undefined,

@@ -3,7 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { hasNoHeir } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
-import { longestUnseenMs, nodeMemory } from '../facts/memory.ts';
+import { longestUnseenMs, nodeMemory, roleName } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { lastReception, lastReplicaContact } from './replica-contact.ts';
@@ -34,10 +34,32 @@ export function renewals(
     // For a paused group, or beside another failover agent, no new watch is armed, but a running one is still renewed.
     const isArmed = known !== undefined && known.state !== 'absent';
     const concerns = isWanted ? (!spec.paused && !agent) || isArmed : isArmed;
-    if (concerns && nodeMemory(memory, name).hostAnswers === true)
+    const remembered = nodeMemory(memory, name);
+    if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
+    if (concerns && remembered.hostAnswers === true)
       due.set(name, { seconds: isWanted ? leaseSeconds : 0, epoch: epochOf(status) });
   }
   return due;
+}
+
+/**
+ * Another node is the primary, and this one has a Redis that is not known to be a replica. Its lease must run out, so that its
+ * watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
+ */
+function mayBeReplacedPrimary(
+  { spec, status: { currentPrimary, transition } }: Pick<GroupFacts, 'spec' | 'status'>,
+  name: string,
+  { knownRole = roleName(), redisProcess }: NodeMemory,
+): boolean {
+  if (spec.paused || (currentPrimary ?? name) === name || transition?.to === name) return false;
+  const hasEnded = redisProcess?.says === 'crashed' || redisProcess?.says === 'stoppedCleanly';
+  return knownRole === roleName() && !hasEnded;
+}
+
+/** The length (s) of the lease that runs from the last probe that the host answered. undefined: that probe renewed none. */
+export function leaseToldNow(group: GroupFacts, { name, host, memory }: NodeFacts): number | undefined {
+  if (memory.hostAnswers !== true || host.state !== 'answers') return memory.leaseTold;
+  return mayBeReplacedPrimary(group, name, memory) ? undefined : group.spec.failover.leaseSeconds;
 }
 
 /** Whether a watch ran on the node when its host was last heard. */

@@ -4,6 +4,7 @@ import type { NodeStatus } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import {
+  leaseToldNow,
   refusesWritesInMs,
   renewals,
   unitsEndedInMs,
@@ -179,11 +180,14 @@ for (const [what, known, runId, isRelied] of runs)
   });
 
 const heard: NodeMemory = { hostAnswers: true };
-const both = { ct100: { memory: heard }, ct101: { memory: heard } };
+const standby: NodeMemory = { ...heard, knownRole: 'replica of ct100' };
+const replaced: NodeMemory = { ...heard, knownRole: 'primary' };
+const both = { ct100: { memory: heard }, ct101: { memory: standby } };
+const beside = (memory: NodeMemory) => ({ ...both, ct101: { memory } });
 const unwatched = { lease: { state: 'absent', seconds: 0 } } as const;
 const neverArmed = {
   ct100: { memory: heard, recorded: unwatched },
-  ct101: { memory: heard, recorded: unwatched },
+  ct101: { memory: standby, recorded: unwatched },
 };
 const sentinel = {
   conditions: [
@@ -202,6 +206,18 @@ const sentinel = {
 const renewed: readonly (readonly [string, GroupTerms, object])[] = [
   ['all is well', { nodes: both }, { ct100: 15, ct101: 15 }],
   ['ct101’s host did not answer', { nodes: { ct100: { memory: heard } } }, { ct100: 15 }],
+  ['ct101 was last seen as a primary', { nodes: beside(replaced) }, { ct100: 15 }],
+  ['this controller has never seen the role of ct101', { nodes: beside(heard) }, { ct100: 15 }],
+  [
+    'the Redis of the former primary ct101 has crashed, and its programs may still be stopping',
+    { nodes: beside({ ...replaced, redisProcess: { says: 'crashed', since: 0 } }) },
+    { ct100: 15, ct101: 15 },
+  ],
+  [
+    'an operator has promoted ct101 in a paused group',
+    { nodes: beside(replaced), spec: { paused: true } },
+    { ct100: 15, ct101: 15 },
+  ],
   ['no watch runs yet', { nodes: neverArmed }, { ct100: 15, ct101: 15 }],
   ['the group is paused', { nodes: both, spec: { paused: true } }, { ct100: 15, ct101: 15 }],
   ['the group is paused, and no watch runs', { nodes: neverArmed, spec: { paused: true } }, {}],
@@ -226,3 +242,12 @@ for (const [what, terms, expected] of renewed)
     assert.deepEqual(Object.fromEntries(due.map(([name, { seconds }]) => [name, seconds])), expected);
     assert.ok(due.every(([, { epoch }]) => epoch === 3));
   });
+
+test('no lease is counted from a probe that did not renew it', () => {
+  const told = (memory: NodeMemory) => {
+    const group = groupOf({ nodes: beside({ ...memory, leaseTold: 15 }) });
+    return leaseToldNow(group, nodeOf(group, 'ct101'));
+  };
+  assert.equal(told(standby), 15);
+  assert.equal(told(replaced), undefined);
+});
