@@ -120,18 +120,19 @@ function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
 /** A replica dates its last contact in whole seconds, so that counts only where it differs by more than this (ms). */
 const contactSlackMs = 2_000;
 
-/** Replicas know better than a controller that was cut off from the primary, or was not running when it failed. */
+/** Replicas know better than a controller that was cut off from the primary, or was not probing when it failed. */
 function lastAliveAt({ nodes, before, now }: Pass, { name, memory }: NodeFacts): number {
   const unansweredSince = memory.redisDownSince ?? now;
+  const wasAbsent = (memory.redisHeardAt ?? Number.NEGATIVE_INFINITY) < unansweredSince - contactSlackMs;
   const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
     const silentSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
     if (follows !== name || silentSeconds === undefined) return [];
-    return heard?.at ?? now - silentSeconds * 1000;
+    return (wasAbsent ? undefined : heard?.at) ?? now - silentSeconds * 1000;
   });
   if (contacts.length === 0) return unansweredSince;
   const contact = Math.max(...contacts, Date.parse(before.primaryLastSeen?.time ?? isoTime(0)));
-  const wasAbsent = memory.redisHeardAt === undefined && contact < unansweredSince - contactSlackMs;
-  return wasAbsent || contact > unansweredSince + contactSlackMs ? contact : unansweredSince;
+  const wasMissed = wasAbsent && contact < unansweredSince - contactSlackMs;
+  return wasMissed || contact > unansweredSince + contactSlackMs ? contact : unansweredSince;
 }
 
 const wantedPrograms = (pass: Pass) => programsOf(pass.spec).filter(({ name }) => !isHeld(pass, name));

@@ -129,6 +129,16 @@ test('a primary that died while no controller ran has been down since its replic
   assertLasted(group, 99, 106);
 });
 
+test('a primary that died while the controller was not probing has been down since its replica lost it', async () => {
+  const group = await healthy();
+  crash(group);
+  group.world.advance(1);
+  group.world.advance(24_000);
+  await run(group, 30);
+  assert.equal(group.status.currentPrimary, 'b');
+  assertLasted(group, 23, 30);
+});
+
 test('programs that waited for a lease to expire are down until they start', async () => {
   const group = await healthy(15);
   group.world.power('a', false);
