@@ -6,13 +6,22 @@ import { HostFault } from './host-fault.ts';
 /** How long to wait for the lock (ms). Stopping a unit, the longest work under it, never takes longer. */
 const patienceMs = 60_000;
 
+/** Redis has a lock of its own, so that a failover does not wait for a program that is slow to stop. */
+export type FolderLock = 'programs' | 'redis' | 'epoch';
+
 /**
- * Runs the work under the folder's lock: no other process, and no other caller in this one, works on the folder
+ * Runs the work under one of the folder's locks: no other process, and no other caller in this one, holds it
  * meanwhile. The lock is an abstract Unix socket (unix(7)). Only one process at a time can listen on it, and the kernel
  * releases it when that process ends, also after a crash. Throws HostBusy.
  */
-export async function holdingFolder<T>(directory: string, work: () => Promise<T>): Promise<T> {
-  const address = `\0understudy-host:${createHash('sha256').update(directory).digest('hex').slice(0, 32)}`;
+export async function holdingFolder<T>(
+  directory: string,
+  work: () => Promise<T>,
+  kind: FolderLock = 'programs',
+): Promise<T> {
+  const name = createHash('sha256').update(directory).digest('hex').slice(0, 32);
+  // Earlier releases have only the first lock.
+  const address = `\0understudy-host:${name}${kind === 'programs' ? '' : `:${kind}`}`;
   const deadline = performance.now() + patienceMs;
   for (;;) {
     const lock = await claim(address);

@@ -15,7 +15,7 @@ import type {
 import type { Endpoint, Reply } from '../../ports/redis-node.ts';
 import type { HostSource, SignOfLife } from '../../ports/sign-of-life.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
-import { holdingFolder } from './folder-lock.ts';
+import { type FolderLock, holdingFolder } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
 import { LocalGate } from './local-gate.ts';
@@ -57,7 +57,7 @@ export class LocalHost implements HostPort {
   readonly #copies = new KeptCopies();
   readonly #startRecord = new LocalStartRecord();
   readonly #cache = new Map<string, CachedUnit>();
-  /** Units that are being stopped in the background. */
+  /** Units that are being stopped. */
   readonly #ending = new Set<string>();
   readonly #ignoring = new Set<string>();
   #folder: UnitFolder | undefined;
@@ -90,7 +90,11 @@ export class LocalHost implements HostPort {
   }
 
   async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under(epoch, async (folder) => {
+    return this.#start('programs', units, epoch);
+  }
+
+  #start(lock: FolderLock, units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#under(lock, epoch, async (folder) => {
       // All are checked before any is started.
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       for (const unit of prepared) {
@@ -101,7 +105,7 @@ export class LocalHost implements HostPort {
   }
 
   async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under(epoch, async (folder) => {
+    return this.#under('programs', epoch, async (folder) => {
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       for (const unit of prepared) {
         const gate = new LocalGate(unit.place.gate);
@@ -121,35 +125,42 @@ export class LocalHost implements HostPort {
   }
 
   async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under(epoch, async (folder) => {
+    return this.#under('programs', epoch, async (folder) => {
       const places = [...new Set(units)]
         .map((name) => folder.place(name))
         .filter(({ name, gate }) => this.#ignoring.has(name) || !new LocalGate(gate).isShut);
-      const ends = await Promise.allSettled(places.map((place) => stopProcesses(place, stopTermsOf(place))));
+      const stops = places.map((place) =>
+        this.#shownAsStopping([place.name], stopProcesses(place, stopTermsOf(place))),
+      );
+      const ends = await Promise.allSettled(stops);
       for (const end of ends) if (end.status === 'rejected') throw end.reason;
     });
   }
 
   /** The stop goes on in the background, and looks show it. If this controller ends, the next one orders it again. */
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
-    const accepted = await this.#under(epoch, async () => undefined);
+    const accepted = await this.#under('programs', epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
+    void this.#shownAsStopping(units, this.#end(units, epoch));
+    return accepted;
+  }
+
+  #shownAsStopping<T>(units: readonly string[], stop: Promise<T>): Promise<T> {
     for (const name of units) this.#ending.add(name);
-    void this.#end(units, epoch).finally(() => {
+    return stop.finally(() => {
       for (const name of units) this.#ending.delete(name);
     });
-    return accepted;
   }
 
   /** Whatever their gates are. */
   #end(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under(epoch, async (folder) => {
+    return this.#under('programs', epoch, async (folder) => {
       for (const name of units) await stopProcesses(folder.place(name), stopTermsOf(folder.place(name)));
     });
   }
 
   async kill(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under(epoch, async (folder) => {
+    return this.#under('programs', epoch, async (folder) => {
       for (const name of units) killMain(folder.place(name));
     });
   }
@@ -159,7 +170,7 @@ export class LocalHost implements HostPort {
       case 'stopRedis':
         return this.#stopRedis(epoch);
       case 'startRedis':
-        return this.startUnits([this.#options.redisUnit], epoch);
+        return this.#start('redis', [this.#options.redisUnit], epoch);
       // Nothing waits here before Redis stops, and such a node has no address of its own.
       case 'allowStop':
       case 'expectAddress':
@@ -169,7 +180,7 @@ export class LocalHost implements HostPort {
 
   async #stopRedis(epoch: number): Promise<Outcome> {
     const { redisUnit } = this.#options;
-    return this.#under(epoch, async (folder) => {
+    return this.#under('redis', epoch, async (folder) => {
       const place = folder.place(redisUnit);
       const known = statSync(place.file, { throwIfNoEntry: false }) !== undefined;
       // This host never started the unit, so it can neither stop it nor prove it stopped.
@@ -204,7 +215,7 @@ export class LocalHost implements HostPort {
 
   async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
     // The lock is released before the copy begins, so that units can start and stop meanwhile.
-    const accepted = await this.#under(order.epoch, async () => undefined);
+    const accepted = await this.#under('redis', order.epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
     try {
       return { kind: 'done', value: await this.#copies.begin(this.#open().preserved, order) };
@@ -214,7 +225,7 @@ export class LocalHost implements HostPort {
   }
 
   async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under(epoch, async (folder) => {
+    return this.#under('programs', epoch, async (folder) => {
       const prepared = units.map((name) => prepareUnit(folder.place(name), 'once'));
       for (const unit of prepared) await startPrepared(unit);
     });
@@ -284,14 +295,17 @@ export class LocalHost implements HostPort {
     return this.#folder;
   }
 
-  /** Runs the work under the folder's lock, and refuses an epoch that is too old. */
-  async #under(epoch: number, work: (folder: UnitFolder) => Promise<void>): Promise<Outcome> {
+  /** Runs the work under one of the folder's locks, and refuses an epoch that is too old. */
+  async #under(
+    lock: FolderLock,
+    epoch: number,
+    work: (folder: UnitFolder) => Promise<void>,
+  ): Promise<Outcome> {
     try {
       const folder = this.#open();
-      await holdingFolder(folder.directory, async () => {
-        await acceptEpoch(folder.epochFile, epoch);
-        await work(folder);
-      });
+      const accept = (): Promise<void> => acceptEpoch(folder.epochFile, epoch);
+      const accepted = (): Promise<void> => holdingFolder(folder.directory, accept, 'epoch');
+      await holdingFolder(folder.directory, () => accepted().then(() => work(folder)), lock);
       return { kind: 'done' };
     } catch (cause) {
       return failureOf(cause);

@@ -169,6 +169,24 @@ test('a command that a program runs in order to shut down is left to finish', as
   assert.equal(await readFile(out, 'utf8'), 'saved\n');
 });
 
+test('Redis is started and stopped while a program is still stopping', async (context) => {
+  const stage = await set(context);
+  const [asked, release] = [join(stage.directory, 'asked'), join(stage.directory, 'release')];
+  const wait = `until [ -e ${release} ]; do sleep 0.05; done`;
+  await stage.writeShell('bot.service', `trap 'touch ${asked}' TERM; NOTE; ${wait}`, 'TimeoutStopSec=20');
+  await stage.writeShell('redis.service', 'exec sleep 600');
+  const host = stage.host();
+  await host.startUnits(['bot.service'], 1);
+  await until('the program runs', async () => (await stage.runs('bot.service')).length === 1);
+  const stopped = host.stopUnits(['bot.service'], 1);
+  await until('the program is told to stop', async () => (await readdir(stage.directory)).includes('asked'));
+  assert.deepEqual(await host.order('startRedis', 2), { kind: 'done' });
+  assert.deepEqual(await host.order('stopRedis', 2), { kind: 'done' });
+  assert.equal((await bot(host))?.state, 'stopping');
+  await writeFile(release, '');
+  assert.deepEqual(await stopped, { kind: 'done' });
+});
+
 test('a program that cannot be run is refused, and a spoilt file is told', async (context) => {
   const stage = await set(context);
   const host = stage.host();
