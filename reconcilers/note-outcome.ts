@@ -19,13 +19,21 @@ const saveBusy = 'SaveBusy';
 /** Takes the outcome of one executed action into memory. */
 export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, deed: Deed): Memory {
   const { endedAt } = deed;
-  if (action.kind === 'record')
-    return outcome.kind === 'done' && action.opens === true
-      ? takeUp(memory, action.status.transition, endedAt)
-      : memory;
+  if (action.kind === 'record') {
+    if (outcome.kind !== 'done') return outcome.kind === 'unknown' ? noteSent(memory, action) : memory;
+    const { isChangeInDoubt, ...rest } = memory;
+    const settled = isChangeInDoubt === true ? rest : memory;
+    return action.opens === true ? takeUp(settled, action.status.transition, endedAt) : settled;
+  }
   const judged = noteEffect(noteNewerEpoch(memory, action, outcome), action, outcome, endedAt);
   const noted = noteRepetition(noteWrite(judged, action, outcome, endedAt), action, outcome, deed);
-  return noteProgress(opensToWrites(action) ? maybeOpened(noted, action.node) : noted, action, outcome, deed);
+  return noteProgress(noteSent(noted, action), action, outcome, deed);
+}
+
+/** Takes into memory what an action may have done, whatever its outcome will be. */
+export function noteSent(memory: Memory, action: Action): Memory {
+  if (action.kind === 'record' && action.opens === true) return { ...memory, isChangeInDoubt: true };
+  return opensToWrites(action) ? maybeOpened(memory, action.node) : memory;
 }
 
 /** A setting was sent that may let the node accept writes alone. Until the next look, it no longer counts as refusing them. */

@@ -34,7 +34,7 @@ import { withoutFailedChange } from './transition/roll-back.ts';
 export interface Decision {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
-  /** In order; the first is a `record` whenever status must be written. Empty in steady state. */
+  /** In order. If status must be written, only the lift of a write fence precedes that `record`. Empty in steady state. */
   readonly actions: readonly Action[];
   /** All actions are done under this epoch: a node that has seen a higher one refuses. */
   readonly epoch: number;
@@ -114,17 +114,30 @@ function decision(
   const isPutOff = isNews && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const due = withoutBackedOff(group, plan);
   const lookAgainInMs = nextLook(group, verdict, due, isPutOff);
+  const first = due.actions.filter((action) => action === plan.lift && hasStablePrimary(situation, status));
+  const rest = due.actions.slice(first.length);
   // safeguard: record-first
+  const recorded = isNews && !isPutOff ? [recording(situation.status, status), ...rest] : rest;
   return {
     verdict,
     plan,
-    actions: isNews && !isPutOff ? [recording(situation.status, status), ...due.actions] : due.actions,
+    actions: [...first, ...recorded],
     epoch: epochOf(outcome),
     status,
     memory: followed(group, verdict),
     ...(lookAgainInMs === undefined ? {} : { lookAgainInMs }),
   };
 }
+
+/**
+ * Whether the record names the same primary before and after this pass, and no change of primary. Then lifting its write fence
+ * need not wait for the store: only the record of a change makes another controller rely on that fence.
+ */
+const hasStablePrimary = ({ status: before, memory }: Situation, after: Status): boolean =>
+  before.currentPrimary === after.currentPrimary &&
+  epochOf(before) === epochOf(after) &&
+  before.transition === undefined &&
+  memory.isChangeInDoubt !== true;
 
 /**
  * Replaces `reconcile` for one pass when another process began the open change: it only gives that change a newer epoch, and

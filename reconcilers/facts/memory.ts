@@ -252,6 +252,8 @@ export interface Repetition {
 export interface Memory {
   readonly nodes: Readonly<Record<string, NodeMemory>>;
   readonly progress?: Progress;
+  /** The record of a change of primary was sent, and no later write has settled whether it arrived. */
+  readonly isChangeInDoubt?: true;
   /** It goes into status with the next write. */
   readonly ledger?: Ledger;
   /** What is known of the programs' signs of life, by unit. */

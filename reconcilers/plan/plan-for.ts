@@ -22,7 +22,7 @@ import { endUnits } from './programs/unit-stop.ts';
 import { crashedRedisStarts } from './redis-starts.ts';
 import { withSafeResyncs } from './resync-gate.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
-import { openReplicas, openWhilePaused } from './settings/redis-config.ts';
+import { liftWriteFence, openReplicas, openWhilePaused } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
 import { switchover } from './switchover.ts';
@@ -34,7 +34,15 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     ...switchOnAfterDrill(group, plan.actions),
     ...allowStop(group, verdict, plan.actions),
   ];
-  return { ...plan, actions: [...withSharedRewrites(plan.actions), ...last] };
+  const actions = [...withSharedRewrites(plan.actions), ...last];
+  const lift = fenceLift(group, verdict);
+  return lift === undefined ? { ...plan, actions } : { ...plan, actions: [lift, ...actions], lift };
+}
+
+/** The write fence is ours, so it is lifted whatever else is going on, even beside another failover agent. */
+function fenceLift(group: GroupFacts, { current, settled, blocked }: PrimaryVerdict): Effect | undefined {
+  const isPrimary = settled || group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
+  return isPrimary && current !== undefined ? liftWriteFence(group, nodeOf(group, current)) : undefined;
 }
 
 function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
@@ -76,7 +84,7 @@ function pausedPlan(group: GroupFacts, current: string | undefined): Plan {
  */
 function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   const primary = group.nodes.find(({ name }) => name === current);
-  if (primary?.primary === undefined) return [];
+  if (primary?.primary === undefined || liftWriteFence(group, primary) !== undefined) return [];
   const opened = openWhilePaused(primary);
   if (opened.length > 0 || primary.memory.isRoleWritten === false) return opened;
   return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);

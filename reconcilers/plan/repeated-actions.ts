@@ -1,4 +1,4 @@
-import type { Effect, Outcome } from '../action.ts';
+import type { Action, Effect, Outcome } from '../action.ts';
 import { backoffMs } from '../backoff.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -19,8 +19,24 @@ const longestBackoffMs = 30_000;
 /** Offsets and replication IDs may move while the action stays the same. */
 const moving: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
 
-const identityOf = (action: Effect): string =>
-  JSON.stringify(action, (key, value: unknown) => (moving.includes(key) ? undefined : value));
+/** Equal for actions that do the same. */
+export const identityOf = (action: Action): string =>
+  action.kind === 'record'
+    ? action.kind
+    : JSON.stringify(action, (key, value: unknown) => (moving.includes(key) ? undefined : value));
+
+/** The plan without the actions that have to wait. What depends on them waits too, as if they had failed. */
+export function withoutWaiting<One extends Action>(
+  planned: readonly One[],
+  waiting: readonly Action[],
+): One[] {
+  const ids = waiting.map(identityOf);
+  const actions: One[] = [];
+  for (let [next, ...rest] = planned; next !== undefined; [next, ...rest] = rest)
+    if (ids.length > 0 && ids.includes(identityOf(next))) rest = withoutDependents(rest, [next]);
+    else actions.push(next);
+  return actions;
+}
 
 /** What the action is for, in the manual's words. Values of settings may be secret. */
 function purposeOf(action: Effect): string {
@@ -42,7 +58,7 @@ function described(action: Effect): Pick<Repetition, 'kind' | 'node' | 'purpose'
   return { kind, node, purpose: purposeOf(action), ...(kind === 'preserve' ? { step: action.step } : {}) };
 }
 
-/** Counts an action that succeeded. A failure explains why the steps before it are repeated, and has the loop's backoff. */
+/** Counts an action that succeeded. A failure explains why the steps before it are repeated, and has a backoff of its own. */
 export function noteRepetition(
   memory: Memory,
   action: Effect,
@@ -92,25 +108,18 @@ function retryAt({ count, doneAt }: Repetition, action: Effect): number {
   return doneAt + backoffMs(count - mostRepetitions + 1, firstBackoffMs, longestMs);
 }
 
-/** The plan without the actions that are in backoff. What depends on them waits too, as if they had failed. */
+/** The plan without the actions that are in backoff. */
 export function withoutBackedOff({ memory, now }: GroupFacts, plan: Plan): Plan {
   const repeated = ineffective(memory);
   if (repeated.length === 0) return plan;
-  const actions: Effect[] = [];
-  const waits: number[] = [];
-  for (let [next, ...rest] = plan.actions; next !== undefined; [next, ...rest] = rest) {
-    const id = identityOf(next);
-    const repetition = repeated.find((one) => one.id === id);
-    const waitMs = repetition === undefined ? 0 : retryAt(repetition, next) - now;
-    if (waitMs <= 0) actions.push(next);
-    else {
-      waits.push(waitMs);
-      rest = withoutDependents(rest, [next]);
-    }
-  }
-  if (waits.length === 0) return plan;
-  const retryInMs = Math.min(plan.retryInMs ?? longestBackoffMs, ...waits);
-  return { ...plan, actions, retryInMs };
+  const waitMs = (action: Effect): number => {
+    const repetition = repeated.find(({ id }) => id === identityOf(action));
+    return repetition === undefined ? 0 : retryAt(repetition, action) - now;
+  };
+  const waiting = plan.actions.filter((action) => waitMs(action) > 0);
+  if (waiting.length === 0) return plan;
+  const retryInMs = Math.min(plan.retryInMs ?? longestBackoffMs, ...waiting.map(waitMs));
+  return { ...plan, actions: withoutWaiting(plan.actions, waiting), retryInMs };
 }
 
 export const ineffectiveActions = (group: GroupFacts): Finding[] =>

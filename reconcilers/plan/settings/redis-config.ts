@@ -120,21 +120,38 @@ export function appliedSettings(
   });
 }
 
-/** Sets the settings that differ. A setting that Redis accepted but shows in another form counts as set. */
-export function configActions(
-  { nodes, spec, now, drained }: Pick<GroupFacts, 'nodes' | 'spec' | 'now' | 'drained'>,
-  primary: NodeFacts,
-  moving: readonly Effect[],
-): Effect[] {
-  const everywhere = Object.entries(wantedEverywhere(spec));
-  // One whose replica is about to stop accepts writes alone before that.
+type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'now' | 'drained'>;
+
+/** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone before that. */
+function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
   const away = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
-  const canRefuse = canUseRefusal(primary, spec) && !hasNoHeir(spec.nodes, away, primary.name);
+  return !spec.paused && canUseRefusal(primary, spec) && !hasNoHeir(spec.nodes, away, primary.name);
+}
+
+/**
+ * Lets the primary accept writes alone, once its standby is lost or no failover could follow. It is an action of its own,
+ * because clients wait for it. A primary that the controller or its watchdog has closed is opened with its other settings.
+ */
+export function liftWriteFence(group: Group, primary: NodeFacts): Effect | undefined {
+  const canRefuse = canBeReplaced(group, primary);
+  if (primary.primary?.config[alone] !== '1' || wantedAlone(primary, primary, canRefuse) !== '0')
+    return undefined;
+  return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
+}
+
+/** Sets the settings that differ. A setting that Redis accepted but shows in another form counts as set. */
+export function configActions(group: Group, primary: NodeFacts, moving: readonly Effect[]): Effect[] {
+  const { nodes, spec, now } = group;
+  const everywhere = Object.entries(wantedEverywhere(spec));
+  const canRefuse = canBeReplaced(group, primary);
+  const isLifted = liftWriteFence(group, primary) !== undefined;
   return nodes.flatMap((node): Effect[] => {
     const { name, data } = node;
     // A node that changes its role in this plan gets its settings in the next one, for its new role.
     if (data === undefined || moving.some((action) => 'node' in action && action.node === name)) return [];
-    const wanted = [[alone, wantedAlone(node, primary, canRefuse)] as const, ...everywhere];
+    const fence =
+      isLifted && name === primary.name ? [] : [[alone, wantedAlone(node, primary, canRefuse)] as const];
+    const wanted = [...fence, ...everywhere];
     const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
     const isComplete = Object.keys(settings).length === 0;
     const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
@@ -253,7 +270,7 @@ export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
     .map(({ name }) => openToWrites(name));
 }
 
-const openToWrites = (node: string): Effect => ({
+const openToWrites = (node: string): EffectOf<'applyConfig'> => ({
   kind: 'applyConfig',
   node,
   settings: { [alone]: '0' },
