@@ -12,14 +12,18 @@ import type { ReadHeartbeat } from '../ports/heartbeat.ts';
 import type { NotifierPort } from '../ports/notifier.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
+import type { Timers } from '../ports/timers.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { RestoreWork } from '../restore/restore-work.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
+import { processTimers } from '../time/process-timers.ts';
 import { ConfigFileRoles } from './config-file-roles.ts';
+import { FailingActions } from './failing-actions.ts';
 import { Observer } from './observe.ts';
 import { PathProbes } from './path-probes.ts';
 import { phaseOf } from './probe-phase.ts';
 import { dismissGuard, dismissWatch, nodesTakenOut } from './retire.ts';
+import { SlowActions } from './slow-actions.ts';
 import { BackupWatch } from './watches/backup-watch.ts';
 import { ContentWatch } from './watches/content-watch.ts';
 import { DrillWatch } from './watches/drill-watch.ts';
@@ -45,6 +49,8 @@ export interface Connecting {
   /** What this process knows of a group before its first pass. Default: nothing. */
   readonly firstMemory?: (now: number) => Memory;
   readonly clock: Clock;
+  /** Absent: those of this process. */
+  readonly timers?: Timers;
   /** How often (ms) a group is checked when no event asks for it. */
   readonly probeMs: number;
 }
@@ -65,6 +71,8 @@ export interface ConnectedGroup {
   readonly secretsVersion: string;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly observer: Observer;
+  readonly slow: SlowActions;
+  readonly failing: FailingActions;
   readonly programs: ProgramWatch;
   readonly drills: DrillWatch;
   readonly backups: BackupWatch;
@@ -155,7 +163,7 @@ export class ConnectedGroups {
 
   async #hold(key: string, stored: StoredGroup): Promise<ConnectedGroup> {
     const { group } = stored;
-    const { secrets, clock, readHeartbeat } = this.#options;
+    const { secrets, clock, readHeartbeat, probeMs, timers = processTimers } = this.#options;
     const known = this.#held.get(key);
     const wiring = known?.group.spec === group.spec ? known.wiring : wiringOf(group);
     if (known?.wiring === wiring) await this.#readRefusedPassword(known);
@@ -177,6 +185,8 @@ export class ConnectedGroups {
       secretsVersion,
       nodes: new Map(nodes.map((node) => [node.name, node])),
       observer: new Observer(clock, new ConfigFileRoles(clock), new PathProbes(clock)),
+      slow: new SlowActions(timers, () => this.#options.onNews(key)),
+      failing: new FailingActions(probeMs),
       programs: known?.programs ?? new ProgramWatch(clock, readHeartbeat),
       drills: known?.drills ?? new DrillWatch(clock),
       backups: known?.backups ?? new BackupWatch(clock, secrets),
@@ -201,6 +211,7 @@ export class ConnectedGroups {
     for (const node of nodes) {
       node.redis.onLost(() => {
         this.#options.onLost(key, node.name);
+        held.slow.interrupt();
         this.#options.onNews(key);
       });
       node.host?.onChange(() => this.#options.onNews(key));

@@ -13,7 +13,7 @@ import { isFromPass, unconnectedStatus } from '../../reconcilers/report/unconnec
 import { decideOrSkip } from '../../reconcilers/rest/skip-pass.ts';
 import type { FindingSource } from '../ports/finding-source.ts';
 import type { Masker } from '../ports/secret.ts';
-import type { SpecSource, StoredGroup } from '../ports/store.ts';
+import type { SpecSource, StoredGroup, StorePort } from '../ports/store.ts';
 import type { PerformTask } from '../ports/task.ts';
 import type { Timers } from '../ports/timers.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -25,6 +25,8 @@ import {
   type Connecting,
   recordUnconnected,
 } from './connected-groups.ts';
+import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
+import { impatient } from './impatient-store.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
@@ -38,8 +40,6 @@ import { WorkQueue } from './work-queue.ts';
 
 export interface ControllerOptions extends Connecting {
   readonly masker?: Masker;
-  /** Absent: those of this process. */
-  readonly timers?: Timers;
   /** Absent: task requests are ignored. */
   readonly performTask?: PerformTask | undefined;
   /** The name of this controller in an election. */
@@ -76,8 +76,6 @@ export type ControllerEvent =
   | { readonly kind: 'retired'; readonly key: string; readonly unreached: readonly string[] }
   | { readonly kind: 'gone'; readonly key: string };
 
-const firstBackoffMs = 20;
-const longestBackoffMs = 5_000;
 const retireAgainMs = 500;
 /** No change needs more passes in a row than this. After that, something keeps undoing our actions, so the loop slows down. */
 const mostBusy = 20;
@@ -91,6 +89,7 @@ export class Controller {
   readonly #owners: GroupOwners;
   readonly #retirement: Retirement;
   readonly #leases: LeaseKeeper;
+  readonly #betweenPasses: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly #warmUp = new PlannerWarmUp();
   readonly #tasks: TaskRunner | undefined;
   /** The last reported reason why a group could not be claimed. */
@@ -117,7 +116,14 @@ export class Controller {
       },
     });
     this.#retirement = new Retirement(options, this.#groups, this.#owners);
-    this.#tasks = taskRunnerFor(options, this.#groups, (key) => this.#queue.add(key));
+    this.#betweenPasses = impatient(options.store, {
+      timers: this.#timers,
+      patienceMs: options.probeMs,
+      isRecording: (key) => this.#groups.get(key)?.slow.isRecording === true,
+    });
+    this.#tasks = taskRunnerFor({ ...options, store: this.#betweenPasses }, this.#groups, (key) =>
+      this.#queue.add(key),
+    );
   }
 
   async start(): Promise<void> {
@@ -146,9 +152,10 @@ export class Controller {
     try {
       await this.#pass(key);
     } catch (cause) {
-      const { store, tell } = this.#options;
+      const { store, tell, probeMs } = this.#options;
       tell({ kind: 'fault', key, cause, findings: store.get(key)?.status.findings });
-      this.#queue.addAfter(key, longestBackoffMs);
+      // The probes of a connected group renew its leases.
+      this.#queue.addAfter(key, this.#groups.get(key) === undefined ? longestBackoffMs : probeMs);
     }
     // Also after a failed pass: that is when doctor is needed.
     if (this.#tasks !== undefined)
@@ -195,7 +202,7 @@ export class Controller {
     held.problem = stored.problem;
     held.passes += 1;
     const pass = held.passes;
-    const { nodes, observer, programs, drills, backups } = held;
+    const { nodes, observer, slow, failing, programs, drills, backups } = held;
     const note = (event: PassEvent): void => {
       if (event.kind === 'decided') {
         held.passwordRefused = isRefused(event.situation.observation);
@@ -211,7 +218,7 @@ export class Controller {
       this.#recorderOf(key).note(event, clock.now());
     };
     const keepLeases: KeepLeases = (all, leases, work) => this.#leases.during(all, leases, work);
-    const reach = { nodes, observer, store, clock, commandTimeoutMs };
+    const reach = { nodes, observer, slow, failing, store, clock, commandTimeoutMs };
     const dependencies = {
       ...reach,
       comparisons: (seen: Observation) => ({
@@ -249,13 +256,12 @@ export class Controller {
     }
     held.status = stored.status;
     held.memory = memory;
-    await this.#flushEvents(key, held, result);
+    await this.#flushEvents(key, result);
     held.busy = result === 'idle' ? 0 : held.busy + 1;
     held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
     // The first probe renews no lease, and an election may have used up most of it.
     const owesRenewal = pass === 1 && renewals(group.spec, stored.status, memory).size > 0;
-    if (held.failures > 0)
-      this.#queue.addAfter(key, backoffMs(held.failures, firstBackoffMs, longestBackoffMs));
+    if (held.failures > 0) this.#scheduleRetry(key, held, lookAgainInMs);
     else if (result === 'acted' || owesRenewal) this.#queue.add(key);
     else this.#scheduleProbe(key, held, lookAgainInMs);
   }
@@ -270,18 +276,17 @@ export class Controller {
   }
 
   /** Records the events that no write of status has followed, such as the last actions of a repair. */
-  async #flushEvents(
-    key: string,
-    { nodes, group, memory }: ConnectedGroup,
-    result: PassResult['result'],
-  ): Promise<void> {
+  async #flushEvents(key: string, result: PassResult['result']): Promise<void> {
     const { store, clock } = this.#options;
     const stored = store.get(key);
     if (stored === undefined || !this.#recorderOf(key).takeFlush(stored, result, clock.now())) return;
-    const { status, version } = stored;
-    await this.#leases.during(nodes, renewals(group.spec, status, memory), () =>
-      store.writeStatus(key, status, version),
-    );
+    await this.#betweenPasses.writeStatus(key, stored.status, stored.version);
+  }
+
+  /** Probes, and with them the leases, keep their pace whatever fails. */
+  #scheduleRetry(key: string, { failures }: ConnectedGroup, lookAgainInMs = Number.POSITIVE_INFINITY): void {
+    const periodMs = periodOf(this.#groups.count, this.#options.probeMs);
+    this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), lookAgainInMs));
   }
 
   #scheduleProbe(key: string, { phase }: ConnectedGroup, lookAgainInMs?: number): void {

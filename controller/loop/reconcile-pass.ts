@@ -1,10 +1,11 @@
 import type { Action, Effect, Outcome } from '../../reconcilers/action.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
 import type { NodeObservation, Observation } from '../../reconcilers/facts/observation.ts';
-import type { Situation } from '../../reconcilers/facts/situation.ts';
+import { epochOf, type Situation } from '../../reconcilers/facts/situation.ts';
 import { renewals } from '../../reconcilers/fencing/lease.ts';
-import { noteOutcome } from '../../reconcilers/note-outcome.ts';
+import { noteOutcome, noteSent } from '../../reconcilers/note-outcome.ts';
 import { withoutDependents } from '../../reconcilers/plan/action-order.ts';
+import { withoutWaiting } from '../../reconcilers/plan/repeated-actions.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { type Decision, reconcile, takeOver } from '../../reconcilers/reconcile.ts';
 import { executeAction } from '../execute/execute-action.ts';
@@ -13,8 +14,10 @@ import type { LeaseTerms } from '../ports/host.ts';
 import type { Masker } from '../ports/secret.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import { withoutSecrets } from '../secrets/masked-status.ts';
+import type { FailingActions } from './failing-actions.ts';
 import type { Observer } from './observe.ts';
 import { overridesOf } from './overrides.ts';
+import type { Finished, SlowActions } from './slow-actions.ts';
 import type { ProgramLook } from './watches/program-watch.ts';
 
 /** The parts that one pass uses. */
@@ -29,6 +32,10 @@ export interface PassDependencies extends Reach {
   readonly problem?: Finding | undefined;
   /** Runs the work of a pass and renews the leases meanwhile. Absent: no work takes that long. */
   readonly keepLeases?: KeepLeases;
+  /** Absent: the pass waits for every action, however long it takes. */
+  readonly slow?: SlowActions;
+  /** Absent: an action that failed is repeated in the next pass. */
+  readonly failing?: FailingActions;
   /** Asked after the observation. False: another controller manages these servers, and the pass ends. */
   readonly mayAct?: (observation: Observation) => Promise<boolean>;
   /** The function that decides; absent: the planner. The model repeats a pass many times and decides once. */
@@ -74,7 +81,7 @@ export type PassEvent =
 
 export interface PassResult {
   readonly memory: Memory;
-  /** acted: look again at once; failed: after a pause; idle: on an event, or at the next probe. */
+  /** acted: look again at once; failed: after a short pause; idle: on an event, or at the next probe. */
   readonly result: 'acted' | 'failed' | 'idle';
   readonly lookAgainInMs?: number;
 }
@@ -85,7 +92,14 @@ export async function reconcilePass(
   stored: StoredGroup,
   memory: Memory,
 ): Promise<PassResult> {
-  const { clock, observer, nodes, tell } = dependencies;
+  const { clock, observer, nodes, tell, slow } = dependencies;
+  const finished = (await slow?.resume(epochOf(stored.status))) ?? [];
+  // A record among them has changed the status that this pass began with.
+  if (finished.length > 0)
+    return {
+      memory: finished.reduce((noted, one) => concluded(dependencies, noted, one), memory),
+      result: 'acted',
+    };
   const leases = renewals(stored.group.spec, stored.status, memory);
   const seen = await observer.observe(nodes.values(), leases);
   const observation = { ...seen, ...dependencies.comparisons?.(seen), ...dependencies.programs?.() };
@@ -110,16 +124,20 @@ export async function reconcilePass(
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
   const keep: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
-  await renewLate(nodes, { leases: accepted(leases, observation), kept }, decision.actions);
-  const { remembered, failed } = await (decision.actions.length === 0
+  const backedOff = dependencies.failing?.backedOff(decision.actions, lookedAt) ?? [];
+  const actions = withoutWaiting(decision.actions, [...(slow?.under(decision.epoch) ?? []), ...backedOff]);
+  await renewLate(nodes, { leases: accepted(leases, observation), kept }, actions);
+  const { remembered, failed } = await (actions.length === 0
     ? { remembered: decision.memory, failed: [] }
-    : keep(nodes, kept, () => carryOut({ ...dependencies, answering, lookedAt }, stored, decision)));
-  if (failed.length > 0) return { memory: remembered, result: 'failed' };
-  const { lookAgainInMs } = decision;
-  const acted = decision.actions.some((action) => action.kind !== 'record');
+    : keep(nodes, kept, () =>
+        carryOut({ ...dependencies, answering, lookedAt }, stored, { ...decision, actions }),
+      ));
+  const hasFailed = failed.length > 0 || backedOff.length > 0;
+  const lookAgainInMs = hasFailed ? decision.verdict.decidesInMs : decision.lookAgainInMs;
+  const acted = actions.some((action) => action.kind !== 'record');
   return {
     memory: remembered,
-    result: acted ? 'acted' : 'idle',
+    result: hasFailed ? 'failed' : acted ? 'acted' : 'idle',
     ...(lookAgainInMs === undefined ? {} : { lookAgainInMs }),
   };
 }
@@ -156,28 +174,30 @@ async function renewLate(
 const longestRestMs = 2_000;
 
 /**
- * Carries out the actions in order. Skips those that depend on one that was not done. After an action that took long, the
- * rest waits for the next pass.
+ * Carries out the actions in order. Skips those that depend on one that was not done. Once the look is too old, the rest
+ * waits for the next pass, and an action that is still waiting for an answer is suspended.
  */
 async function carryOut(
   dependencies: Acting,
   stored: StoredGroup,
   decision: Decision,
 ): Promise<{ remembered: Memory; failed: readonly Action[] }> {
-  const { clock, tell, lookedAt } = dependencies;
+  const { clock, tell, lookedAt, slow } = dependencies;
   const { epoch } = decision;
+  const reach = { ...dependencies, nodes: slow?.suspendable(dependencies.nodes) ?? dependencies.nodes };
   let remembered = decision.memory;
   const failed: Action[] = [];
   const done: Effect[] = [];
   for (let rest: readonly Action[] = decision.actions; rest.length > 0; ) {
     const [action, ...later] = rest;
     if (action === undefined) break;
-    const begun = clock.now();
-    if (action !== decision.actions[0] && begun - lookedAt > longestRestMs) break;
-    const outcome = await act(dependencies, stored, { action, epoch, done });
-    const ended = clock.now();
-    remembered = noteOutcome(remembered, action, outcome, { endedAt: ended, epoch });
-    tell({ kind: 'acted', action, epoch, outcome, milliseconds: ended - begun });
+    const begun = { action, epoch, begunAt: clock.now() };
+    const leftMs = lookedAt + longestRestMs - begun.begunAt;
+    if (action !== decision.actions[0] && leftMs < 0) break;
+    const work = (): Promise<Outcome> => act(reach, stored, { action, epoch, done });
+    const outcome = await (slow === undefined ? work() : slow.run(begun, leftMs, work));
+    if (outcome === undefined) return { remembered: noteSent(remembered, action), failed };
+    remembered = concluded(dependencies, remembered, { ...begun, outcome });
     // safeguard: unknown-is-failed
     if (outcome.kind !== 'done') failed.push(action);
     else if (action.kind !== 'record') done.push(action);
@@ -189,6 +209,18 @@ async function carryOut(
   return { remembered, failed };
 }
 
+/** Reports the outcome of an action, and takes it into memory. */
+function concluded(
+  { clock, tell, failing }: PassDependencies,
+  memory: Memory,
+  { action, epoch, begunAt, outcome }: Finished,
+): Memory {
+  const endedAt = clock.now();
+  failing?.note(action, outcome, endedAt);
+  tell({ kind: 'acted', action, epoch, outcome, milliseconds: endedAt - begunAt });
+  return noteOutcome(memory, action, outcome, { endedAt, epoch });
+}
+
 async function act(
   dependencies: Acting,
   stored: StoredGroup,
@@ -198,8 +230,9 @@ async function act(
     const promoted = (node: string) => dependencies.tell({ kind: 'promoted', node, epoch });
     return executeAction({ ...dependencies, promoted }, action, { epoch, done });
   }
-  const outcome = await dependencies.store.writeStatus(stored.key, action.status, stored.version);
-  if (outcome.kind === 'done' && epoch > (stored.status.epoch ?? 0)) await announce(dependencies, epoch);
+  const write = dependencies.store.writeStatus(stored.key, action.status, stored.version);
+  const outcome = await (dependencies.slow?.wait(write) ?? write);
+  if (outcome.kind === 'done' && epoch > epochOf(stored.status)) await announce(dependencies, epoch);
   return outcome;
 }
 

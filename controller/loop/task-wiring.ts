@@ -1,10 +1,11 @@
 import type { BackupResult } from '../backup/manual-backup.ts';
-import type { SpecSource } from '../ports/store.ts';
+import type { SpecSource, StorePort } from '../ports/store.ts';
 import type { PerformTask } from '../ports/task.ts';
 import { TaskRunner } from '../tasks/task-runner.ts';
 import type { ConnectedGroups, Connecting } from './connected-groups.ts';
 
-interface TaskOptions extends Pick<Connecting, 'store' | 'clock' | 'secrets'> {
+interface TaskOptions extends Pick<Connecting, 'clock' | 'secrets'> {
+  readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly performTask?: PerformTask | undefined;
   readonly specSource?: SpecSource | undefined;
   readonly tell: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
