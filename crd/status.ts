@@ -191,6 +191,8 @@ const integritySchema = z
   })
   .describe('Whether the node applied every write. Absent when nothing suggests otherwise');
 
+export const defaultReplicaPriority = 100;
+
 const nodeFields = z.strictObject({
   name: nodeName,
   role: z.enum(['primary', 'replica', 'unknown']).describe('The role that its Redis reports'),
@@ -205,6 +207,8 @@ const nodeFields = z.strictObject({
     .describe('How long ago it had heard from the primary when this status was last written'),
   usedMemoryBytes: bytes.optional().describe('Memory that its Redis used when this status was last written'),
   reason: z.string().optional().describe('What is wrong with it'),
+  replicaPriority: z.int().min(0).optional().describe('Its replica-priority, unless that is 100'),
+  unannounced: z.boolean().optional().describe('It has replica-announced no, so readers are not offered it'),
   failedChecks: z
     .array(z.string().describe('Name of the check unit'))
     .optional()

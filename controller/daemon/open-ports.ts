@@ -1,4 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { derive, nodeOf } from '../../reconcilers/facts/derive.ts';
+import { preferredStandby } from '../../reconcilers/primary/choose-successor.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import type { GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -95,10 +97,10 @@ async function sentinelFor(options: PortOptions, terms: PortTerms, shared: Group
   ]);
   const feed = shared ?? new GroupFeed(terms.find);
   const requests = pageRequests(feed, terms.choiceOf);
-  const failover = async ({ key, primary, nodes, seen }: ListedGroup): Promise<void> => {
-    const to = nodes.find(
-      ({ name }) => name !== primary && seen.find((one) => one.name === name)?.inSync === true,
-    );
+  const failover = async ({ key, primary = '' }: ListedGroup): Promise<void> => {
+    const look = feed.look(key);
+    const group = look && derive(look.situation);
+    const to = group && preferredStandby(group, nodeOf(group, primary));
     if (to === undefined) throw new UnderstudyError('EditFailed', 'No replica is in sync.');
     await requests.switchover(key, to.name);
   };

@@ -13,7 +13,7 @@ import type { ApiFault } from '../stores/kubernetes/api-fault.ts';
 import { KubeAccess } from '../stores/kubernetes/kube-access.ts';
 import { LeaderElection } from '../stores/kubernetes/leader-election.ts';
 import { withoutLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
-import { mayNamePrimary, Replica, type ReplicaTerms, whyNotReady } from '../stores/kubernetes/replica.ts';
+import { isMirrorFresh, Replica, type ReplicaTerms, whyNotReady } from '../stores/kubernetes/replica.ts';
 import { leaseName, shardedName, shardOf } from '../stores/kubernetes/shards/shard.ts';
 import { type Log, stderrLog } from '../telemetry/log.ts';
 import { Metrics } from '../telemetry/metrics.ts';
@@ -22,6 +22,7 @@ import { certificateFindings, certificateLog } from './certificate-file.ts';
 import { type HttpOptions, type HttpSide, httpSide } from './http-side.ts';
 import { openPort } from './open-ports.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
+import { keepProbingRoutes } from './route-probes.ts';
 import type { RunOptions } from './run-with-files.ts';
 import type { SentinelOptions, SentinelSide } from './sentinel-side.ts';
 import { allowForManyGroups } from './small-heap.ts';
@@ -86,8 +87,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
       `The controller ${options.identity ?? hostname()} cannot use the Kubernetes API server: ${message}. Unless another replica can, there is no failover. Check the control plane, the network and RBAC.`,
   );
   const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => lease.problem });
-  // A standby answers, too, as long as the cluster tells it what the leader writes.
-  const directory = new Directory({ store, isFresh: () => mayNamePrimary(store.staleMs) });
+  const directory = new Directory({ store, isStale: () => !isMirrorFresh(store.staleMs) });
   served.directory = directory;
   store.onSeen((key) => directory.refresh(key));
   const ending = new AbortController();
@@ -115,9 +115,10 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     store,
     secrets: replica.secrets,
     find: documentIn(store),
-    isStoreReachable: () => mayNamePrimary(store.staleMs),
+    isStoreReachable: () => isMirrorFresh(store.staleMs),
   });
   standbyPage.start();
+  void keepProbingRoutes(directory, secrets, ending.signal);
   const election = new LeaderElection(access, {
     namespace: ownNamespace,
     name: shardedName(leaseName, selector),

@@ -29,6 +29,7 @@ import { monotonicClock } from '../time/monotonic-clock.ts';
 import { certificateFindings } from './certificate-file.ts';
 import { checkPortOptions, openPorts, type PortOptions } from './open-ports.ts';
 import { endSignal, exitOnFault } from './own-process.ts';
+import { keepProbingRoutes } from './route-probes.ts';
 import { settingFindings } from './setting-findings.ts';
 import { StoreAlarm, whyNotWritable } from './store-alarm.ts';
 
@@ -120,6 +121,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     detail: `${path}: ${store.keys().join(', ') || 'no group yet'}; state in ${dirs.current}`,
   });
   void follower?.run();
+  void keepProbingRoutes(directory, secrets, ending.signal);
   await ended;
   await follower?.stop();
   ending.abort();

@@ -1,8 +1,10 @@
 import type { Drill, DrillKind, Drills } from '../../crd/spec/drill-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import { conditionOf, isStandbyReady, isTrue } from '../facts/condition-of.ts';
-import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
+import { nodeOf } from '../facts/derive.ts';
+import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
+import { preferredStandby } from '../primary/choose-successor.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -31,7 +33,7 @@ function opened(group: GroupFacts, wanted: Wanted): Drill | undefined {
   const from = group.status.currentPrimary;
   if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined) return undefined;
   if (isPrimaryRequested(group)) return undefined;
-  const to = othersThan(group.nodes, { name: from }).find(({ inSyncWith }) => inSyncWith === from);
+  const to = preferredStandby(group, nodeOf(group, from));
   const [step] = stepsOf[wanted.kind];
   if (to === undefined || step === undefined) return undefined;
   const startTime = isoTime(group.now);

@@ -189,7 +189,7 @@ function withIntegrity(
   return { ...node, integrity, inSyncWith: integrity.fault === undefined ? node.inSyncWith : undefined };
 }
 
-function nodeAt({ of }: ReplicaView, { nodes }: FailoverGroupSpec): string | undefined {
+export function nodeAt({ of }: Pick<ReplicaView, 'of'>, { nodes }: FailoverGroupSpec): string | undefined {
   return nodes.find(({ redis }) => redis.host === of.host && redis.port === of.port)?.name;
 }
 

@@ -102,6 +102,8 @@ export interface RedisData {
   readonly otherAgent: boolean;
   /** `replica-priority`: 0 means never to be promoted. */
   readonly priority: number;
+  /** `replica-announced no`. */
+  readonly isUnannounced?: boolean;
 }
 
 /**

@@ -6,6 +6,7 @@ import { isRepairOn, mayRepair, type Repair } from '../facts/repairs.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { Reason } from '../reasons.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
+import { successorsOf } from './choose-successor.ts';
 import { whyNotSwitchOver } from './guards.ts';
 import { begunRequest, type Request } from './request.ts';
 
@@ -73,7 +74,7 @@ export function requestForRefusing(
   const block = lastingBlock(from, group, spec.failover.unreachableAfterSeconds);
   if ((block !== 'disk' && block !== 'memory') || !mayMove(group)) return undefined;
   const attempt = status.failedAttempt;
-  const able = othersThan(group.nodes, from).filter(
+  const able = successorsOf(group, from).filter(
     (node) => whyNotSwitchOver({ group, from, to: node }) === undefined,
   );
   if (able.some(({ name }) => name === asked?.to)) return undefined;

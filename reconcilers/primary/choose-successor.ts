@@ -12,8 +12,8 @@ import { leadInBytes } from './newer-standby.ts';
 
 /**
  * The best node to take over from a dead `from` (or `from` itself, if it was only demoted). First counts who has the most
- * data, as far as it can be compared: any write may have been confirmed to WAIT. Among equals `asked` wins, then a working
- * disk, the target of the open change, the lower replica-priority, spec.primary, and the order in the spec.
+ * data, as far as it can be compared: any write may have been confirmed to WAIT. Among equals `asked` wins, and then
+ * the order of preference.
  */
 export function chooseSuccessor(
   group: GroupFacts,
@@ -35,11 +35,11 @@ export function chooseSuccessor(
   const eligible = current.filter(
     ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),
   );
-  eligible.sort((a, b) => rank(group, a, from) - rank(group, b, from) || byPreference(group, a, b));
-  const most = withMostData(group, eligible);
+  const preferred = byPreference(group, eligible, from);
+  const most = withMostData(group, preferred);
   if (most === undefined) return { refusals };
   // safeguard: most-data
-  const equals = eligible.filter((node) => !holdsMore(group, most, node));
+  const equals = preferred.filter((node) => !holdsMore(group, most, node));
   const best =
     equals.find(({ name }) => name === asked) ??
     equals.find(({ data }) => data?.diskFailing !== true) ??
@@ -86,12 +86,36 @@ function isRecorded(status: Status, name: string, data: ServerView): boolean {
   return data.replicationId === own || data.previousReplicationId === own || wentOn;
 }
 
-function rank({ status }: Pick<GroupFacts, 'status'>, { name }: NodeFacts, from: NodeFacts): number {
-  if (name === status.transition?.to) return 0;
-  return name === from.name ? 1 : 2;
+/**
+ * The one order in which nodes are offered the primary, whatever the cause of the change: a working disk, the target of the
+ * open change, `from` itself, the lower replica-priority, spec.primary, and the order in the spec.
+ */
+export function byPreference(
+  { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
+  nodes: readonly NodeFacts[],
+  from?: Pick<NodeFacts, 'name'>,
+): NodeFacts[] {
+  const ranks: readonly ((node: NodeFacts) => boolean | number)[] = [
+    ({ data }) => data?.diskFailing === true,
+    ({ name }) => name !== status.transition?.to,
+    ({ name }) => name !== from?.name,
+    // Priority 0 means never, and a node that does not answer has none.
+    ({ data }) => data?.priority || Number.MAX_SAFE_INTEGER,
+    ({ name }) => name !== spec.primary,
+  ];
+  return nodes.toSorted((one, other) =>
+    ranks.reduce((order, rank) => order || Number(rank(one)) - Number(rank(other)), 0),
+  );
 }
 
-function byPreference({ spec }: Pick<GroupFacts, 'spec'>, one: NodeFacts, other: NodeFacts): number {
-  const byPriority = (one.data?.priority ?? 0) - (other.data?.priority ?? 0);
-  return byPriority || Number(other.name === spec.primary) - Number(one.name === spec.primary);
+/** The nodes that a planned change may choose from, the preferred one first. */
+export const successorsOf = (group: GroupFacts, from: Pick<NodeFacts, 'name'>): NodeFacts[] =>
+  byPreference(group, othersThan(group.nodes, from));
+
+/** The preferred standby that is in sync. One that is fit to take over comes before one that is not. */
+export function preferredStandby(group: GroupFacts, from: NodeFacts): NodeFacts | undefined {
+  const synced = successorsOf(group, from).filter(({ inSyncWith }) => inSyncWith === from.name);
+  return (
+    synced.find((node) => whyNotTakeOver({ group, node, from, planned: true }) === undefined) ?? synced[0]
+  );
 }

@@ -14,7 +14,7 @@ import { type Change, isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { type Analysis, analyse } from './analysis.ts';
 import { requestForRefusing } from './blocked-writes.ts';
-import { chooseSuccessor } from './choose-successor.ts';
+import { chooseSuccessor, successorsOf } from './choose-successor.ts';
 import { evidenceOf } from './evidence.ts';
 import { expectedPrimary } from './expected-primary.ts';
 import { whyNotFailOver, whyNotSwitchOver } from './guards.ts';
@@ -239,7 +239,7 @@ function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefi
   const attempt = group.status.failedAttempt;
   // Where its programs did not stay up, only a person can help.
   const isGivenUp = ({ name }: NodeFacts) => attempt?.to === name && waitsForPerson(attempt);
-  const others = othersThan(group.nodes, from).filter(
+  const others = successorsOf(group, from).filter(
     (node) => !isDrained(group, node) && !node.isLeaving && !isGivenUp(node),
   );
   const to = others.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined) ?? others[0];

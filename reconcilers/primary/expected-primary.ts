@@ -12,6 +12,7 @@ import { compare } from '../lineage/compare.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
+import { byPreference } from './choose-successor.ts';
 import { followsOlderData } from './stale-primary.ts';
 
 /**
@@ -162,7 +163,7 @@ function firstPrimary(group: GroupFacts): Expected {
   if (only === undefined) return { kind: 'none', finding: undecided(group) };
   const primaries = whole.filter(({ primary }) => primary !== undefined);
   const choices = primaries.length > 0 ? primaries : whole;
-  const choice = choices.find(({ name }) => name === spec.primary) ?? choices[0] ?? only;
+  const choice = choices.find(({ name }) => name === spec.primary) ?? byPreference(group, choices)[0] ?? only;
   return { kind: 'node', node: choice.name, adopted: 'first' };
 }
 

@@ -1,6 +1,6 @@
 import type { HeartbeatSpec } from '../../crd/failover-group.ts';
 import type { HungUnit } from '../../crd/status.ts';
-import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { type HeartbeatMemory, isUnreadable, sharedSource, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
@@ -12,6 +12,7 @@ import { proofsElsewhere } from '../fencing/proofs.ts';
 import { Reason } from '../reasons.ts';
 import { mayStart } from '../requests/exclusions.ts';
 import { programCauses } from '../transition/change.ts';
+import { successorsOf } from './choose-successor.ts';
 import { whyNotSwitchOver } from './guards.ts';
 import { begunRequest, type Request } from './request.ts';
 
@@ -135,7 +136,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
     const to = nodes.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined);
     return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
   };
-  const standbys = othersThan(group.nodes, from);
+  const standbys = successorsOf(group, from);
   if (hungPrograms(group, from).some(({ next }) => next === 'move'))
     return moveTo(standbys, Reason.ProgramHung);
   if (!isMoveDue(group, from)) return undefined;

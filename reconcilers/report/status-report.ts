@@ -1,4 +1,9 @@
-import type { FailedAttempt, NodeStatus, Status } from '../../crd/status.ts';
+import {
+  defaultReplicaPriority,
+  type FailedAttempt,
+  type NodeStatus,
+  type Status,
+} from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
@@ -145,6 +150,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
     return {
       ...(node.host.state === 'answers' ? {} : unmanagedUnits(node.recorded)),
       ...picture(node),
+      ...replicaSettings(node),
       ...leaseOf(node, group.spec.failover.leaseSeconds),
       ...(node.hasOutsideReplica ? { outsideReplica: true } : {}),
       ...(node.runsOutsideUnit ? { redisOutsideUnit: true } : {}),
@@ -155,6 +161,16 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
       ...integrityOnRecord(node.integrity, node.recorded?.integrity),
     };
   });
+}
+
+/** Controllers that do not lead pass these on to clients, also while the node is down. */
+function replicaSettings({ data, recorded }: NodeFacts): Pick<NodeStatus, 'replicaPriority' | 'unannounced'> {
+  const replicaPriority = data?.priority ?? recorded?.replicaPriority ?? defaultReplicaPriority;
+  const unannounced = data === undefined ? recorded?.unannounced : data.isUnannounced;
+  return {
+    ...(replicaPriority === defaultReplicaPriority ? {} : { replicaPriority }),
+    ...(unannounced === true ? { unannounced } : {}),
+  };
 }
 
 function syncVerdict(group: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean | undefined {

@@ -7,6 +7,7 @@ import { isoTime } from '../facts/iso-time.ts';
 import { withOutcome } from '../facts/schedule-in-force.ts';
 import { epochOf } from '../facts/situation.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
+import { byPreference } from '../primary/choose-successor.ts';
 import { hasExpired, isAnswered, withAnswer } from '../requests/accept.ts';
 import { blocker } from '../requests/exclusions.ts';
 import { hasRecentTimeout, holderAt } from './holders.ts';
@@ -30,7 +31,9 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
   if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
   const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
   const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);
-  const standbys = replicas.filter((node) => !isDrained(group, node)).map(({ name }) => name);
+  const standbys = byPreference(group, replicas)
+    .filter((node) => !isDrained(group, node))
+    .map(({ name }) => name);
   const to = standbys.find((name) => name === (wanted ?? name));
   if (primary === undefined || to === undefined)
     return refused(

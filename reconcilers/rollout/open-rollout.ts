@@ -3,10 +3,11 @@ import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
-import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
 import { whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
+import { successorsOf } from '../primary/choose-successor.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNoGate } from '../report/warm-findings.ts';
@@ -15,14 +16,14 @@ const primaryOf = (group: GroupFacts): NodeFacts => nodeOf(group, group.status.c
 
 /** Drained nodes have no waiting programs. They load the new code when they are undrained. */
 const standbysOf = (group: GroupFacts): NodeFacts[] =>
-  othersThan(group.nodes, primaryOf(group)).filter((node) => !isDrained(group, node));
+  successorsOf(group, primaryOf(group)).filter((node) => !isDrained(group, node));
 
 /** Every standby is restarted first, so that no failover can go back to the previous code once the new one runs. */
 export function plannedSteps(group: GroupFacts): RolloutStep[] {
   const { spec } = group;
   const from = primaryOf(group).name;
   const standbys = standbysOf(group).map(({ name }) => name);
-  const to = standbys.find((name) => name === spec.primary) ?? standbys[0];
+  const [to] = standbys;
   if (to === undefined) return [];
   const hasChecks = spec.units.some(({ check }) => check !== undefined);
   const load = (node: string): RolloutStep[] => [

@@ -49,6 +49,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'restore',
     'findings',
     'report',
+    'routing',
     'drill',
     'rollout',
     'doctor',

@@ -81,7 +81,8 @@ export async function drillCommand(
 }
 
 function planText(kind: DrillKind, { currentPrimary: from = 'the primary', nodes = [] }: Status): string {
-  const to = nodes.find(({ name, inSync }) => name !== from && inSync === true)?.name ?? 'a standby';
+  const [first, second] = nodes.filter(({ name, inSync }) => name !== from && inSync === true);
+  const to = first === undefined || second !== undefined ? 'a standby' : first.name;
   const back = `Then ${from} becomes primary again.`;
   const mayLose = 'Writes of the last moment before that may be lost.';
   switch (kind) {

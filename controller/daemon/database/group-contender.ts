@@ -75,11 +75,6 @@ export class GroupContender {
     return this.#leadership === 'leading';
   }
 
-  /** Its own last probe agrees with the recorded primary. */
-  get confirmsPrimary(): boolean {
-    return this.#look !== undefined && confirmsPrimary(this.#look);
-  }
-
   /** Runs until `signal` is aborted, and then releases the lease. */
   async run(signal: AbortSignal): Promise<void> {
     const { mirror, log, onElection } = this.#options;
@@ -215,12 +210,4 @@ export class GroupContender {
     this.#leadership = 'none';
     note({ kind: 'waiting', key });
   }
-}
-
-/** The recorded primary is one, and every other node is a replica: nothing has moved, whatever the database says. */
-function confirmsPrimary({ situation: { observation, status } }: Look): boolean {
-  return observation.nodes.every(
-    ({ name, redis }) =>
-      redis.state === 'answers' && (redis.role === 'primary') === (name === status.currentPrimary),
-  );
 }

@@ -21,6 +21,7 @@ import { monotonicClock } from '../../time/monotonic-clock.ts';
 import { certificateFindings } from '../certificate-file.ts';
 import { checkPortOptions, openPorts } from '../open-ports.ts';
 import { endSignal, exitOnFault } from '../own-process.ts';
+import { keepProbingRoutes } from '../route-probes.ts';
 import type { RunOptions } from '../run-with-files.ts';
 import { settingFindings } from '../setting-findings.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
@@ -73,11 +74,10 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
       group && { location: locationOf(key), group, commandOptions, controllerAdvice: databaseAdvice(key) }
     );
   };
-  // Without the database, clients are still led to a primary that this process can see is the only one.
-  const isFresh = (key: string): boolean =>
-    mirror.staleMs < nodeElectionTimes.renewDeadlineMs ||
-    contenders.get(key)?.contender.confirmsPrimary === true;
-  const directory = new Directory({ store, isFresh });
+  const directory = new Directory({
+    store,
+    isStale: () => mirror.staleMs >= nodeElectionTimes.renewDeadlineMs,
+  });
   const ending = new AbortController();
   const ended = endSignal(log);
   const ports = await openPorts(options, {
@@ -120,6 +120,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
   });
   void follower?.run();
+  void keepProbingRoutes(directory, secrets, ending.signal);
   await ended;
   ending.abort();
   stopFollowing();

@@ -86,6 +86,7 @@ export type BesideInfo = Pick<
   | 'otherAgent'
   | 'isStopping'
   | 'priority'
+  | 'isUnannounced'
   | 'evictsAsReplica'
   | 'replicationLogin'
   | 'password'

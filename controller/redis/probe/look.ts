@@ -78,7 +78,14 @@ const sections = [
 ];
 
 /** Settings that every look reads besides the managed ones. */
-const ownSettings = ['replica-priority', 'replica-ignore-maxmemory', 'masterauth', 'masteruser', 'aclfile'];
+const ownSettings = [
+  'replica-priority',
+  'replica-announced',
+  'replica-ignore-maxmemory',
+  'masterauth',
+  'masteruser',
+  'aclfile',
+];
 
 /** Optional questions: not every look asks them, or the user may lack the right. A refusal does not mean that the node is ill. */
 const asides: ReadonlySet<Command> = new Set([
@@ -205,6 +212,7 @@ export class Look {
       otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
       ...(Number(list(subscribers)[3] ?? 0) > 0 && { isStopping: true }),
       priority: Number(shown.get('replica-priority') ?? 0),
+      ...(shown.get('replica-announced') === 'no' && { isUnannounced: true }),
       ...(shown.get('replica-ignore-maxmemory') === 'no' && { evictsAsReplica: true }),
       config,
       ...modulesIn(textOf(info)),

@@ -1,26 +1,16 @@
 import { EventEmitter, once } from 'node:events';
-import type { FailoverGroupSpec, NodeSpec } from '../../../crd/failover-group.ts';
 import type { NodeStatus, Status } from '../../../crd/status.ts';
-import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { recordedRival } from '../../../reconcilers/report/unconnected.ts';
+import { type Knowledge, type RedisProbe, rolesOf } from '../../../reconcilers/routing/node-roles.ts';
+import { promotedRoutes, type Routes, routesOf } from '../../../reconcilers/routing/routes.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
-import type { StorePort } from '../../ports/store.ts';
-import { acceptsConnection } from '../../redis/transport/port-checks.ts';
-import { type Endpoints, endpointsOf, promotedEndpoints } from './group-endpoints.ts';
+import type { StoredGroup, StorePort } from '../../ports/store.ts';
+import { Doubt } from './doubt.ts';
 
 /** A group as its clients need to know it. */
-export interface ListedGroup {
+export interface ListedGroup extends Routes {
   readonly key: string;
   readonly name: string;
-  readonly nodes: readonly NodeSpec[];
-  /** The node that takes writes now; undefined: none does. */
-  readonly primary: string | undefined;
-  /** The connection to the primary was lost, and no look has been made since. */
-  readonly isInDoubt: boolean;
-  /** A look was made. Before that, nothing can be said. */
-  readonly isKnown: boolean;
-  /** The nodes as they were last seen. */
-  readonly seen: readonly NodeStatus[];
 }
 
 export interface Move {
@@ -29,7 +19,7 @@ export interface Move {
   readonly to: string;
 }
 
-/** A node other than the primary has become unreachable, or is back. */
+/** A replica is no longer offered to readers, or is again. */
 export interface ReplicaChange {
   readonly group: ListedGroup;
   readonly node: string;
@@ -37,38 +27,38 @@ export interface ReplicaChange {
   readonly isDown: boolean;
 }
 
-interface Known {
-  readonly endpoints: Endpoints;
-  readonly seen: readonly NodeStatus[];
-  readonly isAvailable: boolean;
-  readonly isInDoubt?: true;
+/** What is kept about one group. */
+interface Entry {
+  readonly doubt: Doubt;
+  routes?: Routes;
+  /** The last pass of this controller, while it leads. */
+  pass?: Knowledge | undefined;
+  /** Otherwise its last probe, and the status that it had then. */
+  probed?: { readonly probe: RedisProbe; readonly status: Status } | undefined;
+  /** The primary that listeners know of. */
+  told?: string | undefined;
+  /** The replicas that listeners know to be down. */
+  down: readonly string[];
+  replicaTimer?: NodeJS.Timeout | undefined;
 }
 
 interface DirectoryTerms {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
-  /** Whether the store is new enough to speak for a controller that does not lead. Absent: only what this one sees counts. */
-  readonly isFresh?: (key: string) => boolean;
+  /** Whether the store may have a newer status than this process. Absent: never. */
+  readonly isStale?: () => boolean;
 }
 
-const hasPrimary = ({ primary, isInDoubt }: ListedGroup): boolean => primary !== undefined && !isInDoubt;
+/** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
+export const settleMs = 1_000;
 
-const isAvailable = (status: Status): boolean => conditionOf(status, 'PrimaryAvailable')?.status !== 'False';
-
-/**
- * Where the primary of each group is, for those who lead clients to it. A primary is in doubt here before a handover
- * disconnects its clients, so those that ask again wait for the new one.
- */
+/** Keeps the routes of each group (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
 export class Directory {
   readonly #terms: DirectoryTerms;
-  readonly #known = new Map<string, Known>();
+  readonly #entries = new Map<string, Entry>();
   readonly #listeners = new Set<(move: Move) => void>();
   readonly #replicaListeners = new Set<(change: ReplicaChange) => void>();
-  /** The replicas that listeners know to be down, by group. */
-  readonly #down = new Map<string, ReadonlySet<string>>();
-  /** The primary that listeners know of, by group. A controller that no longer leads goes on from there. */
-  readonly #told = new Map<string, string>();
-  /** Tells those who wait for the primary of a group, by its key, that there is one. */
-  readonly #found = new EventEmitter().setMaxListeners(0);
+  /** Wakes those who wait for the primary of a group, by its key. */
+  readonly #changed = new EventEmitter().setMaxListeners(0);
 
   constructor(terms: DirectoryTerms) {
     this.#terms = terms;
@@ -76,27 +66,37 @@ export class Directory {
 
   note(event: ControllerEvent): void {
     const { key } = event;
-    if (event.kind === 'decided') this.#decided(key, event.situation.spec, event.decision.status);
-    else if (event.kind === 'promoted') this.#moved(key, event.node, event.epoch);
+    if (event.kind === 'decided') {
+      const { spec, observation } = event.situation;
+      this.#decided(key, { spec, status: event.decision.status, probe: observation.nodes });
+    } else if (event.kind === 'promoted') this.#moved(key, event.node, event.epoch);
     else if (event.kind === 'acted' && event.action.kind === 'promote' && event.outcome.kind === 'done')
       this.#moved(key, event.action.node, event.epoch);
-    else if (event.kind === 'lost' || event.kind === 'demoting') this.#lost(key, event.node);
-    else if (event.kind === 'waiting') this.#known.delete(key);
-    else if (event.kind === 'gone' || event.kind === 'retired') {
-      this.#known.delete(key);
-      this.#told.delete(key);
-      this.#down.delete(key);
-    }
+    else if (event.kind === 'lost' || event.kind === 'demoting') this.#entry(key).doubt.raise(event.node);
+    else if (event.kind === 'waiting') this.#entry(key).pass = undefined;
+    else if (event.kind === 'gone' || event.kind === 'retired') this.#entries.delete(key);
   }
 
-  /** The store has heard of a change: a controller that does not lead learns of a new primary by that alone. */
+  /** The store has heard of a change: a controller that does not lead learns of a new primary by that. */
   refresh(key: string): void {
-    this.#tell(this.#listed(key, true));
+    this.#tell(key);
   }
 
   /** This process no longer leads: what it saw grows old. */
   clear(): void {
-    this.#known.clear();
+    for (const entry of this.#entries.values()) entry.pass = undefined;
+  }
+
+  needingProbe(): readonly StoredGroup[] {
+    const { store } = this.#terms;
+    const others = store.keys().filter((key) => this.#entries.get(key)?.pass === undefined);
+    return others.flatMap((key) => store.get(key) ?? []).filter(({ status }) => this.#mayBeBehind(status));
+  }
+
+  /** `stored`: the group as it was before the probe. */
+  probed({ key, status }: StoredGroup, probe: RedisProbe): void {
+    this.#entry(key).probed = { probe, status };
+    this.#tell(key);
   }
 
   /** Calls whenever another node has become the primary of a group. */
@@ -120,9 +120,31 @@ export class Directory {
     return this.#named(namesakes).find((group) => group.name === name || group.key === name);
   }
 
-  /** Resolves when a primary of the group is known, or known again, or when `signal` gives up. */
-  async found(key: string, signal: AbortSignal): Promise<void> {
-    await once(this.#found, key, { signal }).catch(() => undefined);
+  /**
+   * As `find`, but waits up to `longestMs` while the group has no primary, or that is in doubt. A client that is told of none,
+   * or of one that has just crashed, waits by itself before it asks again: node-redis for a second.
+   */
+  async findWithPrimary(name: string, longestMs: number): Promise<ListedGroup | undefined> {
+    const signal = AbortSignal.timeout(longestMs);
+    for (;;) {
+      const group = this.find(name);
+      if (group?.isKnown !== true || signal.aborted) return group;
+      // Before the check of its port, so that nothing is missed meanwhile.
+      const changed = once(this.#changed, group.key, { signal }).catch(() => undefined);
+      const node = group.spec.nodes.find((one) => one.name === group.primary);
+      const isSure =
+        node !== undefined && !group.isInDoubt && !(await this.#entry(group.key).doubt.about(node));
+      if (isSure && this.find(name)?.primary === node.name) return group;
+      await changed;
+    }
+  }
+
+  /** The role in which a node answered the last probe. */
+  roleOf(key: string, node: string): NodeStatus['role'] {
+    const stored = this.#terms.store.get(key);
+    const known = stored && (this.#entry(key).pass ?? this.#recorded(stored));
+    const { view, recorded } = (known && rolesOf(known).find(({ name }) => name === node)) ?? {};
+    return (view ?? recorded)?.role ?? 'unknown';
   }
 
   /** Groups of the same name have NAMESPACE/NAME instead: redis-py would take any one of them for its own. */
@@ -133,127 +155,86 @@ export class Directory {
     return listed.map((group) => (shared.has(group.name) ? { ...group, name: group.key } : group));
   }
 
-  #listed(key: string, isFresh = this.#terms.isFresh?.(key) === true): ListedGroup | undefined {
+  #listed(key: string): ListedGroup | undefined {
     const stored = this.#terms.store.get(key);
     if (stored === undefined) return undefined;
-    const { group, status } = stored;
-    const known =
-      this.#known.get(key) ??
-      (isFresh && recordedRival(status) === undefined ? recorded(group.spec, status) : undefined);
+    const entry = this.#entry(key);
+    if (entry.pass === undefined || entry.routes === undefined)
+      entry.routes = routesOf(this.#recorded(stored), entry.routes);
+    return { ...entry.routes, key, name: stored.group.metadata.name };
+  }
+
+  /** What a controller knows that does not lead. A probe from before the last change of primary would undo that. */
+  #recorded({ key, group, status }: StoredGroup): Knowledge {
+    const entry = this.#entry(key);
+    const then = entry.probed?.status;
+    const isSameTerm = then?.epoch === status.epoch && then?.currentPrimary === status.currentPrimary;
+    if (!isSameTerm || !this.#mayBeBehind(status)) entry.probed = undefined;
     return {
-      key,
-      name: group.metadata.name,
-      nodes: group.spec.nodes,
-      primary: known?.isAvailable === true ? known.endpoints.primary : undefined,
-      isInDoubt: known?.isInDoubt === true,
-      isKnown: known !== undefined,
-      seen: known?.seen ?? [],
+      spec: group.spec,
+      status,
+      isStale: this.#terms.isStale?.() === true,
+      probe: entry.probed?.probe,
     };
   }
 
-  #decided(key: string, spec: FailoverGroupSpec, status: Status): void {
-    const before = this.#known.get(key);
-    const endpoints = endpointsOf(spec, status, before?.endpoints);
-    const seen = status.nodes ?? [];
-    // The look that this rests on is older than the promotion.
-    if (endpoints.primary !== status.currentPrimary) this.#know(key, { endpoints, seen, isAvailable: true });
-    else this.#know(key, { ...asSeen(endpoints, seen), seen, isAvailable: isAvailable(status) });
+  #mayBeBehind(status: Status): boolean {
+    const { transition, currentPrimary } = status;
+    const isMoving = transition !== undefined && transition.to !== currentPrimary;
+    return isMoving || this.#terms.isStale?.() === true || recordedRival(status) !== undefined;
+  }
+
+  #entry(key: string): Entry {
+    const entry = this.#entries.get(key) ?? { doubt: new Doubt(), down: [] };
+    this.#entries.set(key, entry);
+    return entry;
+  }
+
+  #decided(key: string, pass: Knowledge): void {
+    const entry = this.#entry(key);
+    entry.pass = pass;
+    entry.routes = routesOf(pass, entry.routes);
+    entry.doubt.settle();
+    this.#tell(key);
   }
 
   #moved(key: string, primary: string, epoch: number): void {
-    const before = this.#known.get(key);
-    if (before === undefined) return;
-    const endpoints = promotedEndpoints(before.endpoints, primary, epoch);
-    this.#know(key, { endpoints, seen: before.seen, isAvailable: true });
+    const entry = this.#entry(key);
+    if (entry.routes === undefined) return;
+    entry.routes = promotedRoutes(entry.routes, primary, epoch);
+    this.#tell(key);
   }
 
-  #lost(key: string, node: string): void {
-    const known = this.#known.get(key);
-    if (known?.endpoints.primary === node) this.#known.set(key, { ...known, isInDoubt: true });
-  }
-
-  #know(key: string, known: Known): void {
-    this.#known.set(key, known);
-    this.#tell(this.#listed(key));
-  }
-
-  #tell(group: ListedGroup | undefined): void {
+  #tell(key: string): void {
+    const group = this.#listed(key);
     if (group === undefined) return;
-    if (!this.#told.has(group.key)) this.#recall(group.key);
-    this.#tellPrimary(group);
-    this.#tellReplicas(group);
-  }
-
-  /** After a restart, clients still use the primary that the previous process gave them, even if it is down now. */
-  #recall(key: string): void {
+    const entry = this.#entry(key);
     const status = this.#terms.store.get(key)?.status;
-    const primary = status?.transition?.from ?? status?.currentPrimary;
-    if (primary !== undefined) this.#told.set(key, primary);
+    // After a restart, clients still use the primary that the previous process gave them, even if it is down now.
+    const from = entry.told ?? status?.transition?.from ?? status?.currentPrimary;
+    const to = group.primary;
+    entry.told = to ?? from;
+    this.#changed.emit(key);
+    if (from !== undefined && to !== undefined && from !== to)
+      for (const listener of this.#listeners) listener({ group: this.find(key) ?? group, from, to });
+    if (changedReplicas(group, entry).length === 0) return;
+    // A change of primary takes replicas away for a moment only.
+    if (from !== to && to !== undefined) entry.replicaTimer?.refresh();
+    entry.replicaTimer ??= setTimeout(() => this.#tellReplicas(key, entry), settleMs).unref();
   }
 
-  #tellReplicas(group: ListedGroup): void {
-    const { key, seen } = group;
-    const primary = this.#told.get(key);
-    if (primary === undefined) return;
-    const replicas = seen.filter(({ name }) => name !== primary);
-    const before = this.#down.get(key) ?? new Set();
-    const down = new Set(replicas.filter(({ reachable }) => !reachable).map(({ name }) => name));
-    this.#down.set(key, down);
-    for (const { name: node } of replicas.filter(({ name }) => before.has(name) !== down.has(name)))
-      for (const listener of this.#replicaListeners)
-        listener({ group: this.find(key) ?? group, node, primary, isDown: down.has(node) });
-  }
-
-  /** Tells those who wait for a primary, and those who follow it when it is another one than they know of. */
-  #tellPrimary(group: ListedGroup): void {
-    if (group.primary === undefined || !hasPrimary(group)) return;
-    const { key, primary: to } = group;
-    this.#found.emit(key);
-    const from = this.#told.get(key);
-    this.#told.set(key, to);
-    if (from === undefined || from === to) return;
-    const named = this.find(key) ?? group;
-    for (const listener of this.#listeners) listener({ group: named, from, to });
+  #tellReplicas(key: string, entry: Entry): void {
+    entry.replicaTimer = undefined;
+    const [group, primary] = [this.find(key), entry.told];
+    if (group === undefined || primary === undefined) return;
+    for (const { name: node, hasData } of changedReplicas(group, entry)) {
+      entry.down = hasData ? entry.down.filter((name) => name !== node) : [...entry.down, node];
+      for (const listener of this.#replicaListeners) listener({ group, node, primary, isDown: !hasData });
+    }
   }
 }
 
-/** Somebody may have moved the primary by hand, and a paused group leaves it at that: clients go where writes are taken. */
-function asSeen(endpoints: Endpoints, seen: readonly NodeStatus[]): Pick<Known, 'endpoints'> {
-  if (seen.find(({ name }) => name === endpoints.primary)?.role !== 'replica') return { endpoints };
-  const [other, second] = seen.filter(({ role, reachable }) => role === 'primary' && reachable);
-  return { endpoints: { ...endpoints, primary: second === undefined ? other?.name : undefined } };
-}
-
-/** What a status says that another controller has written. During a change nobody knows who is primary until the promotion is recorded. */
-const recorded = (spec: FailoverGroupSpec, status: Status): Known => ({
-  ...asSeen(endpointsOf(spec, status, undefined), status.nodes ?? []),
-  seen: status.nodes ?? [],
-  isAvailable:
-    (status.transition?.to ?? status.currentPrimary) === status.currentPrimary && isAvailable(status),
-});
-
-/** It may have crashed a moment ago: it must still take connections. */
-async function isThere({ nodes, primary }: ListedGroup): Promise<boolean> {
-  const node = nodes.find(({ name }) => name === primary);
-  return node !== undefined && (await acceptsConnection(node.redis));
-}
-
-/**
- * As `Directory.find`, but waits up to `longestMs` while the group has no primary. A client that is told of none, or of one
- * that has just crashed, waits by itself before it asks again: node-redis for a second.
- */
-export async function findWithPrimary(
-  directory: Directory,
-  name: string,
-  longestMs: number,
-): Promise<ListedGroup | undefined> {
-  const signal = AbortSignal.timeout(longestMs);
-  for (;;) {
-    const group = directory.find(name);
-    if (group?.isKnown !== true || signal.aborted) return group;
-    // Before the look at the primary, so that nothing is missed meanwhile.
-    const changed = directory.found(group.key, signal).then(() => false);
-    if (hasPrimary(group) && (await Promise.race([isThere(group), changed]))) return group;
-    await changed;
-  }
-}
+const changedReplicas = ({ readers }: Routes, { told, down }: Entry): Routes['readers'] =>
+  readers.filter(
+    ({ name, hasData, isAnnounced }) => name !== told && isAnnounced && hasData === down.includes(name),
+  );

@@ -4,7 +4,7 @@ import type { Directory, ListedGroup } from './directory.ts';
 interface Question {
   readonly group: ListedGroup;
   readonly node: string;
-  readonly seen: NodeStatus | undefined;
+  readonly role: NodeStatus['role'];
   /** How far (bytes) a replica may be behind. */
   readonly lag: number;
 }
@@ -12,12 +12,11 @@ interface Question {
 type Check = (question: Question) => boolean;
 
 const isPrimary: Check = ({ group, node }) => group.primary === node;
-const isReplica: Check = ({ group, node, seen, lag }) =>
-  group.primary !== node &&
-  seen?.role === 'replica' &&
-  seen.reachable &&
-  seen.linkStatus === 'up' &&
-  (seen.lagBytes ?? 0) <= lag;
+const isReplica: Check = ({ group, node, lag }) =>
+  group.readers.some(
+    ({ name, hasData, isLinked, lagBytes }) =>
+      name === node && hasData && (lag === Number.POSITIVE_INFINITY || (isLinked && lagBytes <= lag)),
+  );
 
 /** What a proxy may ask about a node, by the names that Patroni gave these questions. */
 const checks: Readonly<Record<string, Check>> = {
@@ -25,7 +24,7 @@ const checks: Readonly<Record<string, Check>> = {
   'read-write': isPrimary,
   replica: isReplica,
   'read-only': (question) => isPrimary(question) || isReplica(question),
-  health: ({ seen }) => seen?.reachable === true,
+  health: ({ role }) => role !== 'unknown',
   // HAProxy's agent-check, whose last answer holds while the controller is away.
   agent: isPrimary,
 };
@@ -63,16 +62,16 @@ export function healthAnswer(directory: Directory, url: string): HealthAnswer | 
   // HAProxy goes on with what it has heard last.
   if (isAgent && group?.isKnown !== true) return { status: 200, text: '', isBare: true };
   if (group === undefined) return { status: 404, text: `there is no group ${name}` };
-  if (!group.nodes.some((one) => one.name === node))
+  if (!group.spec.nodes.some((one) => one.name === node))
     return {
       status: 404,
-      text: `${name} has no node ${node}: ${group.nodes.map((one) => one.name).join(', ')}`,
+      text: `${name} has no node ${node}: ${group.spec.nodes.map((one) => one.name).join(', ')}`,
     };
   const lag = bytesIn(searchParams.get('lag'));
   if (lag === undefined) return { status: 400, text: 'lag must be a size, such as 10MB' };
-  const seen = group.seen.find((one) => one.name === node);
-  const isSo = check({ group, node, seen, lag });
+  const role = directory.roleOf(group.key, node);
+  const isSo = check({ group, node, role, lag });
   if (isAgent) return { status: 200, text: isSo ? 'up' : 'down', isBare: true };
-  const role = group.primary === node ? 'primary' : (seen?.role ?? 'unknown');
-  return { status: isSo ? 200 : searchParams.get('no') === '404' ? 404 : 503, text: `${node}: ${role}` };
+  const text = `${node}: ${group.primary === node ? 'primary' : role}`;
+  return { status: isSo ? 200 : searchParams.get('no') === '404' ? 404 : 503, text };
 }

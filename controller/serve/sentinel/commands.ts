@@ -1,9 +1,9 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { type Directory, findWithPrimary, type ListedGroup } from '../clients/directory.ts';
+import type { Directory, ListedGroup } from '../clients/directory.ts';
 import { answerClient, type SentinelClient } from './client-command.ts';
-import { idOf, peerFields, primaryFields, primaryOf, replicaFields } from './groups.ts';
+import { idOf, listedReplicas, peerFields, primaryFields, primaryOf } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
 
 /** What a Sentinel answers from. */
@@ -72,7 +72,7 @@ const info: Answer = ({ directory, version, peers }) => {
   const lines = groups.map((group, at) => {
     const node = primaryOf(group);
     const address = node === undefined ? '?:0' : `${node.redis.host}:${node.redis.port}`;
-    return `master${at}:name=${group.name},status=${node === undefined ? 'odown' : 'ok'},address=${address},slaves=${group.nodes.length - 1},sentinels=${peers().length + 1}`;
+    return `master${at}:name=${group.name},status=${node === undefined ? 'odown' : 'ok'},address=${address},slaves=${listedReplicas(group).length},sentinels=${peers().length + 1}`;
   });
   return [
     '# Server',
@@ -106,7 +106,7 @@ const about =
   };
 
 const primaryAddress: Answer = async ({ directory }, _client, [name = '']) => {
-  const group = await findWithPrimary(directory, name, patienceMs);
+  const group = await directory.findWithPrimary(name, patienceMs);
   const node = group === undefined ? undefined : primaryOf(group);
   return node === undefined ? null : [node.redis.host, String(node.redis.port)];
 };
@@ -117,7 +117,7 @@ const primary = (desk: SentinelDesk, group: ListedGroup): Reply[] => {
 };
 
 const oneOfAll: Answer = async (desk, _client, [name = '']) => {
-  const group = await findWithPrimary(desk.directory, name, patienceMs);
+  const group = await desk.directory.findWithPrimary(name, patienceMs);
   return (group === undefined ? undefined : primary(desk, group)[0]) ?? noGroup;
 };
 
@@ -126,15 +126,11 @@ const all: Answer = async (desk) => {
   const groups = desk.directory.groups();
   const [only, second] = groups;
   if (only === undefined || second !== undefined) return groups.flatMap((group) => primary(desk, group));
-  const group = await findWithPrimary(desk.directory, only.key, patienceMs);
+  const group = await desk.directory.findWithPrimary(only.key, patienceMs);
   return group === undefined ? [] : primary(desk, group);
 };
 
-const replicas = about((_desk, group) =>
-  group.nodes
-    .filter(({ name }) => name !== group.primary)
-    .map((node) => ({ fields: replicaFields(group, node) })),
-);
+const replicas = about((_desk, group) => listedReplicas(group).map((fields) => ({ fields })));
 
 const failover = about(async (desk, group) => {
   if ((await desk.password()) === undefined)

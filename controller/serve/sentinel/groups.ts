@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { NodeSpec } from '../../../crd/failover-group.ts';
+import type { Reader } from '../../../reconcilers/routing/readers.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
-import type { ListedGroup, Move, ReplicaChange } from '../clients/directory.ts';
+import { type ListedGroup, type Move, type ReplicaChange, settleMs } from '../clients/directory.ts';
 import type { Reply } from './resp-reply.ts';
 
 type Fields = Readonly<Record<string, Reply>>;
@@ -9,8 +10,8 @@ type Fields = Readonly<Record<string, Reply>>;
 /** Sentinels know everything by 40 letters. */
 export const idOf = (name: string): string => createHash('sha1').update(name).digest('hex');
 
-export const primaryOf = ({ nodes, primary }: ListedGroup): NodeSpec | undefined =>
-  nodes.find(({ name }) => name === primary);
+export const primaryOf = ({ spec, primary }: ListedGroup): NodeSpec | undefined =>
+  spec.nodes.find(({ name }) => name === primary);
 
 /** A Sentinel says these of every instance. */
 const linkFields: Fields = {
@@ -34,33 +35,38 @@ export const primaryFields = (group: ListedGroup, node: NodeSpec, peers: number)
   'role-reported': 'master',
   'role-reported-time': '0',
   'config-epoch': '0',
-  'num-slaves': String(group.nodes.length - 1),
+  'num-slaves': String(listedReplicas(group).length),
   'num-other-sentinels': String(peers),
   quorum: '1',
   'failover-timeout': '60000',
   'parallel-syncs': '1',
 });
 
-export function replicaFields(group: ListedGroup, node: NodeSpec): Fields {
+export const listedReplicas = (group: ListedGroup): readonly Fields[] =>
+  group.spec.nodes.flatMap((node) => {
+    const reader = group.readers.find(({ name }) => name === node.name);
+    return reader?.isAnnounced === true ? [replicaFields(group, node, reader)] : [];
+  });
+
+/** Most libraries choose replicas by the flags alone. */
+function replicaFields(group: ListedGroup, node: NodeSpec, reader: Reader): Fields {
   const { host, port } = node.redis;
-  const seen = group.seen.find(({ name }) => name === node.name);
   const primary = primaryOf(group);
-  const isUp = seen?.reachable === true;
   return {
     name: `${host}:${port}`,
     ip: host,
     port: String(port),
     runid: idOf(`${group.key} ${node.name}`),
-    flags: isUp ? 'slave' : 'slave,s_down',
+    flags: reader.hasData ? 'slave' : 'slave,s_down',
     ...linkFields,
     'info-refresh': '0',
     'role-reported': 'slave',
     'role-reported-time': '0',
     'master-link-down-time': '0',
-    'master-link-status': seen?.linkStatus === 'up' ? 'ok' : 'err',
+    'master-link-status': reader.isLinked ? 'ok' : 'err',
     'master-host': primary?.redis.host ?? '?',
     'master-port': String(primary?.redis.port ?? 0),
-    'slave-priority': '100',
+    'slave-priority': String(reader.priority),
     'slave-repl-offset': '0',
     'replica-announced': '1',
   };
@@ -78,9 +84,6 @@ export const peerFields = ({ host, port }: Endpoint): Fields => ({
   'voted-leader-epoch': '0',
 });
 
-/** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
-const settleMs = 1_000;
-
 /** What is published when the primary moves. */
 export interface MoveNews {
   readonly channel: string;
@@ -94,7 +97,9 @@ export interface MoveNews {
  * already on its way to the new one: any event makes it begin again, and its writes wait. So that comes when it has arrived.
  */
 export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
-  const [before, after] = [from, to].map((wanted) => group.nodes.find(({ name }) => name === wanted)?.redis);
+  const [before, after] = [from, to].map(
+    (wanted) => group.spec.nodes.find(({ name }) => name === wanted)?.redis,
+  );
   if (before === undefined || after === undefined) return [];
   const [old, now] = [`${before.host} ${before.port}`, `${after.host} ${after.port}`];
   return [
@@ -106,13 +111,10 @@ export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
 const replicaText = ({ name }: ListedGroup, { host, port }: Endpoint, primary: Endpoint): string =>
   `slave ${host}:${port} ${host} ${port} @ ${name} ${primary.host} ${primary.port}`;
 
-/** Delayed like +slave, since a failover turns the old primary into a replica that is down. */
 export function replicaNews({ group, node, primary, isDown }: ReplicaChange): readonly MoveNews[] {
   const [replica, of] = [node, primary].map(
-    (wanted) => group.nodes.find(({ name }) => name === wanted)?.redis,
+    (wanted) => group.spec.nodes.find(({ name }) => name === wanted)?.redis,
   );
   if (replica === undefined || of === undefined) return [];
-  return [
-    { channel: isDown ? '+sdown' : '-sdown', text: replicaText(group, replica, of), afterMs: settleMs },
-  ];
+  return [{ channel: isDown ? '+sdown' : '-sdown', text: replicaText(group, replica, of), afterMs: 0 }];
 }

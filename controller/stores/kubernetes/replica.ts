@@ -195,8 +195,8 @@ class FaultLog {
 const longestHealthyMs = 30_000;
 const longestSilenceMs = 60_000;
 
-/** Whether a mirror of this age (ms) may tell clients which node is primary. Older than that, another controller knows better. */
-export const mayNamePrimary = (staleMs: number | undefined): boolean =>
+/** Whether a mirror of this age (ms) still follows the API server. */
+export const isMirrorFresh = (staleMs: number | undefined): boolean =>
   staleMs !== undefined && staleMs <= longestHealthyMs;
 
 /** Why a replica is not ready when its mirror of the groups is this old (ms); undefined when it is ready. */

@@ -3592,6 +3592,14 @@ spec:
                       reason:
                         description: What is wrong with it
                         type: string
+                      replicaPriority:
+                        description: Its replica-priority, unless that is 100
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      unannounced:
+                        description: It has replica-announced no, so readers are not offered it
+                        type: boolean
                       failedChecks:
                         description: Checks whose last run on this node failed. They block a switchover to it
                         type: array

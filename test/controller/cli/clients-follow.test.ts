@@ -99,6 +99,6 @@ test('who asks right after a crash is not sent to the dead primary', async () =>
 test('while there is no primary, a Sentinel names none', async () => {
   const client = asSentinel();
   await stage.command('pause');
-  await stage.pair.primary.kill();
+  await (await stage.pair.primary.admin()).replicaof('127.0.0.1', stage.pair.replica.port);
   await until('nobody is named', async () => (await address(client)) === null);
 });

@@ -3,6 +3,7 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
+import { freePort } from '../../support/redis/free-port.ts';
 import { RealGroup } from './real-group.ts';
 
 test('a second controller changes nothing until the first one freezes', async (t) => {
@@ -19,12 +20,16 @@ test('a second controller changes nothing until the first one freezes', async (t
     await firstSays('Converged');
     await copyFile(join(group.folder, 'copy.status.json'), join(group.folder, 'group.status.json'));
     await writeFile(group.file, spec.replace('primary: a', 'primary: b'));
-    group.startController();
+    const port = await freePort();
+    const isNamed = async (node: string): Promise<boolean> =>
+      (await fetch(`http://127.0.0.1:${port}/real/${node}/primary`)).ok;
+    group.startController('--http', `127.0.0.1:${port}`);
     await group.untilCondition('Ready', 'OtherController');
     const { code, out } = await group.command('status');
     assert.equal(code, 1);
     assert.match(out, /Another controller, at 127.0.0.1/);
     assert.equal(await group.a.info('role'), 'master');
+    await group.until('the waiting controller to lead clients to a', () => isNamed('a'));
 
     first.freeze();
     await group.untilPrimary(group.b);

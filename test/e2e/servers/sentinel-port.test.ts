@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { after, before, test } from 'node:test';
 import { Redis } from 'ioredis';
-import type { Directory } from '../../../controller/serve/clients/directory.ts';
+import type { StoredGroup } from '../../../controller/ports/store.ts';
+import { Directory } from '../../../controller/serve/clients/directory.ts';
 import { SentinelServer } from '../../../controller/serve/sentinel/server.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
+import { simSpec } from '../../support/world/sim-group.ts';
 
 const host = '127.0.0.1';
 let servers: RedisServer[];
@@ -23,25 +24,11 @@ before(async () => {
   const real = await RedisServer.start({ password: '', mode: 'sentinel', config });
   servers = [primary, replica, real];
   const nodes = [primary, replica].map(({ name, endpoint }) => ({ name, redis: endpoint }));
-  const group = {
-    key: 'g',
-    name: 'g',
-    nodes,
-    primary: primary.name,
-    isKnown: true,
-    isInDoubt: false,
-    seen: [],
-  };
+  const group = { metadata: { name: 'g' }, spec: { ...simSpec(['a', 'b']), nodes } };
+  const stored = { key: 'g', group, status: { currentPrimary: primary.name } } as StoredGroup;
   const nothing = async () => undefined;
-  const directory: Partial<Directory> = {
-    groups: () => [group],
-    find: (name) => (name === 'g' ? group : undefined),
-    found: async (_key, signal) => void (await once(signal, 'abort')),
-    onMove: () => undefined,
-    onReplicaChange: () => undefined,
-  };
   ours = new SentinelServer({
-    directory: directory as Directory,
+    directory: new Directory({ store: { keys: () => ['g'], get: () => stored } }),
     version: '7.0.15',
     peers: () => [],
     password: nothing,

@@ -2,10 +2,10 @@ import PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../../crd/annotations.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { Situation } from '../../../../reconcilers/facts/situation.ts';
+import { areSameRoutes, promotedRoutes, routesOf } from '../../../../reconcilers/routing/routes.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { ControllerEvent } from '../../../loop/controller.ts';
 import type { StoredGroup } from '../../../ports/store.ts';
-import { areSameEndpoints, endpointsOf, promotedEndpoints } from '../../../serve/clients/group-endpoints.ts';
 import type { ApiFault } from '../api-fault.ts';
 import type { KubeEvent } from '../events/event-object.ts';
 import type { KubeAccess } from '../kube-access.ts';
@@ -121,9 +121,9 @@ export class EndpointPublisher {
     if (uid === undefined || stored?.retiring === true) return;
     const on = stored?.group.metadata.annotations?.[servicesAnnotation] !== 'off';
     const known = this.#groups.get(key);
-    const endpoints = endpointsOf(spec, status, known?.endpoints);
+    const endpoints = routesOf({ spec, status, probe: observation.nodes }, known?.endpoints);
     if (known !== undefined) {
-      const same = known.on === on && areSameEndpoints(known.endpoints, endpoints);
+      const same = known.on === on && areSameRoutes(known.endpoints, endpoints);
       known.endpoints = endpoints;
       known.on = on;
       if (known.noteReached(observation) || !same) this.#publish(key, known, false);
@@ -141,7 +141,7 @@ export class EndpointPublisher {
   #moved(key: string, primary: string, epoch: number): void {
     const group = this.#groups.get(key);
     if (group === undefined) return;
-    group.endpoints = promotedEndpoints(group.endpoints, primary, epoch);
+    group.endpoints = promotedRoutes(group.endpoints, primary, epoch);
     this.#publish(key, group, true);
   }
 

@@ -3,8 +3,8 @@ import type PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../../crd/annotations.ts';
 import type { Observation } from '../../../../reconcilers/facts/observation.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
+import { offeredReplicas, type Routes } from '../../../../reconcilers/routing/routes.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
-import type { Endpoints } from '../../../serve/clients/group-endpoints.ts';
 import type { KubeEvent, ObjectRef } from '../events/event-object.ts';
 import { type KeptEvent, KeptObject } from '../kept-object.ts';
 import type { KubeAccess } from '../kube-access.ts';
@@ -40,7 +40,7 @@ export interface PublisherContext {
 /** The Services and slices of one group, as its endpoints require them. */
 export class PublishedGroup {
   readonly uid: string;
-  endpoints: Endpoints;
+  endpoints: Routes;
   /** False: the group has no Services. */
   on: boolean;
   readonly #identity: ObjectRef;
@@ -55,7 +55,7 @@ export class PublishedGroup {
 
   constructor(
     identity: ObjectRef,
-    { endpoints, on }: { endpoints: Endpoints; on: boolean },
+    { endpoints, on }: { endpoints: Routes; on: boolean },
     leadership: Leadership,
     context: PublisherContext,
   ) {
@@ -107,13 +107,13 @@ export class PublishedGroup {
 
   #published(): Published {
     const { name } = this.#identity;
-    const { primary, replicas, epoch, spec } = this.endpoints;
+    const { primary, epoch, spec } = this.endpoints;
     return {
       owner: this.#identity,
       names: serviceNames(name),
       epoch,
       primary: primary === undefined ? [] : this.#addresses(primary),
-      replicas: replicas.flatMap((node) => this.#addresses(node)),
+      replicas: offeredReplicas(this.endpoints).flatMap((node) => this.#addresses(node)),
       nodes: spec.nodes.flatMap(({ name: hostname }) =>
         this.#addresses(hostname).map((address) => ({ ...address, hostname })),
       ),

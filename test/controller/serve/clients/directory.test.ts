@@ -4,8 +4,9 @@ import { type AddressInfo, createServer } from 'node:net';
 import { after, before, test } from 'node:test';
 import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
-import { Directory, findWithPrimary } from '../../../../controller/serve/clients/directory.ts';
+import { Directory } from '../../../../controller/serve/clients/directory.ts';
 import type { Status } from '../../../../crd/status.ts';
+import { primaryView, replicaOf } from '../../../reconcilers/group-of.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { simSpec } from '../../../support/world/sim-group.ts';
 import { openFailover } from './open-failover.ts';
@@ -37,15 +38,11 @@ const ruledBy = (primary: string): Status => ({
   })),
 });
 
-function directoryOf(
-  status: Status,
-  { isFresh = false, nodes = nodesAt({ a: ownPort(), b: ownPort() }) } = {},
-) {
+function directoryOf(status: Status, { nodes = nodesAt({ a: ownPort(), b: ownPort() }) } = {}) {
   const group = { metadata: { name: 'quantshift' }, spec: { ...spec, nodes } };
   let stored = { key, group, status } as StoredGroup;
   const directory = new Directory({
     store: { keys: () => [key], get: () => stored },
-    isFresh: () => isFresh,
   });
   /** What another controller has written arrives. */
   const written = (seen: Status) => {
@@ -57,7 +54,7 @@ function directoryOf(
       kind: 'decided',
       key,
       pass: 1,
-      situation: { spec },
+      situation: { spec: group.spec, observation: { nodes: [] } },
       decision: { status: seen },
     } as unknown as ControllerEvent);
   return { directory, decided, written };
@@ -66,14 +63,10 @@ function directoryOf(
 test('who asks for the primary right after it has crashed is told of the next one', async () => {
   const { directory, decided } = directoryOf(ruledBy('a'));
   decided(ruledBy('a'));
-  assert.equal((await findWithPrimary(directory, 'quantshift', longestMs))?.primary, 'a');
+  assert.equal((await directory.findWithPrimary('quantshift', longestMs))?.primary, 'a');
   directory.note({ kind: 'lost', key, node: 'a' });
-  const told = findWithPrimary(directory, 'quantshift', longestMs);
-  const dead = { type: 'PrimaryAvailable', status: 'False', reason: 'PrimaryProcessDead' } as const;
-  decided({
-    ...ruledBy('a'),
-    conditions: [{ ...dead, message: '', observedGeneration: 1, lastTransitionTime: '' }],
-  });
+  const told = directory.findWithPrimary('quantshift', longestMs);
+  decided({ ...ruledBy('a'), transition: openFailover });
   directory.note({ kind: 'promoted', key, pass: 2, node: 'b', epoch: 5 });
   assert.equal((await told)?.primary, 'b');
 });
@@ -82,23 +75,23 @@ test('a connection that was lost for nothing, or to a replica, changes nothing',
   const { directory, decided } = directoryOf(ruledBy('a'));
   decided(ruledBy('a'));
   directory.note({ kind: 'lost', key, node: 'b' });
-  assert.equal((await findWithPrimary(directory, 'quantshift', longestMs))?.primary, 'a');
+  assert.equal((await directory.findWithPrimary('quantshift', longestMs))?.primary, 'a');
   directory.note({ kind: 'lost', key, node: 'a' });
   // A proxy goes on meanwhile: it would close every connection.
   assert.equal(directory.find('quantshift')?.primary, 'a');
-  const told = findWithPrimary(directory, 'quantshift', longestMs);
+  const told = directory.findWithPrimary('quantshift', longestMs);
   decided(ruledBy('a'));
   assert.equal((await told)?.primary, 'a');
 });
 
 test('nobody waits for a group that does not exist, or of which nothing is known', async () => {
-  const { directory } = directoryOf(ruledBy('a'));
-  assert.equal(await findWithPrimary(directory, 'birds', longestMs), undefined);
-  assert.equal((await findWithPrimary(directory, 'quantshift', longestMs))?.primary, undefined);
+  const { directory } = directoryOf({});
+  assert.equal(await directory.findWithPrimary('birds', longestMs), undefined);
+  assert.equal((await directory.findWithPrimary('quantshift', longestMs))?.primary, undefined);
 });
 
 test('clients of a controller that does not lead hear of a new primary, too', () => {
-  const { directory, written } = directoryOf(ruledBy('a'), { isFresh: true });
+  const { directory, written } = directoryOf(ruledBy('a'));
   const heard: string[] = [];
   directory.onMove(({ from, to }) => heard.push(`${from} to ${to}`));
   written(ruledBy('a'));
@@ -108,7 +101,7 @@ test('clients of a controller that does not lead hear of a new primary, too', ()
 });
 
 test('a controller that does not lead names the new primary while the change still waits for the programs', () => {
-  const { directory, written } = directoryOf(ruledBy('a'), { isFresh: true });
+  const { directory, written } = directoryOf(ruledBy('a'));
   written({ ...ruledBy('a'), transition: openFailover });
   assert.equal(directory.find('quantshift')?.primary, undefined);
   written({ ...ruledBy('b'), transition: openFailover });
@@ -117,15 +110,15 @@ test('a controller that does not lead names the new primary while the change sti
 
 test('nobody is named who takes no connections, though no controller has noticed yet', async () => {
   const nodes = nodesAt({ a: await freePort(), b: ownPort() });
-  const { directory, written } = directoryOf(ruledBy('a'), { isFresh: true, nodes });
-  const told = findWithPrimary(directory, 'quantshift', longestMs);
+  const { directory, written } = directoryOf(ruledBy('a'), { nodes });
+  const told = directory.findWithPrimary('quantshift', longestMs);
   written({ ...ruledBy('a'), transition: openFailover });
   written(ruledBy('b'));
   assert.equal((await told)?.primary, 'b');
 });
 
 test('a controller that no longer leads tells its clients of a move that another one made', () => {
-  const { directory, decided, written } = directoryOf(ruledBy('a'), { isFresh: true });
+  const { directory, decided, written } = directoryOf(ruledBy('a'));
   const heard: string[] = [];
   directory.onMove(({ from, to }) => heard.push(`${from} to ${to}`));
   decided(ruledBy('a'));
@@ -135,11 +128,26 @@ test('a controller that no longer leads tells its clients of a move that another
   assert.deepEqual(heard, ['a to b']);
 });
 
+test('a probe counts only until status names another primary', () => {
+  const moving = { ...ruledBy('a'), transition: { ...openFailover, kind: 'Switchover' } } as const;
+  const { directory, written } = directoryOf(ruledBy('a'));
+  assert.deepEqual(directory.needingProbe(), []);
+  written(moving);
+  const [stored] = directory.needingProbe();
+  assert.ok(stored);
+  written(ruledBy('b'));
+  directory.probed(stored, [
+    { name: 'a', redis: primaryView() },
+    { name: 'b', redis: replicaOf('a') },
+  ]);
+  assert.equal(directory.find('quantshift')?.primary, 'b');
+});
+
 test('groups of the same name in two namespaces are not taken for each other', () => {
   const keys = ['live/quantshift', 'trial/quantshift', 'live/birds'];
   const get = (key: string) =>
     ({ key, group: { metadata: { name: key.split('/')[1] }, spec }, status: ruledBy('a') }) as StoredGroup;
-  const directory = new Directory({ store: { keys: () => keys, get }, isFresh: () => true });
+  const directory = new Directory({ store: { keys: () => keys, get } });
   assert.deepEqual(
     directory.groups().map(({ name }) => name),
     ['live/quantshift', 'trial/quantshift', 'birds'],
@@ -160,7 +168,7 @@ test('finding one group among a thousand reads only that one from the store', ()
       status: ruledBy('a'),
     } as StoredGroup;
   };
-  const directory = new Directory({ store: { keys: () => keys, get }, isFresh: () => true });
+  const directory = new Directory({ store: { keys: () => keys, get } });
   assert.equal(directory.find('group-7')?.primary, 'a');
   assert.equal(directory.find('market/group-7')?.name, 'group-7');
   assert.deepEqual([...read], ['market/group-7']);

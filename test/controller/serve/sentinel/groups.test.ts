@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { moveNews } from '../../../../controller/serve/sentinel/groups.ts';
+import { routesOf } from '../../../../reconcilers/routing/routes.ts';
 import { simSpec } from '../../../support/world/sim-group.ts';
 
-const { nodes } = simSpec(['a', 'b']);
-const group = {
-  ...{ key: 'market/quantshift', name: 'quantshift', nodes, primary: 'b', seen: [] },
-  ...{ isInDoubt: false, isKnown: true },
-};
+const routes = routesOf({ spec: simSpec(['a', 'b']), status: { currentPrimary: 'b' } });
+const group = { ...routes, key: 'market/quantshift', name: 'quantshift' };
 
 test('+slave comes later than +switch-master: node-redis would begin again on its way', () => {
   const [switched, replica] = moveNews({ group, from: 'a', to: 'b' });

@@ -13,7 +13,7 @@ import type {
   KubeAccess,
   KubeObject,
 } from '../../../../controller/stores/kubernetes/kube-access.ts';
-import { mayNamePrimary, Replica, whyNotReady } from '../../../../controller/stores/kubernetes/replica.ts';
+import { isMirrorFresh, Replica, whyNotReady } from '../../../../controller/stores/kubernetes/replica.ts';
 import { Metrics } from '../../../../controller/telemetry/metrics.ts';
 import { ControllerProcess, mainFile } from '../../../support/controller/controller-process.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
@@ -115,8 +115,8 @@ test('a replica is ready while it knows how the groups are', () => {
   assert.match(whyNotReady(95_000) ?? '', /nothing about the groups for 95 s/);
 });
 
-test('a mirror that a healthy watch would have renewed names no primary any more', () => {
-  assert.deepEqual([undefined, 25_000, 31_000].map(mayNamePrimary), [false, true, false]);
+test('a mirror that a healthy watch would have renewed is no longer fresh', () => {
+  assert.deepEqual([undefined, 25_000, 31_000].map(isMirrorFresh), [false, true, false]);
 });
 
 /** For a process: at SIGUSR2 ten minutes have passed. */

@@ -1,0 +1,64 @@
+import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import type { NodeStatus, Status } from '../../crd/status.ts';
+import { nodeAt } from '../facts/derive.ts';
+import type { NodeObservation, ServerView } from '../facts/observation.ts';
+import { maxLagSeconds } from '../fencing/isolated-writes.ts';
+import { recordedRival } from '../report/unconnected.ts';
+
+export type RedisProbe = readonly Pick<NodeObservation, 'name' | 'redis'>[];
+
+/** What one controller knows of a group. */
+export interface Knowledge {
+  readonly spec: FailoverGroupSpec;
+  readonly status: Status;
+  /** The store is out of reach, so another controller may have written a newer status. */
+  readonly isStale?: boolean;
+  /** Its own probe, if that is no older than the primary in status. */
+  readonly probe?: RedisProbe | undefined;
+}
+
+/** A node's role, by the controller's own probe or else by status. */
+export interface NodeRole {
+  readonly name: string;
+  readonly role: NodeStatus['role'];
+  readonly isPortClosed: boolean;
+  /** It is a primary that refuses writes for lack of replicas. */
+  readonly isFenced: boolean;
+  /** Its answer to the probe. */
+  readonly view: ServerView | undefined;
+  /** Its entry in status, unless that is outdated. */
+  readonly recorded: NodeStatus | undefined;
+}
+
+export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly NodeRole[] {
+  const isOutdated = probe !== undefined && (isStale === true || recordedRival(status) !== undefined);
+  const nodes = spec.nodes.map(({ name }): NodeRole => {
+    const redis = probe?.find((node) => node.name === name)?.redis;
+    const view = redis?.state === 'answers' ? redis : undefined;
+    const recorded = isOutdated ? undefined : status.nodes?.find((node) => node.name === name);
+    return {
+      name,
+      role: view?.role ?? recorded?.role ?? 'unknown',
+      isPortClosed: (redis?.state ?? recorded?.reason) === 'refused',
+      isFenced: view !== undefined && lacksReplicas(view),
+      view,
+      recorded,
+    };
+  });
+  // A node that does not answer the controller is a primary while a replica is linked to it.
+  const sources = nodes.flatMap(({ view, recorded }) => {
+    if (view === undefined) return recorded?.linkStatus === 'up' ? [status.currentPrimary] : [];
+    return view.role === 'replica' && view.link === 'up' ? [nodeAt(view, spec)] : [];
+  });
+  return nodes.map((node) =>
+    node.role === 'unknown' && sources.includes(node.name) ? { ...node, role: 'primary' } : node,
+  );
+}
+
+function lacksReplicas(view: ServerView): boolean {
+  if (view.role !== 'primary') return false;
+  const good = view.replicas.filter(
+    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= maxLagSeconds,
+  );
+  return good.length < Number(view.config['min-replicas-to-write'] ?? 0);
+}

@@ -1,0 +1,77 @@
+import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import { defaultReplicaPriority } from '../../crd/status.ts';
+import { nodeAt } from '../facts/derive.ts';
+import type { PrimaryView, ReplicaView } from '../facts/observation.ts';
+import { lagBytes, unheardAfterSeconds } from '../facts/replication/replication-link.ts';
+import type { Knowledge, NodeRole } from './node-roles.ts';
+
+/** A node other than the primary, as readers need to know it. */
+export interface Reader {
+  readonly name: string;
+  /** It is a replica with the primary's data, so it may be offered. */
+  readonly hasData: boolean;
+  readonly isLinked: boolean;
+  readonly lagBytes: number;
+  /** `replica-announced`: false keeps it out of every list. */
+  readonly isAnnounced: boolean;
+  readonly priority: number;
+}
+
+interface Source {
+  readonly spec: FailoverGroupSpec;
+  /** undefined: no primary answers. */
+  readonly primary: PrimaryView | undefined;
+  /** The replica had the data at the previous probe, or when its primary last answered. */
+  readonly hadData: boolean;
+}
+
+export function readersOf(
+  { spec, status }: Knowledge,
+  roles: readonly NodeRole[],
+  named: string | undefined,
+  before: readonly Reader[] = [],
+): readonly Reader[] {
+  const source = roles.find(({ name }) => name === named)?.view;
+  const primary = source?.role === 'primary' ? source : undefined;
+  return roles
+    .filter(({ name }) => name !== named)
+    .map((node) => {
+      const { name, view, recorded } = node;
+      const replica = view?.role === 'replica' ? view : undefined;
+      const settings = status.nodes?.find((one) => one.name === name);
+      const hadData = recorded?.inSync === true || before.some((one) => one.name === name && one.hasData);
+      const terms = { spec, primary, hadData };
+      const holdsData = view === undefined ? unseenHasData(node, terms) : replica && hasData(replica, terms);
+      return {
+        name,
+        hasData: holdsData === true && recorded?.integrity?.fault === undefined,
+        isLinked: (replica?.link ?? recorded?.linkStatus) === 'up',
+        lagBytes: replica && primary ? lagBytes(replica, primary) : (recorded?.lagBytes ?? 0),
+        isAnnounced: (view === undefined ? settings?.unannounced : view.isUnannounced) !== true,
+        priority: view?.priority ?? settings?.replicaPriority ?? defaultReplicaPriority,
+      };
+    });
+}
+
+/** A replica keeps its readers through a short break in its link, and while there is no primary to link to. */
+function hasData(replica: ReplicaView, { spec, primary, hadData }: Source): boolean {
+  const { link, linkDownSeconds, replicationId } = replica;
+  if (link === 'up')
+    return primary === undefined
+      ? hadData || nodeAt(replica, spec) !== undefined
+      : [primary.replicationId, primary.previousReplicationId].includes(replicationId);
+  // Without linkDownSeconds it has had no link since its start.
+  if (!hadData || link === 'syncing' || linkDownSeconds === undefined || replica.resyncFailed) return false;
+  return primary === undefined || linkDownSeconds <= unheardAfterSeconds(spec.failover);
+}
+
+/** For a replica that does not answer this controller, status or the primary's own list of replicas speaks. */
+function unseenHasData({ name, recorded }: NodeRole, { spec, primary, hadData }: Source): boolean {
+  // Status has a lag only for a replica with the primary's replication ID.
+  if (recorded?.linkStatus === 'up') return recorded.inSync !== false || recorded.lagBytes !== undefined;
+  const isAttached = primary?.replicas.some(
+    ({ state, lagSeconds, ...of }) =>
+      state === 'online' && lagSeconds <= unheardAfterSeconds(spec.failover) && nodeAt({ of }, spec) === name,
+  );
+  return hadData && isAttached === true;
+}

@@ -1,0 +1,128 @@
+import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
+import type { Status } from '../../crd/status.ts';
+import { isSame } from '../facts/is-same.ts';
+import { epochOf } from '../facts/situation.ts';
+import { recordedRival } from '../report/unconnected.ts';
+import { isPlanned } from '../transition/change.ts';
+import { type Knowledge, type NodeRole, rolesOf } from './node-roles.ts';
+import { type Reader, readersOf } from './readers.ts';
+
+/** Where the clients of a group go. */
+export interface Routes {
+  readonly spec: FailoverGroupSpec;
+  readonly epoch: number;
+  /** undefined: no node is the primary, or it is being replaced. */
+  readonly primary: string | undefined;
+  /** False: this controller cannot tell. Clients ask another one, and proxies keep their last answer. */
+  readonly isKnown: boolean;
+  /** Another primary may follow in a moment, so a client that asks now does well to wait for it. */
+  readonly isInDoubt: boolean;
+  /** Nodes that were primaries beside it, and so did not take over from it. */
+  readonly extraPrimaries: readonly string[];
+  /** Every node but the primary. */
+  readonly readers: readonly Reader[];
+}
+
+/**
+ * The only rule for routing. A primary stays named until it is known not to be the primary, or a failover has been decided.
+ * Its health has no say: a client loses nothing by trying a node that has no successor. `before`: the previous answer.
+ */
+export function routesOf(known: Knowledge, before?: Routes): Routes {
+  const { spec, status, probe } = known;
+  const roles = rolesOf(known);
+  const hasRival = recordedRival(status) !== undefined;
+  const isBlind = probe === undefined && (hasRival || status.currentPrimary === undefined);
+  // Roles may have changed without an entry in this record.
+  const goesByRoles =
+    known.isStale === true ||
+    hasRival ||
+    spec.paused ||
+    status.currentPrimary === undefined ||
+    roles.some(({ view }) => view?.otherAgent === true);
+  const found =
+    promotedTarget(status, roles, before) ?? standingPrimary(status, roles, { goesByRoles, before });
+  const isKnown = !isBlind && !(known.isStale === true && isFencedAlone(roles, found));
+  const primary = isKnown ? found : undefined;
+  return {
+    spec,
+    epoch: epochOf(status),
+    primary,
+    isKnown,
+    isInDoubt: hasEnded(roles, primary) || (probe === undefined && isMoving(status, primary)),
+    extraPrimaries: extraPrimaries(roles, primary, before),
+    readers: readersOf(known, roles, primary, before?.readers),
+  };
+}
+
+/** The target of the open change, once it is the primary. Status says so only after the next probe. */
+function promotedTarget(
+  { transition, currentPrimary }: Status,
+  roles: readonly NodeRole[],
+  before: Routes | undefined,
+): string | undefined {
+  if (transition === undefined || transition.to === currentPrimary) return undefined;
+  const { to, from, fromEpoch } = transition;
+  if (before?.primary === to && before.epoch > fromEpoch) return to;
+  // In a planned change, both are primaries only if the target has restarted.
+  const isReplaced = !isPlanned(transition) || roleOf(roles, from) !== 'primary';
+  return isReplaced && roleOf(roles, to) === 'primary' ? to : undefined;
+}
+
+function standingPrimary(
+  status: Status,
+  roles: readonly NodeRole[],
+  { goesByRoles, before }: { readonly goesByRoles: boolean; readonly before: Routes | undefined },
+): string | undefined {
+  const { transition, currentPrimary } = status;
+  const isReplaced = transition !== undefined && !isPlanned(transition) && transition.to !== currentPrimary;
+  const isNewer = goesByRoles && before !== undefined && before.epoch >= epochOf(status);
+  const last = (isNewer ? before.primary : undefined) ?? (isReplaced ? undefined : currentPrimary);
+  const named = roles.find(({ name }) => name === last);
+  const stands = named !== undefined && named.role !== 'replica';
+  if (!goesByRoles && (stands || isReplaced)) return last;
+  if (named?.role === 'primary') return last;
+  const [other, second] = roles.filter(
+    ({ name, role, isFenced }) =>
+      role === 'primary' && !(stands && (isFenced || before?.extraPrimaries.includes(name))),
+  );
+  if (other !== undefined && second === undefined) return other.name;
+  return stands ? last : undefined;
+}
+
+const roleOf = (roles: readonly NodeRole[], node: string | undefined): NodeRole['role'] | undefined =>
+  roles.find(({ name }) => name === node)?.role;
+
+const isMoving = ({ transition }: Status, primary: string | undefined): boolean =>
+  transition !== undefined && transition.to !== primary;
+
+function extraPrimaries(roles: readonly NodeRole[], primary: string | undefined, before?: Routes): string[] {
+  const isBeside = roleOf(roles, primary) === 'primary';
+  const isExtra = ({ name, role }: NodeRole): boolean =>
+    before?.extraPrimaries.includes(name) ? role !== 'replica' : role === 'primary' && isBeside;
+  return roles.filter((node) => node.name !== primary && isExtra(node)).map(({ name }) => name);
+}
+
+/** The losing side of a network partition: its fence refuses writes, and another node may have taken over. */
+const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
+  roles.some(({ name, isFenced }) => name === primary && isFenced) &&
+  roles.some(({ name, role, isPortClosed }) => name !== primary && role !== 'replica' && !isPortClosed);
+
+/** A port that is closed only to the controller does not count: a replica is still linked to that node. */
+const hasEnded = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
+  roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
+
+/** The routes after an action that promoted `primary`. */
+export function promotedRoutes(before: Routes, primary: string, epoch: number): Routes {
+  const readers = before.readers.filter(({ name }) => name !== primary);
+  return { ...before, epoch, primary, isKnown: true, isInDoubt: false, readers };
+}
+
+/** The replicas for readers who name no node. */
+export const offeredReplicas = ({ readers }: Pick<Routes, 'readers'>): readonly string[] =>
+  readers.filter(({ hasData, isAnnounced }) => hasData && isAnnounced).map(({ name }) => name);
+
+/** Whether clients would find the same nodes. The epoch does not matter. */
+export const areSameRoutes = (one: Routes, other: Routes): boolean =>
+  one.spec === other.spec &&
+  one.primary === other.primary &&
+  isSame(offeredReplicas(one), offeredReplicas(other));
