@@ -155,6 +155,8 @@ for need in "$@"; do
     # The mail server runs as nobody, who is not its own user: nss-wrapper gives it that name.
     exim) unpacked usr/sbin/exim4 exim4-daemon-light exim4-base libidn12 libnss-wrapper ;;
     pgbouncer) unpacked usr/sbin/pgbouncer pgbouncer libc-ares2 libevent-2.1-7 ;;
+    haproxy) unpacked usr/sbin/haproxy haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1 ;;
+    nftables) program nft nftables ;;
     prometheus) unpacked usr/bin/promtool prometheus ;;
     alertmanager) unpacked usr/bin/prometheus-alertmanager prometheus-alertmanager ;;
     git-clients) program git && program ssh openssh-client && program gpg && program gpg-agent ;;

@@ -11,18 +11,21 @@ export class ChaosController {
   readonly deaths: string[] = [];
   readonly #stage: ChaosStage;
   readonly #isTwin: boolean;
+  readonly #env: NodeJS.ProcessEnv;
 
-  constructor(stage: ChaosStage, { isTwin = false } = {}) {
+  constructor(stage: ChaosStage, { isTwin = false, env = {} } = {}) {
     this.#stage = stage;
     this.#isTwin = isTwin;
+    this.#env = env;
   }
 
   start(): void {
     if (this.process !== undefined) return;
     const stage = this.#stage;
     const { file, prefix } = this.#isTwin ? secondName(stage) : { file: stage.groupFile, prefix: [] };
-    const started = new ControllerProcess(['run', '--file', file], {
+    const started = new ControllerProcess(stage.runArguments(file), {
       wrap: (argv) => stage.enter([...prefix, ...argv]),
+      env: this.#env,
       logFile: join(stage.folder, 'controller.log'),
       // A group of its own: Ctrl-C in the terminal is for the chaos, which then ends things in order.
       spawn: { detached: true },
@@ -36,10 +39,11 @@ export class ChaosController {
   }
 
   /** Resolves when it is gone. */
-  async kill(): Promise<void> {
+  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     const killed = this.process;
     this.process = undefined;
-    await killed?.kill();
+    killed?.signal(signal);
+    await killed?.ended;
   }
 }
 

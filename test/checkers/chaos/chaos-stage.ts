@@ -17,6 +17,8 @@ export interface Wanted {
   readonly primary: string;
   readonly annotations: Readonly<Record<string, string>>;
   readonly paused: boolean;
+  /** Replaces whole fields of the spec. */
+  readonly spec?: object;
 }
 
 /** How the groups of different runs differ. */
@@ -108,6 +110,11 @@ export abstract class ChaosStage {
     return argv;
   }
 
+  /** The arguments that start a controller for the group. */
+  runArguments(file: string): readonly string[] {
+    return ['run', '--file', file];
+  }
+
   get groupFile(): string {
     return join(this.folder, 'group.yaml');
   }
@@ -168,6 +175,7 @@ export abstract class ChaosStage {
         ...place.failover,
       },
       switchover: { catchUpTimeoutSeconds: 3, trialSeconds: 1 },
+      ...this.wanted.spec,
     };
     return groupManifest('chaos', spec, { annotations });
   }

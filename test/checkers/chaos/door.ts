@@ -1,10 +1,16 @@
 import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { FaultProxy } from '../../support/network/fault-proxy.ts';
+import { FaultProxy, onLoopback, type ProxyHosts } from '../../support/network/fault-proxy.ts';
 import { fair, type Weather } from '../../support/network/passage.ts';
 
 /** How often a server that is down is looked for. */
 const lookMs = 15;
+
+interface Ports {
+  readonly target: number;
+  readonly own: number;
+  readonly hosts?: ProxyHosts;
+}
 
 /**
  * Plays the network in front of one Redis. All others connect through it, and each source can be disturbed
@@ -12,20 +18,18 @@ const lookMs = 15;
  */
 export class Door {
   readonly port: number;
-  readonly #targetPort: number;
+  readonly #target: { readonly port: number; readonly host: string };
   readonly #weathers = new Map<string, Weather>();
   readonly #proxy: FaultProxy;
   #line: Socket | undefined;
   #closed = false;
 
-  private constructor(
-    ports: { readonly target: number; readonly own: number },
-    nameOf: (address: string) => string,
-    asking: string,
-  ) {
-    this.#targetPort = ports.target;
+  private constructor(ports: Ports, nameOf: (address: string) => string, asking: string) {
+    const { hosts = onLoopback } = ports;
+    this.#target = { port: ports.target, host: hosts.target };
     this.port = ports.own;
     this.#proxy = new FaultProxy(ports.target, {
+      hosts,
       identify: (address) => ({ source: nameOf(address), endsWhenSilent: nameOf(address) === asking }),
       onConnection: (passage) => passage.is(this.#weatherOf(passage.source)),
     });
@@ -35,14 +39,14 @@ export class Door {
    * `nameOf`: who it is that comes from this address; `asking`: who only asks, so that the server sends it nothing on
    * its own. Open once the server behind it is up.
    */
-  static open(
-    ports: { readonly target: number; readonly own: number },
-    nameOf: (address: string) => string,
-    asking: string,
-  ): Door {
+  static open(ports: Ports, nameOf: (address: string) => string, asking: string): Door {
     const door = new Door(ports, nameOf, asking);
     void door.#watch();
     return door;
+  }
+
+  get connections(): number {
+    return this.#proxy.connections.size;
   }
 
   weather(source: string, weather: Partial<Weather>): void {
@@ -93,7 +97,7 @@ export class Door {
 
   /** A connection that tells when the server ends. */
   async #reach(): Promise<Socket | undefined> {
-    const line = connect(this.#targetPort, '127.0.0.1');
+    const line = connect(this.#target);
     line.on('error', () => undefined);
     line.unref();
     line.resume();

@@ -1,5 +1,12 @@
 import { inspect } from 'node:util';
-import { decimalNumber, optionsOf, runChecker, wholeNumber } from '../../support/world/checker-arguments.ts';
+import {
+  decimalNumber,
+  optionsOf,
+  runChecker,
+  UsageError,
+  wholeNumber,
+} from '../../support/world/checker-arguments.ts';
+import { harmlessCommand, harmlessUsage } from './harmless/command.ts';
 import { localOnly, missedKinds } from './lab-plan.ts';
 import { lackingOf } from './lacking.ts';
 import { nodeScriptProblems } from './node-script.ts';
@@ -13,7 +20,9 @@ same faults and pauses. Exit codes: 0 all held, 1 the run itself failed, 2 somet
 --lab (root; M is 1.25 by default) runs the nodes on lab hosts with the node script installed, and fails unless their
 journals show it at work (nodeScript in the JSON). Before the M minutes come a partition that outlasts the lease, a power
 loss, a switchover, a killed Redis and a killed controller. A power loss also replaces these faults of the seed:
-${localOnly.join('; ')}.`;
+${localOnly.join('; ')}.
+
+${harmlessUsage}`;
 
 const tell = (line: string): void => void process.stderr.write(`${line}\n`);
 
@@ -32,6 +41,10 @@ async function main(): Promise<number> {
     minutes: { type: 'string' },
     seed: { type: 'string' },
     lab: { type: 'boolean' },
+    harmless: { type: 'boolean' },
+    store: { type: 'string' },
+    only: { type: 'string' },
+    break: { type: 'string' },
     json: { type: 'boolean' },
     keep: { type: 'boolean' },
     help: { type: 'boolean' },
@@ -47,12 +60,20 @@ async function main(): Promise<number> {
     least: 0.2,
     most: 10_000,
   });
+  const interrupted = interruption();
+  if (values.harmless === true)
+    return harmlessCommand(values, { seed, minutes, tell, interrupted }).catch((error: unknown) => {
+      if (!interrupted.aborted) throw error;
+      console.log(JSON.stringify({ ok: false, seed, error: String(error) }));
+      return 130;
+    });
+  if ((values.store ?? values.only ?? values.break) !== undefined)
+    throw new UsageError('--store, --only and --break need --harmless');
   const problemsOf = (result: ChaosResult): string[] => [
     ...lackingOf(result, minutes),
     ...nodeScriptProblems(result.nodeScript),
     ...(lab ? missedKinds(result.faults) : []),
   ];
-  const interrupted = interruption();
   const again = `npm run chaos -- --seed ${seed} --minutes ${minutes}${lab ? ' --lab' : ''}`;
   tell(again);
   try {

@@ -1,4 +1,5 @@
 import { type SourceFile, sourcesOf } from '../../architecture/source-files.ts';
+import { harmfulBreaks } from '../chaos/harmless/breaks.ts';
 import { mutants } from '../model/mutants/mutants.ts';
 import { breaks } from '../simulator/breaks.ts';
 import { nodeBreaks } from '../simulator/node-breaks.ts';
@@ -9,6 +10,7 @@ export const allMutants: readonly { readonly name: string; readonly mutation: Mu
   ...mutants,
   ...breaks,
   ...nodeBreaks,
+  ...harmfulBreaks,
   ...undone.map(({ scenario, mutation }) => ({ name: scenario, mutation })),
 ];
 

@@ -5,13 +5,22 @@ import { Passage } from './passage.ts';
 /** `cut` resets connections. `black hole` accepts them, and passes nothing. */
 type Mode = 'open' | 'cut' | 'black hole';
 
+/** The address that a proxy listens on, and the one of its server. */
+export interface ProxyHosts {
+  readonly own: string;
+  readonly target: string;
+}
+
+export const onLoopback: ProxyHosts = { own: '127.0.0.1', target: '127.0.0.1' };
+
 interface Options {
+  readonly hosts?: ProxyHosts;
   /** Names a client by its address. */
   readonly identify?: (address: string) => { source: string; endsWhenSilent: boolean };
   readonly onConnection?: (connection: Passage) => void;
 }
 
-/** A TCP proxy in front of one server on loopback. Faults of a single connection are methods of `Passage`. */
+/** A TCP proxy in front of one server. Faults of a single connection are methods of `Passage`. */
 export class FaultProxy {
   /** Oldest first. */
   readonly connections = new Set<Passage>();
@@ -36,7 +45,7 @@ export class FaultProxy {
     if (this.#server !== undefined) return;
     const server = createServer((client) => this.#accept(client));
     this.#server = server;
-    await once(server.listen(port, '127.0.0.1'), 'listening');
+    await once(server.listen(port, (this.#options.hosts ?? onLoopback).own), 'listening');
     this.port = (server.address() as AddressInfo).port;
   }
 
@@ -72,10 +81,15 @@ export class FaultProxy {
       client.resetAndDestroy();
       return;
     }
-    // The server sees the client's address.
-    const localAddress = client.remoteAddress ?? '127.0.0.1';
-    const server = connect({ port: this.#targetPort, host: '127.0.0.1', localAddress });
-    const peer = this.#options.identify?.(localAddress) ?? { source: localAddress, endsWhenSilent: false };
+    const { hosts = onLoopback } = this.#options;
+    const address = client.remoteAddress ?? hosts.own;
+    // On loopback, the server sees the client's address.
+    const server = connect({
+      port: this.#targetPort,
+      host: hosts.target,
+      ...(hosts === onLoopback && { localAddress: address }),
+    });
+    const peer = this.#options.identify?.(address) ?? { source: address, endsWhenSilent: false };
     const connection = new Passage(peer, client, server);
     this.connections.add(connection);
     for (const socket of [client, server])

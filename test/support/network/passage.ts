@@ -6,9 +6,11 @@ export interface Weather {
   /** Nothing goes either way and nobody is told; what was sent meanwhile arrives when it is over, as TCP has it. */
   readonly cut: boolean;
   readonly delayMs: number;
+  /** The bandwidth of each connection, in each direction. Absent: no limit. */
+  readonly bytesPerMs?: number;
 }
 
-export const fair: Weather = { cut: false, delayMs: 0 };
+export const fair: Weather = { cut: false, delayMs: 0, bytesPerMs: Number.POSITIVE_INFINITY };
 /** A server with `tcp-keepalive 3` ends a connection that has been silent for so long (ms), if nobody answers it. */
 const deadPeerMs = 6_000;
 /** When the way is free again, the server learns after so long (ms) that the other side is gone. */
@@ -133,8 +135,11 @@ export class Passage {
     from.on('error', () => undefined);
     let last: Promise<void> = Promise.resolve();
     let under = 0;
-    const later = (act: () => void): void => {
-      const { delayMs } = this.#weather;
+    let sentAt = 0;
+    const later = (act: () => void, bytes = 0): void => {
+      const now = performance.now();
+      sentAt = Math.max(sentAt, now) + bytes / (this.#weather.bytesPerMs ?? Number.POSITIVE_INFINITY);
+      const delayMs = sentAt - now + this.#weather.delayMs;
       if (delayMs === 0 && under === 0) {
         act();
         return;
@@ -149,10 +154,10 @@ export class Passage {
         });
     };
     from.on('data', (data) => {
-      if (from === this.#server) return later(() => this.#hand(this.onReply(data), from, to));
+      if (from === this.#server) return later(() => this.#hand(this.onReply(data), from, to), data.length);
       this.onRequest(data);
       const kept = this.#delayed ?? this.#kept;
-      if (kept === undefined) later(() => this.#hand(data, from, to));
+      if (kept === undefined) later(() => this.#hand(data, from, to), data.length);
       else kept.push(data);
     });
     // A paused socket does not report its end yet: the end is held back together with the data.

@@ -1,0 +1,154 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { run } from '../../../e2e/lab/command.ts';
+import { controllerName } from '../chaos-stage.ts';
+import {
+  type Annoyance,
+  call,
+  demand,
+  eventually,
+  last,
+  onBothSides,
+  onPrimaries,
+  type Scene,
+  withSetting,
+} from './annoyance.ts';
+import { disconnected } from './line.ts';
+import { managed, remoteAddress } from './twin-stage.ts';
+
+/** Long enough for the controller to read everything once. */
+const outlastProbes = (scene: Scene): Promise<void> => last(scene, 6_000, 8_000);
+
+const killClients = (type: string): Annoyance => ({
+  name: `client-kill-${type}`,
+  causes: disconnected,
+  play: (scene) => scene.workload.withoutNewcomers(() => onPrimaries(scene, 'CLIENT', 'KILL', 'TYPE', type)),
+});
+
+const pause = (mode: 'WRITE' | 'ALL'): Annoyance => ({
+  name: `client-pause-${mode.toLowerCase()}`,
+  causes: 'slow reply',
+  play: async (scene) => {
+    const ms = scene.lengthMs(2_000, 9_000);
+    await onPrimaries(scene, 'CLIENT', 'PAUSE', String(ms), mode);
+    await delay(ms);
+  },
+});
+
+/** Redis replies OK, or the annoyance fails. */
+const command = (name: string, verb: string, ...words: string[]): Annoyance => ({
+  name,
+  play: async (scene) => {
+    await onPrimaries(scene, verb, ...words);
+    await outlastProbes(scene);
+  },
+});
+
+/** Takes a permission from the user that the clients and the controller share. The clients do not need it. */
+const revoke = (name: string, ...rules: string[]): Annoyance => ({
+  name,
+  play: async (scene) => {
+    await onPrimaries(scene, 'ACL', 'LOG', 'RESET');
+    await onPrimaries(scene, 'ACL', 'SETUSER', 'default', ...rules);
+    await last(scene, 7_000, 12_000);
+    await onPrimaries(scene, 'ACL', 'SETUSER', 'default', '+@all');
+    demand(
+      ((await call(scene, managed.primary, 'ACL', 'LOG')) as unknown[]).length > 0,
+      'a command was denied',
+    );
+  },
+});
+
+const onHosts = (name: string, script: string, causes?: string): Annoyance => ({
+  name,
+  ...(causes !== undefined && { causes }),
+  play: async (scene) => {
+    await onBothSides(scene, ({ primary }) => scene.stage.run(primary, script));
+    await outlastProbes(scene);
+  },
+});
+
+async function untilNoticed(scene: Scene, edit: () => unknown): Promise<void> {
+  const { process: controller } = scene.controller;
+  const mark = controller?.mark ?? 0;
+  await edit();
+  await eventually('the controller to notice the edit', async () => (controller?.mark ?? 0) > mark);
+  await outlastProbes(scene);
+  await scene.stage.ask({ spec: scene.stage.ordinarySpec });
+}
+
+const editSpec = (name: string, change: (spec: Scene['stage']['ordinarySpec']) => object): Annoyance => ({
+  name,
+  store: 'file',
+  play: (scene) => {
+    const { stage } = scene;
+    return untilNoticed(scene, () =>
+      stage.ask({ spec: { ...stage.ordinarySpec, ...change(stage.ordinarySpec) } }),
+    );
+  },
+});
+
+async function takeNetworkAway(): Promise<void> {
+  const rules = `ip daddr ${remoteAddress} drop; ip saddr ${remoteAddress} drop;`;
+  const chains = ['input', 'output'].map(
+    (hook) => `chain ${hook} { type filter hook ${hook} priority 0; ${rules} };`,
+  );
+  await run(['nft', `table ip gap { ${chains.join(' ')} }`]);
+  await delay(10_000);
+  await run(['nft', 'delete table ip gap']);
+}
+
+/** An administrator's ordinary work and mistakes. */
+export const administratorAnnoyances: readonly Annoyance[] = [
+  { name: 'subscriber-network-away', play: takeNetworkAway },
+  killClients('normal'),
+  killClients('pubsub'),
+  pause('WRITE'),
+  pause('ALL'),
+  command('flushdb', 'FLUSHDB'),
+  command('flushall', 'FLUSHALL'),
+  command('config-resetstat', 'CONFIG', 'RESETSTAT'),
+  command('config-rewrite', 'CONFIG', 'REWRITE'),
+  command('replicaof-no-one-on-primary', 'REPLICAOF', 'NO', 'ONE'),
+  {
+    name: 'config-set',
+    play: (scene) => withSetting(scene, 'primary', ['repl-backlog-size', '16kb'], () => outlastProbes(scene)),
+  },
+  {
+    name: 'aof-off-and-on',
+    play: (scene) => withSetting(scene, 'primary', ['appendonly', 'no'], () => outlastProbes(scene)),
+  },
+  revoke('acl-without-info', '-info'),
+  revoke('acl-without-config', '-config', '-client'),
+  onHosts('bot-killed', 'systemctl kill --signal=KILL bot', 'killed'),
+  onHosts('bot-restarted', 'systemctl restart bot', 'stopped'),
+  onHosts('daemon-reexec', 'systemctl daemon-reexec'),
+  {
+    name: 'sshd-stopped',
+    play: async (scene) => {
+      await onBothSides(scene, ({ primary }) => scene.stage.run(primary, 'systemctl stop ssh'));
+      for (const door of scene.stage.doors) door.drop(controllerName);
+      await last(scene, 7_000, 12_000);
+      await onBothSides(scene, ({ primary }) => scene.stage.run(primary, 'systemctl start ssh'));
+    },
+  },
+  editSpec('spec-unknown-field', () => ({ failovr: {} })),
+  editSpec('spec-unknown-primary', () => ({ primary: 'aa' })),
+  editSpec('spec-unknown-setting', ({ redis }) => ({
+    redis: { ...redis, config: { 'maxmemory-polcy': 'noeviction' } },
+  })),
+  editSpec('spec-unknown-unit', ({ units }) => ({ units: [units, { name: 'bott.service' }].flat() })),
+  editSpec('spec-unknown-password-file', () => ({
+    redis: { auth: { passwordFrom: { file: '/etc/no-such-file' } } },
+  })),
+  {
+    name: 'spec-half-written',
+    store: 'file',
+    play: (scene) => {
+      const { groupFile } = scene.stage;
+      return untilNoticed(scene, () =>
+        writeFileSync(groupFile, readFileSync(groupFile, 'utf8').slice(0, 200)),
+      );
+    },
+  },
+];

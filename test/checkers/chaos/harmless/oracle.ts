@@ -1,0 +1,91 @@
+/** The managed group, or its unmanaged twin. */
+export type SideName = 'managed' | 'twin';
+
+/** In monotonic ms. */
+export interface Interval {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Something that a client or a program has suffered, at some moment of the interval. */
+export interface Harm extends Interval {
+  readonly side: SideName;
+  /**
+   * `error`: a reply or a failed connection attempt, which any client may meet. `interruption`: a lost connection, a
+   * stopped program or a changed role, which is counted. `wait`: a slow reply.
+   */
+  readonly type: 'error' | 'interruption' | 'wait';
+  /** The kind of client, or the program. */
+  readonly victim: string;
+  /** How the client finds the primary. The twin's clients all connect directly. */
+  readonly route?: string;
+  /** An error code such as `BUSY`, or a few fixed words. */
+  readonly cause: string;
+}
+
+/** One annoyance, and all harm from the end of the previous episode until both sides work again. */
+export interface Episode {
+  /** From before the annoyance begins on either side until it is undone on both. */
+  readonly window: Interval;
+  readonly losesStandby: boolean;
+  readonly harms: readonly Harm[];
+}
+
+/** How long (ms) a primary may refuse writes when it has lost its standby (docs/guarantees.md). */
+export const refusalBoundMs = 5_000;
+/** A reply that takes this much (ms) longer than any of the twin's is a timeout to a client. */
+export const clientTimeoutMs = 5_000;
+
+const lengthOf = ({ from, to }: Interval): number => to - from;
+const overlaps = (one: Interval, other: Interval): boolean => one.from <= other.to && other.from <= one.to;
+const nameOf = ({ victim, route }: Harm): string => (route === undefined ? victim : `${victim} (${route})`);
+
+/** From the first refusal's reply to the last one's request, so that a slow client cannot lengthen it. */
+export function refusalMs(harms: readonly Harm[]): number {
+  const refusals = harms.filter(isRefusal);
+  return Math.max(
+    0,
+    Math.max(...refusals.map(({ from }) => from)) - Math.min(...refusals.map(({ to }) => to)),
+  );
+}
+
+const isRefusal = ({ side, cause }: Harm): boolean => side === 'managed' && cause === 'NOREPLICAS';
+
+/** What the managed side has suffered and the twin has not. */
+export function violationsOf({ window, losesStandby, harms }: Episode): string[] {
+  const isAllowed = (harm: Harm): boolean => losesStandby && isRefusal(harm) && harm.to >= window.from;
+  const judged = harms.filter((harm) => !isAllowed(harm));
+  const during = judged.filter((harm) => overlaps(harm, window));
+  const outside = judged.filter((harm) => !overlaps(harm, window));
+  const refusedMs = refusalMs(harms.filter(isAllowed));
+  return [
+    ...unmatched(during),
+    ...unmatched(outside).map((words) => `${words}, outside the annoyance`),
+    ...(refusedMs > refusalBoundMs
+      ? [
+          `writes were refused for ${Math.round(refusedMs)} ms without the standby; the bound is ${refusalBoundMs} ms`,
+        ]
+      : []),
+  ];
+}
+
+function unmatched(harms: readonly Harm[]): string[] {
+  const { managed = [], twin = [] } = Object.groupBy(harms, ({ side }) => side);
+  const byVictim = Map.groupBy(managed, (harm) => `${nameOf(harm)} ${harm.cause}`);
+  const worse = [...byVictim.values()].filter((own) => isWorse(own, twin)).flat();
+  return [...Map.groupBy(worse, ({ cause }) => cause)].map(([cause, all]) => {
+    const spanMs = Math.max(...all.map(({ to }) => to)) - Math.min(...all.map(({ from }) => from));
+    return `${cause}: ${[...new Set(all.map(nameOf))].join(', ')}; ${all.length} in ${Math.round(spanMs)} ms`;
+  });
+}
+
+/** `own` is all that one victim has had of one cause. */
+function isWorse(own: readonly Harm[], twin: readonly Harm[]): boolean {
+  const [first] = own;
+  const alike = twin.filter(({ type, cause }) => type === first?.type && cause === first.cause);
+  // Scheduling decides which clients meet an error, and how often.
+  if (first?.type === 'error') return alike.length === 0;
+  if (first?.type === 'wait')
+    return Math.max(...own.map(lengthOf)) > Math.max(0, ...alike.map(lengthOf)) + clientTimeoutMs;
+  return own.length > alike.filter(({ victim }) => victim === first?.victim).length;
+}

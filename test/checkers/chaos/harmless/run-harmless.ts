@@ -1,0 +1,179 @@
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
+import { Chance } from '../../simulator/chance.ts';
+import { ChaosController } from '../chaos-controller.ts';
+import { type Annoyance, eventually, type Scene, type Store, settingOf } from './annoyance.ts';
+import { DatabaseTwinStage } from './database-twin-stage.ts';
+import { startHaproxy } from './haproxy.ts';
+import { type Harm, refusalMs, violationsOf } from './oracle.ts';
+import { named, openings, plannedAnnoyances } from './plan.ts';
+import { managed, TwinStage } from './twin-stage.ts';
+import { Workload } from './workload.ts';
+
+export interface HarmlessOptions {
+  readonly seed: number;
+  readonly minutes: number;
+  readonly store: Store;
+  /** These annoyances in this order, instead of the seed's. */
+  readonly only: readonly string[] | undefined;
+  /** For the controller. */
+  readonly env: NodeJS.ProcessEnv;
+  readonly tell: (line: string) => void;
+  readonly interrupted: AbortSignal;
+}
+
+export interface Played {
+  readonly name: string;
+  readonly violations: readonly string[];
+  /** Why the episode proves nothing, or why no other can follow it. */
+  readonly failures: readonly string[];
+  /** For how long the managed primary refused writes for want of a replica. */
+  readonly refusedMs: number;
+}
+
+export interface HarmlessResult {
+  readonly folder: string;
+  readonly played: readonly Played[];
+  /** How often each client and program has done its work. */
+  readonly counts: Readonly<Record<string, number>>;
+}
+
+/** Plays one annoyance after the other until the time is up, or until the sides no longer come back to where they began. */
+export async function runHarmless(options: HarmlessOptions): Promise<HarmlessResult> {
+  const { seed, tell, interrupted } = options;
+  const stage = options.store === 'file' ? new TwinStage() : new DatabaseTwinStage();
+  const controller = new ChaosController(stage, { env: options.env });
+  tell(`a group in a ${options.store}, and its twin, in ${stage.folder}`);
+  const cleanUps: (() => unknown)[] = [() => controller.kill(), () => stage.strike()];
+  const stopped = new Promise<never>((_, reject) =>
+    interrupted.addEventListener('abort', () => reject(interrupted.reason)),
+  );
+  const playAll = async (): Promise<HarmlessResult> => {
+    await stage.raise();
+    const workload = new Workload(stage);
+    cleanUps.unshift(
+      () => workload.stop(),
+      () => stage.countNodeScript(),
+    );
+    const chance = new Chance(seed, 'lengths');
+    const scene: Scene = {
+      stage,
+      controller,
+      workload,
+      lengthMs: (least, most) => Math.round(chance.between(least, most)),
+    };
+    controller.start();
+    await untilFenced(scene);
+    await eventually('the programs to run', async () => workload.programsRun());
+    const haproxy = startHaproxy(stage.folder);
+    cleanUps.unshift(() => haproxy.kill('SIGKILL'));
+    await eventually('every client to work', () => workload.check());
+    // HAProxy takes every server for up until its agent has answered.
+    workload.harms.splice(
+      0,
+      Number.POSITIVE_INFINITY,
+      ...workload.harms.filter(({ route }) => route !== 'HAProxy'),
+    );
+    workload.start();
+    return { folder: stage.folder, played: await playEpisodes(scene, options), counts: workload.counts() };
+  };
+  try {
+    return await Promise.race([playAll(), stopped]);
+  } finally {
+    for (const cleanUp of cleanUps)
+      await Promise.resolve()
+        .then(cleanUp)
+        .catch((error: unknown) => tell(String(error)));
+  }
+}
+
+async function playEpisodes(
+  scene: Scene,
+  { seed, minutes, store, only, tell }: HarmlessOptions,
+): Promise<Played[]> {
+  const began = monotonicMs();
+  const clock = (): string => `${((monotonicMs() - began) / 1_000).toFixed(1).padStart(6)} s`;
+  const [required, planned] = [named(only ?? openings[store]), plannedAnnoyances(seed, store)];
+  const played: Played[] = [];
+  while (required.length > 0 || (only === undefined && monotonicMs() - began < minutes * 60_000)) {
+    const annoyance = required.shift() ?? planned.next().value;
+    tell(`${clock()}  ${annoyance.name}`);
+    const episode = await playEpisode(scene, annoyance);
+    played.push(episode);
+    for (const words of [...episode.violations, ...episode.failures]) tell(`${clock()}      ${words}`);
+    if (episode.failures.length > 0) break;
+  }
+  return played;
+}
+
+/** The managed primary depends on its standby, as it does on an ordinary day. */
+const untilFenced = (scene: Scene): Promise<unknown> =>
+  eventually(
+    'the write fence',
+    async () => (await settingOf(scene, managed.primary, 'min-replicas-to-write')) === '1',
+  );
+
+async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> {
+  const { stage, workload, controller } = scene;
+  const failures: string[] = [];
+  const attempt = (what: string, work: Promise<unknown>): Promise<unknown> =>
+    work.catch((error: Error) => failures.push(`${what}: ${error.message}`));
+  if (annoyance.losesStandby) await attempt('it could not begin', untilFenced(scene));
+  const from = monotonicMs();
+  await attempt('it did not take effect', annoyance.play(scene));
+  const window = { from, to: monotonicMs() };
+  const hasMoved = async (): Promise<boolean> => (await movedPrimaries(scene, from)).length > 0;
+  const isOver = async (): Promise<boolean> =>
+    ((await workload.check()) && (await isAsBefore(scene))) || hasMoved();
+  await attempt('no recovery', eventually('both sides to work as before', isOver));
+  const moves = await movedPrimaries(scene, from);
+  if (moves.length > 0) failures.push('the run ends here, since a primary was replaced');
+  const harms = [...workload.harms.splice(0), ...moves];
+  const { name, causes, losesStandby = false } = annoyance;
+  if (causes !== undefined && !harms.some(({ side, cause }) => side === 'twin' && cause === causes))
+    failures.push(`it did not take effect: the twin had no "${causes}"`);
+  const episode = { window, losesStandby, harms };
+  appendFileSync(
+    join(stage.folder, 'episodes.jsonl'),
+    `${JSON.stringify({ name, ended: new Date(), ...episode })}\n`,
+  );
+  const deaths = controller.deaths.splice(0).map((death) => `the controller ended by itself (${death})`);
+  return {
+    name,
+    violations: [...violationsOf(episode), ...deaths],
+    failures,
+    refusedMs: Math.round(refusalMs(harms)),
+  };
+}
+
+/** Each standby replicates from its primary. */
+async function isAsBefore({ stage }: Scene): Promise<boolean> {
+  const links = stage.sides.map(({ standby }) =>
+    stage.info(standby).then(
+      ({ master_link_status }) => master_link_status,
+      () => 'down',
+    ),
+  );
+  return (await Promise.all(links)).every((link) => link === 'up');
+}
+
+/** A promotion leaves a previous replication ID, so a move that was reversed shows too. */
+async function movedPrimaries({ stage }: Scene, from: number): Promise<Harm[]> {
+  const harms: Harm[] = [];
+  for (const { name: side, primary } of stage.sides) {
+    const { role, second_repl_offset: promotedAt } = await stage
+      .info(primary)
+      .catch((): Record<string, string> => ({}));
+    if (role !== 'master' || promotedAt !== '-1')
+      harms.push({
+        side,
+        type: 'interruption',
+        victim: 'primary',
+        cause: 'replaced',
+        from,
+        to: monotonicMs(),
+      });
+  }
+  return harms;
+}
