@@ -1,10 +1,17 @@
 import { existsSync } from 'node:fs';
 import { formatProblem, parseFailoverGroup } from '../../../crd/parse.ts';
-import { groupDraft, lanLines, pairLines } from '../../../reconcilers/adopt/group-draft.ts';
+import { groupDraft } from '../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obstacles.ts';
+import { timingsFor } from '../../../reconcilers/adopt/timings.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
-import { passwordAt, type SurveyTerms, survey } from '../../operations/survey/survey.ts';
+import {
+  linksBetween,
+  linksFromHere,
+  passwordAt,
+  type SurveyTerms,
+  survey,
+} from '../../operations/survey/survey.ts';
 import { groupSchemaUrl } from '../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { ailmentLines } from '../../render/ailment-lines.ts';
@@ -72,8 +79,14 @@ export async function newGroup(
   if (found.length > 0) terminal.out(['', 'Warnings:', ...ailmentLines(found, terminal), ''].join('\n'));
   await checkFree(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
-  const settings = databaseOf(flags) === undefined ? lanLines : pairLines;
-  const text = groupDraft(name, hosts, groupSchemaUrl()) + settings;
+  const links = await linksBetween(terms, hosts);
+  // With a database the controllers run on the nodes, so the links of this machine do not matter.
+  const timings =
+    databaseOf(flags) === undefined
+      ? timingsFor([...links, ...(await linksFromHere(hosts))], 'one')
+      : timingsFor(links, 'onEachNode');
+  terminal.out(`${timings.message}\n`);
+  const text = groupDraft(name, hosts, groupSchemaUrl()) + timings.lines;
   return drafted(name, text, terms, await serviceGroups(flags));
 }
 

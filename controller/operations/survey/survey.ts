@@ -3,11 +3,13 @@ import { isIPv6 } from 'node:net';
 import { dnsLabel } from '../../../crd/field-formats.ts';
 import { foundPrograms } from '../../../reconcilers/adopt/programs.ts';
 import type { SurveyedHost, SurveyedRedis, SurveyedUnit } from '../../../reconcilers/adopt/surveyed-host.ts';
+import type { Link } from '../../../reconcilers/adopt/timings.ts';
 import { leftoversIn } from '../../hosts/ssh/config-report.ts';
 import { NodeScript, type ScriptCall } from '../../hosts/ssh/node-script.ts';
 import { connectedPrograms } from '../../hosts/ssh/script-reply.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { surveyInfo } from '../../redis/survey-info.ts';
+import { fastestPingMs } from '../../redis/transport/port-checks.ts';
 import { cutOffFrom } from '../doctor/machine-exam.ts';
 import { identityOptions, runOverSsh, sshConfigOf } from './ssh-program.ts';
 
@@ -143,6 +145,36 @@ export async function survey(terms: SurveyTerms): Promise<readonly SurveyedHost[
   return extended(third, async (place) => ({
     units: unitsOf(await ask(terms, place, surveyor, { verb: 'units', words: units })),
   }));
+}
+
+/** The round trips from each of the surveyed machines to the Redis of every other. */
+export async function linksBetween(
+  terms: SurveyTerms,
+  hosts: readonly SurveyedHost[],
+): Promise<readonly Link[]> {
+  const surveyor = await surveyScript();
+  const peerOf = ({ address, redis }: SurveyedHost): string => `${address}:${redis?.port}`;
+  const byHost = hosts.map(async (host, at) => {
+    const others = hosts.filter((other) => other !== host);
+    const call = { verb: 'round_trips', words: others.map(peerOf) };
+    const told = await ask(terms, terms.places[at] ?? '', surveyor, call);
+    return others.map((other): Link => {
+      const times = told.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);
+      return { from: host.name, to: other.name, ms: times.length === 0 ? undefined : Math.min(...times) };
+    });
+  });
+  return (await Promise.all(byHost)).flat();
+}
+
+/** The round trips from this machine to the Redis of each. */
+export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly Link[]> {
+  return Promise.all(
+    hosts.map(async ({ name, address, redis }) => ({
+      from: 'this machine',
+      to: name,
+      ms: redis && (await fastestPingMs({ host: address, port: redis.port })),
+    })),
+  );
 }
 
 const programsOf = (hosts: readonly SurveyedHost[]): string[] => foundPrograms(hosts).map(({ unit }) => unit);

@@ -11,6 +11,24 @@ export function acceptsConnection({ host, port }: Endpoint): Promise<boolean> {
   return promise.finally(() => socket.destroy());
 }
 
+const pings = 5;
+
+/** How long (ms) the fastest of a few PINGs takes; undefined if none is answered. A refusal is an answer too. */
+export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefined> {
+  const { promise, resolve } = Promise.withResolvers<number | undefined>();
+  const times: number[] = [];
+  let sentAt = 0;
+  const ping = (): void => {
+    sentAt = performance.now();
+    socket.write('PING\r\n');
+  };
+  const socket = connect({ host, port, noDelay: true, timeout: limitMs }, ping);
+  socket.on('data', () => (times.push(performance.now() - sentAt) < pings ? ping() : socket.destroy()));
+  socket.on('error', () => undefined).on('timeout', () => socket.destroy());
+  socket.on('close', () => resolve(times.length === 0 ? undefined : Math.min(...times)));
+  return promise;
+}
+
 /**
  * Whether a server speaks Redis's protocol without TLS. Such a server stays silent when a client starts TLS, just like a
  * server that hangs. Only this check tells the two apart. It ends with the signal at the latest.

@@ -184,4 +184,4 @@ async function misaddress(namespace: string, device: string, to: LabNode, isOn: 
   else await attempt([...neighbour, 'delete', ...entry]);
 }
 
-const port = (node: LabNode): string => `v${node.number}`;
+export const port = (node: LabNode): string => `v${node.number}`;

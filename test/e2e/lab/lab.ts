@@ -1,6 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { attempt, type CommandOptions, type CommandResult } from './command.ts';
 import { ControlGroup } from './control-group.ts';
+import { Distance } from './distance.ts';
 import { setClock } from './host-clock.ts';
 import { HostInstallation } from './host-installation.ts';
 import { HostPower } from './host-power.ts';
@@ -61,6 +62,7 @@ export class Lab {
   readonly #say: (line: string) => void;
   readonly #base: RootFileSystem;
   readonly #network: LabNetwork;
+  readonly #distance: Distance;
   readonly #ssh: LabSsh;
   readonly #hypervisor: Hypervisor;
   readonly #installation: HostInstallation;
@@ -74,6 +76,7 @@ export class Lab {
     this.#paths = new LabPaths(folder);
     this.#say = say;
     this.#network = new LabNetwork(this.#paths);
+    this.#distance = new Distance(this.#paths, this.#network);
     this.#ssh = new LabSsh(this.#paths, this.#network);
     this.#hypervisor = new Hypervisor(this.#paths);
     this.#installation = new HostInstallation(this.#paths, this.#base);
@@ -159,6 +162,7 @@ export class Lab {
 
   /** Ends every process, namespace, mount and control group of the lab, at once. Keeps the disks. */
   async down(): Promise<void> {
+    await this.#distance.close();
     await this.#hypervisor.close();
     for (const node of allNodes) await this.#ssh.close(node);
     await Promise.all(allNodes.map((node) => this.#power(node).end()));
@@ -215,6 +219,15 @@ export class Lab {
   /** Drops this share of all packets, until the result is called. Needs iptables. */
   losePackets(share: number): Promise<() => Promise<void>> {
     return this.#network.losePackets(share);
+  }
+
+  /** Puts these hosts and the controller this far from each other, until `bringTogether` or the end of this process. */
+  putApart(nodes: readonly string[], roundTripMs: number): Promise<void> {
+    return this.#distance.open(nodes.map(findNode), roundTripMs, this.#say);
+  }
+
+  bringTogether(): Promise<void> {
+    return this.#distance.close();
   }
 
   /** Power loss, of a frozen host too. What it had written is kept, even unsynced: it is in this machine's page cache. */

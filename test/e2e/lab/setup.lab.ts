@@ -92,6 +92,16 @@ test('a dry run lists the changes and the fingerprints', async () => {
   assert.deepEqual(await allFiles(), original.files);
 });
 
+test('a new group gets the fast timings on a LAN, and keeps the defaults on a distant link', async (context) => {
+  const dryRun = () => exits(0, 'understudy setup alpha beta --dry-run');
+  assert.match(await dryRun(), /gets the fast timings for a LAN.*leaseSeconds: 5/s);
+  context.after(() => lab.bringTogether());
+  await lab.putApart(nodes, 60);
+  const distant = await dryRun();
+  assert.match(distant, /The longest round trip is \d+ ms .*keeps the default timings/);
+  assert.doesNotMatch(distant, /leaseSeconds/);
+});
+
 test('a proxy, a changed host key, an obstacle or a missing confirmation changes nothing', async () => {
   assert.match(await exits(2, 'understudy setup alpha far --yes'), /far through ProxyJump/);
   await on(controller, 'echo "10.92.3.28 $(ssh-keygen -yf .ssh/work)" >.ssh/known_hosts');

@@ -1,0 +1,37 @@
+import { lanLines, pairLines } from './group-draft.ts';
+
+/** A link with a longer round trip (ms) leaves the site, and may stall for longer than the fast settings allow. */
+const longestLanMs = 20;
+
+/** The round trip of one link that the group depends on. */
+export interface Link {
+  readonly from: string;
+  readonly to: string;
+  /** undefined: it could not be measured. */
+  readonly ms: number | undefined;
+}
+
+export interface Timings {
+  /** The lines for the end of the draft. */
+  readonly lines: string;
+  /** What was chosen, and why. */
+  readonly message: string;
+}
+
+/** The failover settings of a new group: fast ones only if every link is known to be a LAN, and otherwise the defaults. */
+export function timingsFor(links: readonly Link[], controllers: 'one' | 'onEachNode'): Timings {
+  const [slowest] = links.toSorted((one, other) => rankOf(other) - rankOf(one));
+  const defaults = 'so the group keeps the default timings of spec.failover.';
+  if (slowest === undefined) return { lines: '', message: `No link was measured, ${defaults}` };
+  const { from, to, ms } = slowest;
+  if (ms === undefined)
+    return { lines: '', message: `The round trip from ${from} to ${to} could not be measured, ${defaults}` };
+  const seen = `The longest round trip is ${ms < 1 ? 'under 1' : Math.round(ms)} ms (${from} to ${to})`;
+  if (ms > longestLanMs) return { lines: '', message: `${seen}, ${defaults}` };
+  return {
+    lines: controllers === 'one' ? lanLines : pairLines,
+    message: `${seen}, so the group gets the fast timings for a LAN in spec.failover.`,
+  };
+}
+
+const rankOf = ({ ms }: Link): number => ms ?? Number.MAX_VALUE;
