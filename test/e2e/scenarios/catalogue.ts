@@ -2,6 +2,7 @@ import * as address from './cases/address.ts';
 import * as changes from './cases/changed-installation.ts';
 import * as controller from './cases/controller.ts';
 import * as data from './cases/data.ts';
+import { distantHosts } from './cases/distant-hosts.ts';
 import { doctor } from './cases/doctor.ts';
 import * as drills from './cases/drills.ts';
 import { followedRepository } from './cases/git.ts';
@@ -56,6 +57,8 @@ export const catalogue: readonly Row[] = [
   [programs.missingPackage, 'long'],
   [heartbeats.databaseDown, 'long'],
   [heartbeats.secondCopy, 'long', gate],
+  [distantHosts(150), 'variant'],
+  [distantHosts(300), 'variant'],
   [doctor, 'variant'],
 
   // A shipped installation plays these as one series.

@@ -7,6 +7,7 @@ import { nodeNames } from './group-document.ts';
 
 /** Puts the hosts back to the runbook's installation with empty disks, whatever was done to them: about 3 s. */
 export async function freshHosts(lab: Lab): Promise<void> {
+  await lab.bringTogether();
   await lab.unsplit();
   await Promise.all(nodeNames.map((node) => takeAway(lab, node)));
   await lab.up({ hypervisor: true });
