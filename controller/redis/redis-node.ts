@@ -133,7 +133,8 @@ export class RedisNode implements RedisNodePort {
   }
 
   async position(): Promise<Reply<ReplicationPosition>> {
-    const deadline = this.#deadline();
+    // After a timeout in a handover, this has to connect first.
+    const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1);
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
     const reply = await opened.connection.run([...positionQuestions, ['info', 'stats']], deadline.left);
