@@ -89,11 +89,14 @@ test('after a death the slice leads to the new primary with the promotion, and t
     const promoted = await stage.until('the promotion', async () =>
       stage.events.find(({ event }) => event.kind === 'acted' && event.action.kind === 'promote'),
     );
-    const first = await stage.until('the write of the slice', async () =>
-      stage.writes.slice(mark).find(({ id }) => id.endsWith('/quantshift-primary-ipv4')),
+    // An earlier write empties the slice when the failover is decided.
+    const write = await stage.until('the write of the slice', async () =>
+      stage.writes
+        .slice(mark)
+        .find(({ id, at }) => id.endsWith('/quantshift-primary-ipv4') && at >= promoted.at),
     );
-    console.log(`# promotion to slice written: ${(first.at - promoted.at).toFixed(1)} ms`);
-    assert.equal(first.method, 'PATCH');
+    console.log(`# promotion to slice written: ${(write.at - promoted.at).toFixed(1)} ms`);
+    assert.equal(write.method, 'PATCH');
     assertNodesUntouched(stage, mark);
   }));
 
