@@ -1,15 +1,16 @@
 #!/bin/sh
 # The supervisor of one unit of the local host. Runs the unit's command in its own session, records how it ended, and
 # runs it again if Restart= says so. Outlives the controller that started it.
-#   local-unit.sh RECORD RESTART RESTART_SECONDS STOP_SECONDS COMMAND [ARGUMENT…]
+#   local-unit.sh RECORD RESTART RESTART_SECONDS STOP_SECONDS CLEAN_CODES COMMAND [ARGUMENT…]
 # Waits for "go" on stdin: if the controller dies before that, nothing is started.
 # After SIGTERM it does not start the command again. The sender has to end the command itself.
 # RECORD is replaced as a whole at every change: see controller/hosts/local/unit-record.ts.
 # Our names begin with us_, since all other variables belong to the unit.
 
 us_write() { # PHASE: the record as it is from now on
-  printf 'boot=%s\nsupervisor=%s\nphase=%s\nmain=%s\nrestarts=%s\ncode=%s\nended=%s\n' \
-    "$us_boot" "$us_self" "$1" "$us_main" "$us_restarts" "$us_code" "$us_ended" >"$us_record.new" &&
+  printf 'boot=%s\nsupervisor=%s\nphase=%s\nmain=%s\nrestarts=%s\ncode=%s\nended=%s\nclean=%s\nlast=%s\n' \
+    "$us_boot" "$us_self" "$1" "$us_main" "$us_restarts" "$us_code" "$us_ended" "$us_clean" "$us_last" \
+    >"$us_record.new" &&
     "$us_mv" -f "$us_record.new" "$us_record"
 }
 
@@ -62,7 +63,7 @@ us_runs_again() { # by Restart=, and not more than five times in ten seconds (sy
   [ -z "$us_stopping" ] || return 1
   case $us_restart in
     always) ;;
-    on-failure) case $us_code in 0 | 129 | 130 | 141 | 143) return 1 ;; esac ;;
+    on-failure) case " $us_clean " in *" $us_code "*) return 1 ;; esac ;;
     *) return 1 ;;
   esac
   us_now=${us_ended%%.*}
@@ -72,9 +73,9 @@ us_runs_again() { # by Restart=, and not more than five times in ten seconds (sy
 }
 
 us_supervise() {
-  us_record=$1 us_restart=$2 us_restart_seconds=$3 us_stop_seconds=$4
-  shift 4
-  us_stopping= us_main= us_code= us_ended= us_restarts=0 us_starts=0
+  us_record=$1 us_restart=$2 us_restart_seconds=$3 us_stop_seconds=$4 us_clean=$5
+  shift 5
+  us_stopping= us_main= us_code= us_ended= us_last= us_restarts=0 us_starts=0
   trap 'us_stopping=1' TERM
   us_unit_path=$PATH
   PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
@@ -87,9 +88,11 @@ us_supervise() {
   exec </dev/null
   while [ -z "$us_stopping" ]; do
     us_code= us_ended=
+    read -r us_began us_idle </proc/uptime
     (us_run "$@")
     us_code=$?
     read -r us_ended us_idle </proc/uptime
+    us_last="$us_code $us_began $us_ended${us_stopping:+ asked}"
     us_find_main
     us_sweep
     us_runs_again || break

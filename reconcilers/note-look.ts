@@ -241,7 +241,7 @@ function unitRunsNow(
   { name, memory: { unitRuns }, host, isLeaving }: NodeFacts,
 ): NodeMemory['unitRuns'] {
   if (host.state !== 'answers') return unitRuns;
-  const areStopped = isLeaving || isRestarting(group, name);
+  const areStopped = isLeaving || isRestarting(group, name) || host.lease?.state === 'expired';
   const note = (unit: UnitView) => (areStopped || isHeld(group, unit.name) ? runWhileHeld : runAfter);
   return Object.fromEntries(
     host.units.map((unit) => [unit.name, note(unit)(unitRuns?.[unit.name], unit, group.now)]),

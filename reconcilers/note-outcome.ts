@@ -3,7 +3,7 @@ import type { Attempts } from './backoff.ts';
 import type { Memory, NodeMemory } from './facts/memory.ts';
 import { nodeMemory, roleName, withNodeMemory, withRole } from './facts/memory.ts';
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
-import { runAsked, runBegun } from './facts/programs/unit-run.ts';
+import { isResting, runAsked, runBegun, runRetried } from './facts/programs/unit-run.ts';
 import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
@@ -67,6 +67,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
       return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, passing) : memory;
     }
     case 'startUnits': {
+      if (isDone && areResting(known, action)) return note({ unitRuns: runsBegun(memory, action, now) });
       const unitStarts = nextStart(known.unitStarts, now, retriedWithinMs);
       if (isDone) return note({ unitStarts, unitRuns: runsBegun(memory, action, now), warmUps: undefined });
       return refused === undefined
@@ -99,7 +100,9 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'startRedis':
       return note({ redisStarts: nextStart(known.redisStarts, now, 300_000) });
     case 'warmUp':
-      return note({ warmUps: nextStart(known.warmUps, now, 300_000) });
+      return isDone && areResting(known, action)
+        ? memory
+        : note({ warmUps: nextStart(known.warmUps, now, 300_000) });
     case 'rehearse':
       return note({ rehearsedAt: now });
     case 'switchOn':
@@ -184,6 +187,10 @@ function preservingOf(memory: Memory, { node, data }: Preserve, now: number): Pr
   return isSame ? before : { ...data, step: 'held', at: now, heldUntil: now, failures: 0 };
 }
 
+/** A start after a clean exit is no retry, so it adds nothing to the backoff. */
+const areResting = (known: NodeMemory, { units }: EffectOf<'startUnits' | 'warmUp'>): boolean =>
+  units.every((unit) => isResting(known, unit));
+
 function runsBegun(
   memory: Memory,
   { node, units }: EffectOf<'startUnits'>,
@@ -193,12 +200,7 @@ function runsBegun(
   // Units that we started a short while ago have crashed since: systemd does not restart them, we do.
   const isRestart =
     unitStarts?.refusal === undefined && nextStart(unitStarts, now, retriedWithinMs).count > 1;
-  const begun = (unit: string) => {
-    const run = runBegun(unitRuns[unit], now);
-    return isRestart && unitRuns[unit]?.isGated !== true
-      ? { ...run, crashes: unitRuns[unit]?.crashes ?? 0 }
-      : run;
-  };
+  const begun = (unit: string) => (isRestart ? runRetried : runBegun)(unitRuns[unit], now);
   return { ...unitRuns, ...Object.fromEntries(units.map((unit) => [unit, begun(unit)])) };
 }
 

@@ -10,7 +10,9 @@ export const repairSpec = z.strictObject({
   ),
   refusedWrites: repair('Switch over when the primary refuses all writes, and a standby would accept them.'),
   pausedWrites: repair('End a leftover state that holds all writes on the primary, such as a CLIENT PAUSE.'),
-  failedPrograms: repair("Move the primary once when a program cannot start on the primary's host."),
+  failedPrograms: repair(
+    "Move the primary once when a program cannot run, and the trouble is tied to the primary's host.",
+  ),
   outdatedPrograms: repair('Restart a waiting warm program whose code is older than its files.'),
   failedSaves: repair('Run BGSAVE where the last snapshot failed, with backoff, once the disk has room.'),
   failedChecks: repair('Run a failed check on a standby again, up to four times, before its next turn.'),

@@ -45,7 +45,7 @@ const fields = z.strictObject({
   heartbeat: heartbeatSpec
     .optional()
     .describe(
-      'Liveness check, with exactly one of postgres, redis, file and http. A hung program is restarted twice; then the group switches over once, without loss.',
+      'Liveness check, with exactly one of postgres, redis, file and http. A hung program is restarted twice; then the group switches over once, without loss, if the trouble is tied to the node.',
     ),
 });
 

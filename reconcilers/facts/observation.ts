@@ -185,6 +185,13 @@ export interface UnitView {
   readonly life?: number;
   /** Seconds since its main process ended; undefined while it runs or never ran. */
   readonly endedSeconds?: number;
+  /** How its latest finished run ended, where the host knows. It outlasts a restart by the supervisor. */
+  readonly lastExit?: {
+    readonly result: string;
+    readonly ranSeconds?: number;
+    /** The program exited by itself: nobody stopped it. */
+    readonly isOwn?: boolean;
+  };
   readonly enabledAtBoot: boolean;
   /** Its supervisor starts it again by itself (Restart= other than no). */
   readonly restartsItself: boolean;

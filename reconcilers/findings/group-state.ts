@@ -115,6 +115,7 @@ export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | u
 
 const steps: Readonly<Record<FailedProgram['next'], string>> = {
   move: 'The primary moves once, as soon as a standby is ready on which no program is known to fail.',
+  stay: 'The primary stays, because nothing shows that another node would do better.',
   moved: 'A switchover did not help, so the primary stays.',
   untried: 'The primary stays, because the program was added and has never stayed up.',
   manual: 'The primary stays, because failover.mode is Manual.',

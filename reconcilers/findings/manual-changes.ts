@@ -7,6 +7,7 @@ import { wholeSecond } from '../facts/iso-time.ts';
 import type { ManualChange } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
+import { runAfter } from '../facts/programs/unit-run.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
@@ -39,10 +40,12 @@ function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
   if (node.name !== group.status.currentPrimary)
     return wasPlaced ? activeUnits.map((name) => ({ kind: 'start', name })) : [];
   return host.units
-    .filter(({ name, state, result }) => {
+    .filter((unit) => {
+      const { name, state, result } = unit;
       if ((state !== 'stopping' && state !== 'stopped') || result !== 'success') return false;
       if (isAddressUnit(name) || isHeld(group, name) || memory.unitRuns?.[name]?.isAsked === true)
         return false;
+      if (runAfter(memory.unitRuns?.[name], unit, group.now).restingSince !== undefined) return false;
       const wasRunning =
         wasPlaced && recorded?.units?.some((one) => one.name === name && one.state === 'running');
       // A stop can span several probes.

@@ -3,9 +3,10 @@ import type { HungUnit } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { type HeartbeatMemory, isUnreadable, sharedSource, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
-import { isLeftByRollout } from '../facts/programs/rolling-out.ts';
+import { isLeftByRollout, programsOf } from '../facts/programs/rolling-out.ts';
+import { processSince } from '../facts/programs/unit-exit.ts';
 import { failingPrograms, hasFailedLately } from '../facts/programs/unit-failures.ts';
-import type { UnitFailure } from '../facts/programs/unit-run.ts';
+import { endsAtOnce, type UnitFailure } from '../facts/programs/unit-run.ts';
 import { isRepairOn } from '../facts/repairs.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { proofsElsewhere } from '../fencing/proofs.ts';
@@ -14,6 +15,7 @@ import { mayStart } from '../requests/exclusions.ts';
 import { programCauses } from '../transition/change.ts';
 import { successorsOf } from './choose-successor.ts';
 import { whyNotSwitchOver } from './guards.ts';
+import { type Trouble, wouldMoveHelp } from './node-trouble.ts';
 import { begunRequest, type Request } from './request.ts';
 
 /** A program that runs beside the primary and has given no sign of life for too long. */
@@ -22,8 +24,8 @@ export interface HungProgram {
   /** Its last sign of life (ms). */
   readonly since: number;
   readonly record: HungUnit | undefined;
-  /** What is done about it now. tell: nothing more helps. doubt: its heartbeat has never worked, so it may be wrong. */
-  readonly next: 'restart' | 'move' | 'wait' | 'tell' | 'doubt';
+  /** What is done about it now. tell: nothing more helps. stay: nothing ties it to the node. doubt: its heartbeat has never worked, so it may be wrong. */
+  readonly next: 'restart' | 'move' | 'wait' | 'tell' | 'stay' | 'doubt';
 }
 
 /** Restarts in place before the primary moves. */
@@ -45,7 +47,7 @@ function watched(group: GroupFacts, primary: NodeFacts): Watched[] {
     const isRunning = host.units.some((unit) => unit.name === name && unit.state === 'running');
     if (heartbeat === undefined || known === undefined || !isRunning || isHeld(group, name)) return [];
     if (isUnreadable(known, heartbeat, now)) return [];
-    const startedAt = node.unitRuns?.[name]?.upSince ?? now;
+    const startedAt = processSince(node.unitRuns?.[name] ?? { upSince: now });
     const isStarting =
       watchedMs(group, startedAt) < heartbeat.startupSeconds * 1000 &&
       startedUpProcess(group, primary, name) === undefined;
@@ -75,7 +77,10 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
       // It has worked since: this is another silence.
       const isSame = record !== undefined && (known.beatenAt ?? 0) <= Date.parse(record.since);
       const since = isSame ? Date.parse(record.since) : known.movedAt;
-      return { name, since, record, next: nextStep({ group, primary, all }, program, record) };
+      const hung = { name, since, record, next: nextStep({ group, primary, all }, program, record) };
+      const stays =
+        hung.next === 'move' && betterNodes(group, primary, hang(group, primary, hung)).length === 0;
+      return stays ? { ...hung, next: 'stay' } : hung;
     });
 }
 
@@ -113,18 +118,57 @@ function nextStep(
 export interface FailedProgram extends UnitFailure {
   readonly name: string;
   /** Its supervisor or the controller has restarted it already, so only a move is left. */
-  readonly next: 'move' | 'moved' | 'untried' | 'manual' | 'turnedOff';
+  readonly next: 'move' | 'stay' | 'moved' | 'untried' | 'manual' | 'turnedOff';
 }
 
-export function failedPrograms({ spec, status, now }: GroupFacts, primary: NodeFacts): FailedProgram[] {
-  const nextFor = (name: string): FailedProgram['next'] => {
+export function failedPrograms(group: GroupFacts, primary: NodeFacts): FailedProgram[] {
+  const { spec, status, now } = group;
+  const nextFor = (program: Failing): FailedProgram['next'] => {
+    const { name } = program;
     if (status.hungUnits?.some((unit) => unit.name === name && unit.moved === true)) return 'moved';
     // Nothing suggests that it would run anywhere else.
     if (primary.memory.untriedUnits?.includes(name)) return 'untried';
     if (spec.failover.mode !== 'Automatic') return 'manual';
-    return isRepairOn(spec, 'failedPrograms') ? 'move' : 'turnedOff';
+    if (!isRepairOn(spec, 'failedPrograms')) return 'turnedOff';
+    return betterNodes(group, primary, failure(group, primary, program)).length === 0 ? 'stay' : 'move';
   };
-  return failingPrograms(primary, now).map((program) => ({ ...program, next: nextFor(program.name) }));
+  return failingPrograms(primary, now).map((program) => ({ ...program, next: nextFor(program) }));
+}
+
+type Failing = Pick<Trouble, 'name' | 'since'>;
+
+/** A program that crashes sooner than this (ms) cannot start. A later crash may come from its work. */
+const startMs = 3_000;
+
+/** Whether every other program fails on the node too, or is held. */
+const isAlone = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
+  programsOf(group.spec).every(
+    ({ name }) =>
+      name === unit ||
+      isHeld(group, name) ||
+      failingPrograms(node, group.now).some((one) => one.name === name),
+  );
+
+function failure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): Trouble {
+  const run = node.memory.unitRuns?.[name];
+  const isRefused = node.memory.unitStarts?.refusal !== undefined;
+  // A worker with an empty queue exits at once on any node.
+  const cannotStart = (isRefused || (run?.lastedMs ?? 0) < startMs) && !endsAtOnce(run);
+  return { name, since, isNothingWorking: cannotStart && isAlone(group, node, name) };
+}
+
+function hang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): Trouble {
+  const cannotStart = since < Date.parse(record?.lastStep ?? '');
+  return { name, since, isNothingWorking: cannotStart && isAlone(group, node, name) };
+}
+
+const betterNodes = (group: GroupFacts, from: NodeFacts, trouble: Trouble): NodeFacts[] =>
+  successorsOf(group, from).filter((to) => wouldMoveHelp({ group, from, to, trouble }));
+
+/** Since when (ms) restarts have not helped a program. Its check is then due on every node, to tell them apart. */
+export function troubleSince(group: GroupFacts, primary: NodeFacts, unit: string): number | undefined {
+  const stuck = [...failedPrograms(group, primary), ...hungPrograms(group, primary)];
+  return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;
 }
 
 /** Restarts did not help: a switchover to a node that is ready for it, once for each program. undefined while there is none. */
@@ -136,20 +180,22 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
     const to = nodes.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined);
     return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
   };
-  const standbys = successorsOf(group, from);
-  if (hungPrograms(group, from).some(({ next }) => next === 'move'))
-    return moveTo(standbys, Reason.ProgramHung);
-  if (!isMoveDue(group, from)) return undefined;
+  const hung = hungPrograms(group, from).filter(({ next }) => next === 'move');
+  if (hung.length > 0)
+    return moveTo(
+      hung.flatMap((program) => betterNodes(group, from, hang(group, from, program))),
+      Reason.ProgramHung,
+    );
+  // A rollout may be bringing the fix.
+  if (!mayStart(group, 'moveForProgram')) return undefined;
+  const standbys = failedPrograms(group, from)
+    // Only at a probe that finds the program failing, since its latest start may work.
+    .filter(({ next, at }) => next === 'move' && at === group.now)
+    .flatMap((program) => betterNodes(group, from, failure(group, from, program)));
   return moveTo(
     standbys.filter((node) => !isKnownToFail(group, node)),
     Reason.ProgramFailed,
   );
-}
-
-/** Only at a probe that finds the program failing, since its latest start may work. A rollout may be bringing the fix. */
-function isMoveDue(group: GroupFacts, from: NodeFacts): boolean {
-  if (!mayStart(group, 'moveForProgram')) return false;
-  return failedPrograms(group, from).some(({ next, at }) => next === 'move' && at === group.now);
 }
 
 /** A move there would stop the healthy programs for nothing. The switchover's guards add failed checks and missing units. */
@@ -172,5 +218,5 @@ export function startedUpProcess(
   if (host.state !== 'answers' || run?.life === undefined || run.isGated === true) return undefined;
   const id = `${host.bootId}/${run.life}`;
   const isRecorded = status.heartbeats?.some(({ name, writer }) => name === unit && writer === id) === true;
-  return isRecorded || (memory.heartbeats?.[unit]?.writtenAfter ?? 0) > run.upSince ? id : undefined;
+  return isRecorded || (memory.heartbeats?.[unit]?.writtenAfter ?? 0) > processSince(run) ? id : undefined;
 }

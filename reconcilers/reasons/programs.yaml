@@ -29,10 +29,10 @@ reasons:
     remedy: Wait, or run `systemctl kill -s KILL UNIT` on that node.
     repaired: { ground: transient }
   UnitsNotRunning:
-    meaning: A program is stopped, fails to start or keeps exiting, or its host is unreachable. Starts are retried with backoff.
+    meaning: A program is stopped, fails to start, keeps crashing or keeps ending at once, or its host is unreachable. Starts are retried with backoff.
     remedy: Read `journalctl -u UNIT` on the node in the message.
     repaired:
-      partly: restarts it with backoff, and moves the primary once if it cannot start there (`repair.failedPrograms`)
+      partly: restarts it with backoff, and moves the primary once if the trouble is tied to its node (`repair.failedPrograms`)
       left: a program that fails on every node
       ground: reach
   UnitNotSetUp:
@@ -46,14 +46,14 @@ reasons:
     remedy: Use `Type=simple` for a long-running program; otherwise list its [timer](../programs.md#timers) in `spec.units` instead.
     repaired: { ground: choice }
   ProgramHung:
-    meaning: A program's heartbeat is stale, or systemd's watchdog killed it. A stale heartbeat leads to two restarts, then one switchover.
+    meaning: A program's heartbeat is stale, or systemd's watchdog killed it. A stale heartbeat leads to two restarts, then to one switchover if the trouble is tied to the node.
     remedy: Read the program's log.
     repaired:
-      partly: restarts it twice, then moves the primary once
+      partly: restarts it twice, then moves the primary once if the trouble is tied to its node
       left: a program that still hangs
       ground: reach
   ProgramFailed:
-    meaning: A program is missing on the primary's host, does not start there or keeps exiting. The primary moves once, with this cause, unless the programs are known to fail on the standby too.
+    meaning: A program is missing on the primary's host, does not start there or keeps exiting. The primary moves once, with this cause, if the trouble is tied to its node.
     remedy: Read the program's log.
     repaired:
       partly: moves the primary once (`repair.failedPrograms`)

@@ -5,6 +5,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import type { Progress } from '../facts/memory.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
+import { isResting } from '../facts/programs/unit-run.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';
@@ -53,7 +54,10 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
 function areUnitsStarting(node: NodeFacts): boolean {
   const { host } = node;
   if (host.state !== 'answers') return false;
-  return host.units.some(({ name, state }) => state === 'starting' && !isCrashLooping(node, name));
+  return host.units.some(
+    (unit) =>
+      unit.state === 'starting' && !isCrashLooping(node, unit.name) && !isResting(node.memory, unit.name),
+  );
 }
 
 /** Other replicas, copies and settings are upkeep, and may wait for nodes that are away. */

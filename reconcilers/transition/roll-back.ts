@@ -5,8 +5,9 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isBehindGate, type UnitView } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
-import { unitLog } from '../facts/programs/unit-failures.ts';
-import { provedAt } from '../facts/programs/unit-run.ts';
+import { resultOfExit } from '../facts/programs/unit-exit.ts';
+import { retriedWithinMs, unitLog } from '../facts/programs/unit-failures.ts';
+import { isLoop, isResting, provedAt } from '../facts/programs/unit-run.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
@@ -62,20 +63,25 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
   return refusal ?? failedTrial(primary, group);
 }
 
-/** A unit that we had to start more often than this in a short time counts as failed, even if it ends without an error. */
-const toleratedStarts = 2;
+type Wanted = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now'>;
 
-type Wanted = Pick<GroupFacts, 'spec' | 'status' | 'held'>;
+/** These changes exist to try the programs, so every program is on trial. */
+const trials: readonly string[] = [Reason.Rollout, Reason.Drill];
 
-/** The programs that the open change moves because they could not run. Going back for them would only stop the others again. */
-function alreadyFailing({ status: { transition, hungUnits = [] } }: Wanted): string[] {
-  if (transition?.cause !== Reason.ProgramFailed) return [];
-  return hungUnits
-    .filter(
-      ({ moved, lastStep = '' }) =>
-        moved === true && Date.parse(lastStep) >= Date.parse(transition.startTime),
-    )
-    .map(({ name }) => name);
+/** The programs that could not run on the old primary either. Going back for them would only stop the others again. */
+function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec }: Wanted): string[] {
+  if (transition === undefined || trials.includes(transition.cause)) return [];
+  const startedAt = Date.parse(transition.startTime);
+  const failures = nodes.find(({ name }) => name === transition.from)?.memory.unitFailures;
+  const isMovedFor = (unit: string): boolean =>
+    transition.cause === Reason.ProgramFailed &&
+    hungUnits.some(
+      ({ name, moved, lastStep = '' }) =>
+        name === unit && moved === true && Date.parse(lastStep) >= startedAt,
+    );
+  return spec.units
+    .map(({ name }) => name)
+    .filter((name) => isMovedFor(name) || (failures?.[name]?.at ?? 0) > startedAt - retriedWithinMs);
 }
 
 /** The group's units that a host can keep running, without those that an operator keeps stopped or that were failing already. */
@@ -91,7 +97,7 @@ function runnable(group: Wanted, units: readonly UnitView[]): UnitView[] {
  * Whether a planned change still has to wait until it is clear that the programs stay up on the new primary's node. Nothing
  * is known about them while the host does not answer.
  */
-export function isOnTrial({ host, memory }: NodeFacts, group: Wanted & Pick<GroupFacts, 'now'>): boolean {
+export function isOnTrial({ host, memory }: NodeFacts, group: Wanted): boolean {
   if (group.spec.units.every(({ name }) => isAddressUnit(name)) || host.state === 'none') return false;
   if (host.state !== 'answers') return true;
   const { trialSeconds } = group.spec.switchover;
@@ -99,7 +105,8 @@ export function isOnTrial({ host, memory }: NodeFacts, group: Wanted & Pick<Grou
     // The clients' address is there at once, and one that ends shows in `failedTrial`.
     if (isAddressUnit(unit.name)) return false;
     const run = memory.unitRuns?.[unit.name];
-    return unit.state !== 'running' || run === undefined || group.now < provedAt(run, unit, trialSeconds);
+    const isUp = unit.state === 'running' || isResting(memory, unit.name);
+    return !isUp || run === undefined || group.now < provedAt(run, unit, trialSeconds);
   });
 }
 
@@ -109,19 +116,18 @@ function isRefusalExpected({ host }: NodeFacts, group: Wanted): boolean {
   return runnable(group, host.units).every((unit) => mayRun(unit) && !isBehindGate(unit));
 }
 
-/** A unit that ended by itself after a planned change had started it on `node`, and what to do about it. */
+/** A unit that crashed, or kept ending at once, after a planned change had started it on `node`, and what to do about it. */
 function failedTrial(node: NodeFacts, group: Wanted): Cause | undefined {
   const { host, memory } = node;
   if (host.state !== 'answers') return undefined;
-  const { unitRuns, unitStarts } = memory;
-  const isRestarted = (unitStarts?.count ?? 0) > toleratedStarts;
+  const { unitRuns } = memory;
   const ended = runnable(group, host.units)
     .filter((unit) => !isBehindGate(unit))
-    .find(({ name, state }) => (unitRuns?.[name]?.crashes ?? 0) > 0 || (state === 'stopped' && isRestarted));
+    .find(({ name }) => (unitRuns?.[name]?.crashes ?? 0) > 0 || isLoop(unitRuns?.[name]));
   // safeguard: unit-trial
   if (ended === undefined) return undefined;
   const advice = say`${ended.name} did not stay up on ${node.name}. ${unitLog(node, ended.name)}`;
-  // The supervisor forgets the result when it restarts the program.
-  const isKnown = ended.result !== 'success' || ended.state === 'stopped';
-  return { reason: Reason.UnitsNotRunning, ...advice, ...(isKnown && { unitResult: ended.result }) };
+  const unitResult = resultOfExit(ended);
+  const isKnown = unitResult !== 'success' || ended.state === 'stopped';
+  return { reason: Reason.UnitsNotRunning, ...advice, ...(isKnown && { unitResult }) };
 }

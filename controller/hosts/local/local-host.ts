@@ -27,7 +27,7 @@ import { configLeftovers, roleAtStart } from './redis/redis-config.ts';
 import { LocalStartRecord } from './redis/start-record.ts';
 import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
-import { lookAtUnit } from './unit-look.ts';
+import { lastExitOf, lookAtUnit } from './unit-look.ts';
 import { someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
@@ -323,6 +323,7 @@ export class LocalHost implements HostPort {
     const common = {
       name,
       restarts: look.restarts,
+      ...lastExitOf(look.record),
       enabledAtBoot: false,
       restartsItself: definition !== undefined && definition.restart !== 'no',
       ...(definition?.runsOnce === true ? { runsOnce: true } : {}),

@@ -20,6 +20,8 @@ export interface UnitDefinition {
   readonly killSignal: NodeJS.Signals;
   readonly restart: RestartPolicy;
   readonly restartSeconds: number;
+  /** SuccessExitStatus=, as `$?` has them. */
+  readonly successCodes: readonly number[];
   /** Type=oneshot: the host reports such a unit but never starts it. */
   readonly runsOnce: boolean;
 }
@@ -55,6 +57,7 @@ const serviceKeys: Readonly<Record<string, Take>> = {
   RestartSec: (draft, value) => takeSeconds(value, (seconds) => ({ restartSeconds: seconds }), draft),
   KillSignal: takeKillSignal,
   Restart: takeRestart,
+  SuccessExitStatus: takeSuccessCodes,
   Type: (draft, value) => {
     draft.runsOnce = value === 'oneshot';
     return ['', 'simple', 'exec', 'notify', 'oneshot'].includes(value)
@@ -83,6 +86,7 @@ export function parseUnitFile(text: string, file: string): ParsedUnit {
     killSignal: 'SIGTERM',
     restart: 'no',
     restartSeconds: 0.1,
+    successCodes: [],
     runsOnce: false,
   };
   let section = '';
@@ -222,6 +226,23 @@ function takeKillSignal(draft: Draft, value: string): string | undefined {
   if (known === undefined) return `${value}: must be the name of a signal, such as SIGINT`;
   draft.killSignal = known[0] as NodeJS.Signals;
   return undefined;
+}
+
+/** The names of sysexits.h, which begin at 64. */
+const exitNames =
+  'USAGE DATAERR NOINPUT NOUSER NOHOST UNAVAILABLE SOFTWARE OSERR OSFILE CANTCREAT IOERR TEMPFAIL PROTOCOL NOPERM CONFIG';
+
+/** Like systemd, it skips a word that it does not know. */
+function takeSuccessCodes(draft: Draft, value: string): undefined {
+  const codes = value.split(/\s+/).flatMap((word) => {
+    if (/^\d+$/.test(word)) return Number(word);
+    if (word === 'FAILURE') return 1;
+    const named = exitNames.split(' ').indexOf(word);
+    const signal = Object.entries(constants.signals).find(([name]) => name === word || name === `SIG${word}`);
+    if (named >= 0) return 64 + named;
+    return signal === undefined ? [] : 128 + signal[1];
+  });
+  draft.successCodes = value === '' ? [] : [...draft.successCodes, ...codes];
 }
 
 function takeRestart(draft: Draft, value: string): string | undefined {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { UnitState } from '../../../reconcilers/facts/observation.ts';
+import type { UnitState, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { bootId, livingProcess, type ProcessId } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { readRecord, type UnitRecord } from './unit-record.ts';
@@ -76,11 +76,20 @@ function lost(record: UnitRecord | undefined): UnitLook {
   return { state, result: 'unrecorded', restarts: record.restarts, record };
 }
 
+const isSignal = (code: number): boolean => code > 128 && code <= 128 + 64;
+
+export function lastExitOf(record: UnitRecord | undefined): Pick<UnitView, 'lastExit'> {
+  if (record?.last === undefined) return {};
+  const { code, ranSeconds, isAsked } = record.last;
+  return {
+    lastExit: { result: resultOf({ ...record, code }), ranSeconds, isOwn: !isAsked && !isSignal(code) },
+  };
+}
+
 /** systemd's Result=, with systemd's rules for a clean end (systemd.service(5), SuccessExitStatus=). */
-function resultOf({ code, timedOut }: UnitRecord): string {
-  const clean = [0, 128 + 1, 128 + 2, 128 + 13, 128 + 15];
+function resultOf({ code, timedOut, cleanCodes }: UnitRecord): string {
   if (timedOut) return 'timeout';
   if (code === undefined) return 'unrecorded';
-  if (clean.includes(code)) return 'success';
-  return code > 128 && code <= 128 + 64 ? 'signal' : 'exit-code';
+  if (cleanCodes.includes(code)) return 'success';
+  return isSignal(code) ? 'signal' : 'exit-code';
 }

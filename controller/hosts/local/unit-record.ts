@@ -5,6 +5,9 @@ import type { ProcessId } from './process-stat.ts';
 /** sweeping: the main process has ended, others of its group have not. restarting: the supervisor waits to run it again. */
 const phases = ['running', 'sweeping', 'restarting', 'ended'] as const;
 
+/** 0, SIGHUP, SIGINT, SIGPIPE and SIGTERM, as in systemd. SuccessExitStatus= adds to them. */
+export const usualCleanCodes: readonly number[] = [0, 128 + 1, 128 + 2, 128 + 13, 128 + 15];
+
 /** What deploy/local-unit.sh writes of its unit. */
 export interface UnitRecord {
   /** The boot in which the record was written. After another boot, none of the unit's processes can be left. */
@@ -17,6 +20,10 @@ export interface UnitRecord {
   readonly code: number | undefined;
   /** When the main process ended, in seconds of /proc/uptime, since the wall clock may jump. */
   readonly ended: number | undefined;
+  /** The codes that are no failure. */
+  readonly cleanCodes: readonly number[];
+  /** The latest finished run, also after a restart. A supervisor of an earlier release records none. */
+  readonly last?: { readonly code: number; readonly ranSeconds: number; readonly isAsked: boolean };
   /** The unit had to be killed. Set by the controller that stopped it. */
   readonly timedOut: boolean;
 }
@@ -37,6 +44,8 @@ export function readRecord(path: string): UnitRecord | undefined {
     restarts: numberOf(fields.get('restarts')) ?? 0,
     code: numberOf(fields.get('code')),
     ended: numberOf(fields.get('ended')),
+    cleanCodes: fields.get('clean')?.split(' ').map(Number) ?? usualCleanCodes,
+    ...lastOf(fields.get('last')),
     timedOut: fields.get('timedOut') === 'yes',
   };
 }
@@ -52,10 +61,19 @@ export function writeRecord(path: string, record: UnitRecord): void {
     `restarts=${record.restarts}`,
     `code=${record.code ?? ''}`,
     `ended=${record.ended ?? ''}`,
+    `clean=${record.cleanCodes.join(' ')}`,
     ...(record.timedOut ? ['timedOut=yes'] : []),
   ];
   writeFileSync(`${path}.new`, `${lines.join('\n')}\n`);
   renameSync(`${path}.new`, path);
+}
+
+function lastOf(text: string | undefined): Pick<UnitRecord, 'last'> {
+  const [, code, began, ended, asked] = /^(\d+) ([\d.]+) ([\d.]+)( asked)?$/.exec(text ?? '') ?? [];
+  if (code === undefined) return {};
+  return {
+    last: { code: Number(code), ranSeconds: Number(ended) - Number(began), isAsked: asked !== undefined },
+  };
 }
 
 function splitAt(line: string): [string, string] {

@@ -13,6 +13,7 @@ import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
 import { processesOf } from './unit-processes.ts';
+import { usualCleanCodes } from './unit-record.ts';
 import { stopProcesses } from './unit-stop.ts';
 
 const supervisorScript = shippedFile('deploy/local-unit.sh');
@@ -87,7 +88,8 @@ function launch({ place, definition, command, environment }: StartableUnit): num
   const log = openSync(place.log, 'a', 0o600);
   try {
     const { restart, restartSeconds, stopSeconds, workingDirectory } = definition;
-    const terms = [restart, String(restartSeconds), String(Math.ceil(stopSeconds))];
+    const cleanCodes = [...usualCleanCodes, ...definition.successCodes].join(' ');
+    const terms = [restart, String(restartSeconds), String(Math.ceil(stopSeconds)), cleanCodes];
     const supervisor = spawn('/bin/sh', [supervisorScript, place.record, ...terms, ...command], {
       cwd: workingDirectory,
       env: { ...environment },

@@ -39,6 +39,7 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
     restartsItself: (values.get('Restart') ?? 'no') !== 'no',
     ...lifeOf(values),
     ...ended(values, uptime),
+    ...lastExitOf(values),
     ...typeOf(values),
   };
   // A unit that still runs is reported even when its file is gone.
@@ -49,6 +50,19 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   const view = { ...common, state: left ? 'stopping' : running, result: values.get('Result') ?? 'success' };
   if (active !== 'deactivating') return view;
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
+}
+
+/** The `Last…` lines are the record of deploy/node/units/exits.sh. Without it, systemd knows a run only until the next begins. */
+function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastExit'> {
+  const recorded = values.get('LastResult');
+  const prefix = recorded === undefined ? '' : 'Last';
+  const start = count(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
+  const exit = count(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
+  const ran = start > 0 && exit >= start ? { ranSeconds: (exit - start) / 1e6 } : undefined;
+  // A stop by a person is a job.
+  if (recorded !== undefined)
+    return { lastExit: { result: recorded, ...ran, isOwn: (count(values.get('LastJob')) ?? 0) === 0 } };
+  return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
 }
 
 /** An older script on the node does not tell the type. With RemainAfterExit= a oneshot counts as running until it is stopped. */

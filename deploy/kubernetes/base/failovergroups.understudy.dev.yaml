@@ -513,7 +513,7 @@ spec:
                           - Cold
                           - Warm
                       heartbeat:
-                        description: Liveness check, with exactly one of postgres, redis, file and http. A hung program is restarted twice; then the group switches over once, without loss.
+                        description: Liveness check, with exactly one of postgres, redis, file and http. A hung program is restarted twice; then the group switches over once, without loss, if the trouble is tied to the node.
                         type: object
                         properties:
                           postgres:
@@ -818,7 +818,7 @@ spec:
                       description: "End a leftover state that holds all writes on the primary, such as a CLIENT PAUSE. Absent: true."
                       type: boolean
                     failedPrograms:
-                      description: "Move the primary once when a program cannot start on the primary's host. Absent: true."
+                      description: "Move the primary once when a program cannot run, and the trouble is tied to the primary's host. Absent: true."
                       type: boolean
                     outdatedPrograms:
                       description: "Restart a waiting warm program whose code is older than its files. Absent: true."

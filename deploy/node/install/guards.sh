@@ -31,6 +31,12 @@ stop_waiting() { # UNIT [KEPT]
 }
 
 guard_of() { echo "/etc/systemd/system/$1.d/understudy.conf"; }
+# For units/exits.sh. Our own stops withdraw the permit first, so they do not wait for systemctl.
+exit_recorder() {
+  local folder=/run/understudy/$group shown=Result,Job,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic
+  printf 'ExecStopPost=-+/bin/sh -c %s %%n\n' \
+    "'[ ! -e $folder/permits/\$\$0 ] || exec systemctl show --property=$shown -- \$\$0 >$folder/exit-\$\$0'"
+}
 put_guard() { # UNIT
   local permit service
   permit=$root/run/understudy/$group/permits/$1
@@ -40,10 +46,12 @@ put_guard() { # UNIT
     say "allowed $1, which is running already"
   fi
   service=''
+  case $1 in *.timer | understudy-address-*) ;; *) service="
+[Service]
+$(exit_recorder)" ;; esac
   # systemd reads a backslash there as the beginning of a character's code.
   ! is_warm "$1" || service="
-Wants=$(keepalive_unit)
-[Service]
+Wants=$(keepalive_unit)$service
 Environment=UNDERSTUDY_GATE=/run/understudy-gates/$group/$(printf '%s\n' "$1" | sed 's/\\/&&/g')"
   put "$(guard_of "$1")" 644 <<END
 # Made by understudy-node-install: the unit runs only where Understudy started it, until the next boot.

@@ -1,6 +1,6 @@
 # Asks systemd for what a probe reports of Redis, the programs and the watchdog.
 
-shown_properties=Id,LoadState,ActiveState,SubState,Result,NRestarts,UnitFileState,Restart,MainPID,TasksCurrent,ExecMainExitTimestampMonotonic,InactiveEnterTimestampMonotonic,TimeoutStopUSec,Type,RemainAfterExit
+shown_properties=Id,LoadState,ActiveState,SubState,Result,NRestarts,UnitFileState,Restart,MainPID,TasksCurrent,ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,InactiveEnterTimestampMonotonic,TimeoutStopUSec,Type,RemainAfterExit
 
 # Sets $blocks and $job_blocks for the reply, $mains and $environments for look_at_gates, $watches and $watch_pid.
 ask_for_states() { # REDISUNIT UNIT...
@@ -13,6 +13,7 @@ ask_for_states() { # REDISUNIT UNIT...
   blocks="unit 0$newline"
   while IFS= read -r line; do
     if [ -z "$line" ]; then
+      [ $n = 0 ] || { nth $((n + 1)) $names && add_last_exit "$word"; }
       # A timer has no MainPID.
       mains="$mains $main" main=0
       n=$((n + 1)) environments=$environments$newline-$newline

@@ -1,6 +1,6 @@
 # Starts and stops units.
 
-permit() { [ -d "$run/permits" ] || mkdir -p "$run/permits" && : >"$run/permits/$1"; }
+permit() { forget_exit "$1" && { [ -d "$run/permits" ] || mkdir -p "$run/permits"; } && : >"$run/permits/$1"; }
 withdraw() { # UNIT...
   local unit
   for unit; do [ ! -e "$run/permits/$unit" ] || rm -f "$run/permits/$unit"; done
@@ -49,6 +49,9 @@ start_units() { # UNIT...
   n=0
   for unit; do
     n=$((n + 1))
+    nth $n $results
+    # It has run, and exited without an error. The controller judges whether it does so too soon.
+    [ "$word" != success ] || ! has_exited "$unit" || continue
     nth $n $actives
     case $word in
       active | reloading | refreshing) ;;

@@ -3,6 +3,7 @@ import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import { isUnitDown, type UnitView, unitsOn } from '../observation.ts';
 import { isHeld } from './held-units.ts';
+import { processSince } from './unit-exit.ts';
 import { isLoop, recoveryMs, type UnitRun } from './unit-run.ts';
 
 /** A warm program that fails to load this often in a row is reported. */
@@ -36,7 +37,7 @@ export function failedLoadsAfter(
 function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { ends }: UnitRun): number {
   const last = unitRuns?.[unit.name];
   if (last === undefined || last.isAsked === true || last.gate !== undefined) return 0;
-  const wasLoading = last.isGated === true || (warmUps !== undefined && warmUps.at >= last.upSince);
+  const wasLoading = last.isGated === true || (warmUps !== undefined && warmUps.at >= processSince(last));
   return wasLoading ? Math.max(ends - last.ends, isUnitDown(unit) ? 1 : 0) : 0;
 }
 

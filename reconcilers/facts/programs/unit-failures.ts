@@ -5,6 +5,7 @@ import type { NodeMemory } from '../memory.ts';
 import { isBehindGate, isUnitDown, type UnitView } from '../observation.ts';
 import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
+import { isBetweenRuns } from './unit-exit.ts';
 import { logFile } from './unit-folders.ts';
 import { isLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
 
@@ -14,7 +15,7 @@ type Failures = Readonly<Record<string, UnitFailure>>;
 export const calmMs = 600_000;
 /** A deployment may break a program for a moment, so it has to fail for this long (ms). */
 const patienceMs = 15_000;
-/** This many starts in a row that did not last are a failure, even if the program exits with 0. */
+/** This many refused starts in a row are a failure. */
 const failedStarts = 3;
 /** More on a standby, where the controller also stops waiting programs itself. */
 const failedWarmUps = 5;
@@ -49,12 +50,14 @@ function fails(
 ): boolean {
   if (unit.notSetUp === true || unit.runsOnce === true) return false;
   if (unit.state === 'unknownUnit') return true;
+  if (run?.restingSince !== undefined) return false;
   const isDown = isUnitDown(unit);
-  if (isLoop(run) && (run?.lastedMs ?? 0) < calmMs && (isDown || run?.exitedWith !== undefined)) return true;
+  if (isLoop(run) && (run?.lastedMs ?? 0) < calmMs && (isBetweenRuns(unit) || run?.exitedWith !== undefined))
+    return true;
   if (isDown && recentCount(warmUps, now) >= (unit.state === 'failed' ? failedStarts : failedWarmUps))
     return true;
-  if (recentCount(starts, now) < failedStarts) return false;
-  return starts?.refusal === undefined ? unit.state === 'stopped' : isDown || isBehindGate(unit);
+  const isRefused = starts?.refusal !== undefined && recentCount(starts, now) >= failedStarts;
+  return isRefused && (isDown || isBehindGate(unit));
 }
 
 const recentCount = (starts: NodeMemory['warmUps'], now: number): number =>

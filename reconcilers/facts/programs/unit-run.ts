@@ -1,27 +1,36 @@
-import { isBehindGate, type UnitView } from '../observation.ts';
+import { isBehindGate, isUnitDown, type UnitView } from '../observation.ts';
+import {
+  awaitsRestart,
+  type EndingRun,
+  exitOf,
+  isBetweenRuns,
+  isCleanResult,
+  processSince,
+  resultOfExit,
+} from './unit-exit.ts';
 
 /** How one unit has fared on one node, as its host's supervisor shows it. */
-export interface UnitRun {
+export interface UnitRun extends EndingRun {
   /** How often it has ended by itself since somebody started it. */
   readonly ends: number;
   /** How many of these ends count as one crash loop: it did not stay up in between. */
   readonly crashes: number;
-  /** When its present life began, or when it was last seen down (ms). */
-  readonly upSince: number;
+  /** How often in a row it has exited without an error, but at once. */
+  readonly quickExits?: number;
   /** How long it lived before its last crash (ms). The next life must be longer to count as a success. */
   readonly lastedMs?: number;
+  /** Its last run ended without an error. */
+  readonly recycles?: boolean;
+  /** Since when (ms) it has been on its way from such a run to the next. */
+  readonly restingSince?: number;
   /** Since when it has been stopping (ms). */
   readonly stoppingSince?: number;
   /** The main process of its present life, where the host tells. */
   readonly life?: number;
-  /** It is behind its gate. Opening that starts no process, so the supervisor keeps its count of restarts. */
-  readonly isGated?: boolean;
-  /** The supervisor's result, only in the probe that found a crash. */
+  /** The supervisor's result, only in the probe that found a crash, or another exit of a crash loop. */
   readonly exitedWith?: string;
   /** We have asked it to end: however it does, that is no crash. */
   readonly isAsked?: boolean;
-  /** It has waited at its gate in this life; `leftAt`: since when it no longer does, though nobody opened that (ms). */
-  readonly gate?: { readonly leftAt?: number };
 }
 
 /** The first and the latest probe (ms) that found a program unable to run on a node. */
@@ -38,26 +47,48 @@ export const recoveryMs = 20_000;
 const longestLoopMs = 3_600_000;
 /** A trial is extended to this at most, however late the last crash came. */
 const longestTrialMs = 120_000;
+/** The controller starts a program sooner than this (ms) after a clean exit, unless something prevents it. */
+const restartedWithinMs = 5_000;
+
+interface Runs {
+  readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
+}
 
 /** Takes one look at a unit into account. `now` in ms. */
 export function runAfter(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
   const isEnding = before?.isAsked === true && !isUp(unit);
-  const after = judged(isEnding ? { ...before, ends: endsOf(unit), crashes: 0 } : before, unit, now);
+  const tally =
+    before === undefined || isEnding ? fresh(before, endsOf(unit), now) : tallied(before, unit, now);
+  const same = before !== undefined && isSameLife(before, unit) ? before : undefined;
+  const seen = seenAs(unit, same);
+  const restingSince = (before?.seen === 'down' ? before.restingSince : undefined) ?? now;
+  const isOverdue = isUnitDown(unit) && now - restingSince >= restartedWithinMs;
+  const isResting = !isEnding && !isOverdue && rests(before, tally, unit);
+  const upSince = isUp(unit) || (isResting && !endsAtOnce(tally)) ? tally.upSince : now;
+  const lifeSince = same === undefined || same.seen === 'down' || seen === 'down' ? now : processSince(same);
   return {
-    ...after,
+    ...tally,
+    upSince,
+    ...(lifeSince === upSince ? {} : { lifeSince }),
+    ...(seen === undefined ? {} : { seen }),
+    ...(isResting ? { restingSince } : {}),
+    ...(unit.state === 'stopping' ? { stoppingSince: before?.stoppingSince ?? now } : {}),
     ...(isBehindGate(unit) ? { isGated: true } : {}),
-    ...(before !== undefined && after.ends > before.ends && after.crashes > 0
-      ? { exitedWith: unit.result }
-      : {}),
     ...(unit.life === undefined ? {} : { life: unit.life }),
-    ...gateOf(before !== undefined && isSameLife(before, after, unit) ? before : undefined, unit, now),
+    ...gateOf(seen === 'down' ? undefined : same, unit, now),
     // Once it is down, its end has been taken for what it was.
     ...(isEnding && unit.state === 'stopping' ? { isAsked: true } : {}),
   };
 }
 
-const isSameLife = (before: UnitRun, after: UnitRun, { life }: UnitView): boolean =>
-  after.ends === before.ends && life === before.life;
+function seenAs(unit: UnitView, same: UnitRun | undefined): UnitRun['seen'] {
+  if (isBetweenRuns(unit) || unit.state === 'unknownUnit') return 'down';
+  if (unit.state === 'stopping') return same?.seen;
+  return unit.state === 'running' ? 'running' : undefined;
+}
+
+const isSameLife = (before: UnitRun, unit: UnitView): boolean =>
+  endsOf(unit) === before.ends && (unit.life ?? before.life) === (before.life ?? unit.life);
 
 function gateOf(before: UnitRun | undefined, { gate }: UnitView, now: number): Pick<UnitRun, 'gate'> {
   if (gate === 'waiting') return { gate: {} };
@@ -65,59 +96,116 @@ function gateOf(before: UnitRun | undefined, { gate }: UnitView, now: number): P
   return { gate: { leftAt: before.gate.leftAt ?? now } };
 }
 
-function judged(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
+const fresh = (before: UnitRun | undefined, ends: number, now: number): UnitRun => ({
+  ends,
+  crashes: 0,
+  upSince: now,
+  ...(before?.lastedMs === undefined ? {} : { lastedMs: before.lastedMs }),
+});
+
+/** What stands while no further run has ended. */
+const carried = (before: UnitRun, ends: number): UnitRun => ({
+  ...fresh(before, ends, before.upSince),
+  crashes: before.crashes,
+  quickExits: before.quickExits ?? 0,
+  ...(before.recycles === true ? { recycles: true } : {}),
+});
+
+function tallied(before: UnitRun, unit: UnitView, now: number): UnitRun {
   const ends = endsOf(unit);
-  const stopping = unit.state === 'stopping' ? { stoppingSince: before?.stoppingSince ?? now } : {};
-  const lasted = before?.lastedMs === undefined ? {} : { lastedMs: before.lastedMs };
+  // No supervisor counts the exit after which a unit stays stopped.
+  const hasStopped = unit.state === 'stopped' && before.seen !== 'down';
+  const count = Math.max(ends - before.ends, hasStopped ? 1 : 0);
+  if (count > 0) return afterExit(before, unit, count, now);
   // Somebody started it again: the supervisor counts from 0, or it has another main process.
-  const isAnother = unit.life !== undefined && before?.life !== undefined && unit.life !== before.life;
-  if (before === undefined || ends < before.ends || (isAnother && ends === before.ends))
-    return { ends, crashes: 0, upSince: now, ...lasted, ...stopping };
-  if (ends > before.ends) {
-    const lastedMs = now - before.upSince;
-    const earlier = lastedMs > longestLoopMs ? 0 : before.crashes;
-    return { ends, crashes: earlier + ends - before.ends, upSince: now, lastedMs, ...stopping };
-  }
-  const upSince = isUp(unit) ? before.upSince : now;
-  const hasRecovered = now - upSince > Math.max(recoveryMs, 1.5 * (before.lastedMs ?? 0));
-  const isOver = hasRecovered || unit.state === 'stopped';
-  return { ends, crashes: isOver ? 0 : before.crashes, upSince, ...lasted, ...stopping };
+  if (!isSameLife(before, unit)) return fresh(before, ends, now);
+  const tally = carried(before, ends);
+  if (!isUp(unit)) return unit.state === 'stopped' ? { ...tally, crashes: 0 } : tally;
+  const hasRecovered = now - before.upSince > Math.max(recoveryMs, 1.5 * (before.lastedMs ?? 0));
+  return hasRecovered ? { ...tally, crashes: 0, quickExits: 0 } : tally;
 }
+
+function afterExit(before: UnitRun, unit: UnitView, count: number, now: number): UnitRun {
+  const ends = endsOf(unit);
+  const exit = exitOf(before, unit, count, now);
+  if (exit === 'clean') return { ends, crashes: 0, upSince: before.upSince, recycles: true };
+  const exitedWith = resultOfExit(unit);
+  if (exit === 'quick') {
+    const quickExits = (before.quickExits ?? 0) + count;
+    const tally = { ...carried(before, ends), quickExits, upSince: now };
+    return isLoop(tally) ? { ...tally, exitedWith } : tally;
+  }
+  const lastedMs = now - processSince(before);
+  const earlier = lastedMs > longestLoopMs ? 0 : before.crashes;
+  return { ends, crashes: earlier + count, upSince: now, lastedMs, exitedWith };
+}
+
+/** Whether the unit is between two runs, of which the first ended as it should. */
+function rests(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
+  if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isLoop(after))
+    return false;
+  if (before === undefined) return awaitsRestart(unit) && unit.result === 'success';
+  if (unit.state === 'stopping') {
+    const endsItself = unit.result === 'timeout' || unit.endedSeconds !== undefined;
+    return endsItself && isCleanResult(before, { ...unit, lastExit: { result: unit.result } });
+  }
+  const hasEnded = after.ends > before.ends || (unit.state === 'stopped' && before.seen !== 'down');
+  if (!hasEnded) return before.restingSince !== undefined;
+  // An unexplained stop may be a person's, unless the program is known to end by itself.
+  if (unit.state === 'stopped')
+    return unit.lastExit?.isOwn ?? (before.recycles === true && unit.job === undefined);
+  return after.recycles === true || endsAtOnce(after);
+}
+
+/** Whether a program that does not run is only between two runs. That is no fault, and its next start is no retry. */
+export const isResting = ({ unitRuns }: Runs, unit: string): boolean =>
+  unitRuns?.[unit]?.restingSince !== undefined;
 
 /** The record of a unit after we have started it. The length of its last run before a crash is kept. */
 export function runBegun(before: UnitRun | undefined, now: number): UnitRun {
-  const lasted = before?.lastedMs === undefined ? {} : { lastedMs: before.lastedMs };
-  if (before?.isGated === true) return { ends: before.ends, crashes: 0, upSince: now };
-  return { ends: 0, crashes: 0, upSince: now, ...lasted };
+  if (before?.isGated === true)
+    return {
+      ends: before.ends,
+      crashes: 0,
+      upSince: now,
+      ...(before.seen === 'running' ? { seen: 'running' } : {}),
+    };
+  if (before?.restingSince !== undefined) return { ...carried(before, 0), lifeSince: now };
+  return { ...fresh(before, 0, now), ...(before?.recycles === true ? { recycles: true } : {}) };
+}
+
+/** The same if our last start did not last either: the crash loop goes on. */
+export function runRetried(before: UnitRun | undefined, now: number): UnitRun {
+  if (before === undefined || before.isGated === true || before.restingSince !== undefined)
+    return runBegun(before, now);
+  return { ...carried(before, 0), upSince: now };
 }
 
 /** The same after we have asked it to end. */
-export const runAsked = (before: UnitRun | undefined, now: number): UnitRun => ({
-  ends: 0,
-  crashes: 0,
-  upSince: now,
-  ...before,
-  isAsked: true,
-});
+export function runAsked(before: UnitRun | undefined, now: number): UnitRun {
+  const { restingSince: _over, ...run } = before ?? runBegun(undefined, now);
+  return { ...run, isAsked: true };
+}
 
 /** The same while an operator keeps the unit stopped: however it ends then, that is no crash. */
 export function runWhileHeld(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
-  const { exitedWith: _expected, ...run } = runAfter(before, unit, now);
-  return { ...run, crashes: 0, upSince: now };
+  const { exitedWith: _expected, restingSince: _held, ...run } = runAfter(before, unit, now);
+  return { ...run, crashes: 0, quickExits: 0, upSince: now };
 }
 
 /** A unit that waits for its restart (RestartSec=) has ended once more than its supervisor has restarted it. */
-function endsOf({ restarts, state, result }: UnitView): number {
-  const hasJustEnded = state === 'failed' || (state === 'starting' && result !== 'success');
-  return restarts + (hasJustEnded ? 1 : 0);
-}
+const endsOf = (unit: UnitView): number =>
+  unit.restarts + (unit.state === 'failed' || awaitsRestart(unit) ? 1 : 0);
 
-const isUp = ({ state, result }: UnitView): boolean =>
-  state === 'running' || (state === 'starting' && result === 'success');
+const isUp = (unit: UnitView): boolean =>
+  unit.state === 'running' || (unit.state === 'starting' && !awaitsRestart(unit));
+
+/** Its last run ended at once, though without an error. */
+export const endsAtOnce = (run: UnitRun | undefined): boolean => (run?.quickExits ?? 0) > 0;
 
 /** Whether the unit is in a crash loop, however long it runs between two crashes. */
 export function isLoop(run: UnitRun | undefined): boolean {
-  return run !== undefined && run.crashes >= loopCount;
+  return run !== undefined && run.crashes + (run.quickExits ?? 0) >= loopCount;
 }
 
 /**

@@ -1,9 +1,11 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { EffectOf, Repairing } from '../../action.ts';
-import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { failedChecks } from '../../facts/programs/failed-checks.ts';
 import { clockErrorMs } from '../../facts/programs/rehearsal.ts';
 import { rolloutAt, rolloutChecks } from '../../facts/programs/rolling-out.ts';
 import { mayRepair, type Repair } from '../../facts/repairs.ts';
+import { troubleSince } from '../../primary/hung-programs.ts';
 import { isRetryDue } from '../retries.ts';
 
 /** After a change, a check waits until the last one is this old (ms): some files change all the time. */
@@ -11,22 +13,26 @@ const changesMs = 60_000;
 /** How long (ms) the answer of a host may take to show a check that was begun there. */
 const beginsMs = 120_000;
 
-/** Begins the checks that are due on the standbys: after the time in the spec, a change there or a failure, and in a rollout. */
-export function rehearsals(
-  group: Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'rehearsals' | 'now'>,
-  primary: NodeFacts,
-): Repairing {
+/**
+ * Begins the checks that are due on the standbys: after the time in the spec, a change there or a failure, and in a rollout.
+ * The check of a program that hangs or fails runs on the primary too.
+ */
+export function rehearsals(group: GroupFacts, primary: NodeFacts): Repairing {
   const { nodes, spec, status, now } = group;
   const actions: EffectOf<'rehearse'>[] = [];
   const repairs: Repair[] = [];
-  for (const node of othersThan(nodes, primary)) {
+  for (const node of nodes) {
     if (node.host.state !== 'answers') continue;
     const rollout = rolloutAt(status, 'Check', node.name);
     const units: string[] = [];
     for (const unit of spec.units) {
       const { check } = unit;
       if (check === undefined) continue;
-      const turn = rollout === undefined ? turnOf(node, unit, now) : rolloutChecks(group, node, rollout);
+      const since = troubleSince(group, primary, unit.name);
+      const isIdle = since === undefined && !failedChecks(group, node).includes(check);
+      if (node.name === primary.name && isIdle) continue;
+      const turn =
+        rollout === undefined ? turnOf(node, unit, now, since) : rolloutChecks(group, node, rollout);
       const repair: Repair = { kind: 'failedChecks', node: node.name, name: check };
       const isRetried =
         turn === 'retry' &&
@@ -45,6 +51,7 @@ function turnOf(
   { memory }: NodeFacts,
   { check, checkEverySeconds = 3_600 }: UnitSpec,
   now: number,
+  troubleAt = Number.NEGATIVE_INFINITY,
 ): 'due' | 'retry' | undefined {
   const { rehearsedAt = Number.NEGATIVE_INFINITY } = memory;
   const { checks, changedAt = Number.NEGATIVE_INFINITY } = memory.rehearsal ?? {};
@@ -53,7 +60,7 @@ function turnOf(
   const { endedAt, failingSince } = last;
   const isShown = endedAt !== undefined && endedAt > rehearsedAt - clockErrorMs;
   if (now - rehearsedAt < beginsMs && !isShown) return undefined;
-  if (endedAt === undefined) return 'due';
+  if (endedAt === undefined || endedAt < troubleAt) return 'due';
   const sinceMs = now - endedAt;
   if (sinceMs >= checkEverySeconds * 1000 || (endedAt < changedAt && sinceMs >= changesMs)) return 'due';
   // A failed check blocks every switchover, even if its cause lasted only a moment.

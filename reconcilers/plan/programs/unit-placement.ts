@@ -9,6 +9,7 @@ import { isBehindGate, isUnitDown } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
 import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
+import { isResting } from '../../facts/programs/unit-run.ts';
 import { hostTrouble } from '../../facts/why-silent.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
@@ -82,16 +83,15 @@ export function startBeside(
   if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
   const starts = node.memory.unitStarts;
   const retryInMs = backoffLeftMs(starts, group.now);
-  if (retryInMs > 0) {
-    const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
-    const finding = loop ?? doNotStay(node, units, starts?.refusal);
-    return { actions: [], blocked: { ...finding, retryInMs } };
-  }
-  const actions = inBatches(group, units).flatMap((batch): Effect[] => {
+  const held = retryInMs > 0 ? units.filter((unit) => !isResting(node.memory, unit)) : [];
+  const due = units.filter((unit) => !held.includes(unit));
+  const actions = inBatches(group, due).flatMap((batch): Effect[] => {
     // safeguard: no-needless-stop
     return [{ kind: 'startUnits', node: node.name, units: batch, proofs }];
   });
-  return { actions, ...blocked };
+  if (held.length === 0) return { actions, ...blocked };
+  const loop = starts?.refusal === undefined ? crashLoop(group, node) : undefined;
+  return { actions, blocked: { ...(loop ?? doNotStay(node, held, starts?.refusal)), retryInMs } };
 }
 
 /** A host may refuse a whole start because of one unit. So programs that the primary has moved for start last, by themselves. */
@@ -160,7 +160,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
       reason: Reason.UnitsNotRunning,
       message: `${hostTrouble(name, host)}, so it is not known whether its units run.`,
     };
-  const units = host.units.filter((unit) => !isHeld(group, unit.name));
+  const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
   const once = units.find(({ runsOnce }) => runsOnce === true);
   if (once !== undefined) return cannotBeKeptRunning(name, once.name);
   const unsteady = crashLoop(group, node) ?? stillStopping(node, group.now);
@@ -177,7 +177,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
       reason: Reason.UnitsStarting,
       message: `${waiting.map((unit) => unit.name).join(', ')} on ${name} ${isOrAre(waiting)} starting or stopping.`,
     };
-  const idle = idleUnits(group, node);
+  const idle = idleUnits(group, node).filter((unit) => !isResting(node.memory, unit));
   return idle.length === 0
     ? undefined
     : {

@@ -6,6 +6,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-f
 import { isBehindGate, isUnitDown, type UnitView, unitsOn } from '../../facts/observation.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { rolloutAt } from '../../facts/programs/rolling-out.ts';
+import { processSince } from '../../facts/programs/unit-exit.ts';
 import { watchedMs } from '../../facts/time/watched-time.ts';
 
 /** How long a program may load where its heartbeat does not say (s). */
@@ -73,7 +74,7 @@ function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate
   const run = memory.unitRuns?.[name];
   // It has waited, and has gone on though nobody opened its gate.
   if (run?.gate !== undefined) return watchedMs(group, run.gate.leftAt ?? group.now) > awayMs;
-  const since = run?.upSince ?? group.now;
+  const since = run === undefined ? group.now : processSince(run);
   return watchedMs(group, since) > startupSeconds * 1000;
 }
 

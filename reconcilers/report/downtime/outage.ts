@@ -8,7 +8,7 @@ import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
 import { programsOf } from '../../facts/programs/rolling-out.ts';
 import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
-import { recoveryMs } from '../../facts/programs/unit-run.ts';
+import { isResting, recoveryMs } from '../../facts/programs/unit-run.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
 import { briefSeconds } from '../../findings/redis-limits.ts';
 import { lastingBlock } from '../../primary/blocked-writes.ts';
@@ -157,7 +157,7 @@ function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined):
     return open !== undefined && hasMoved && open.unitsStartTime === undefined ? notRunning : undefined;
   }
   const isDown = (unit: UnitView): boolean =>
-    unit.state !== 'running' ||
+    (unit.state !== 'running' && !isResting(memory, unit.name)) ||
     isBehindGate(unit) ||
     isCrashLooping(primary, unit.name) ||
     (memory.unitRuns?.[unit.name]?.exitedWith !== undefined && hasHeartbeat(pass, unit.name));

@@ -21,6 +21,7 @@ import * as startHook from './cases/start-hook.ts';
 import { timer } from './cases/timers.ts';
 import * as store from './cases/two-machines.ts';
 import * as warm from './cases/warm-programs.ts';
+import { recyclingWorkers } from './cases/workers.ts';
 import type { Scenario, ShippedWay, Way } from './scenario.ts';
 
 /**
@@ -94,6 +95,7 @@ export const catalogue: readonly Row[] = [
   [programs.brokenStandby],
   [programs.deployment],
   [timer],
+  [recyclingWorkers],
   [changes.renamedProgram],
   [changes.addedNode],
   [changes.rebuiltNode],

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import { addCheck } from '../../support/world/sim-checks.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
+import { endProcess } from '../../support/world/sim-redis.ts';
 import type { SimUnit } from '../../support/world/world.ts';
 
 const [broken = '', healthy = ''] = units;
@@ -29,6 +31,11 @@ class Story {
     story.group.edit({ failback: { policy: 'Automatic', stableSeconds: 5 }, ...change(story.group.spec) });
     assert.ok(await story.group.settle());
     return story;
+  }
+
+  /** The check of the broken program fails on these nodes from now on. */
+  checkFailsOn(...nodes: readonly string[]): void {
+    addCheck(this.group, broken, (node) => nodes.includes(node));
   }
 
   async seconds(count: number): Promise<void> {
@@ -61,8 +68,9 @@ const faults = {
 };
 
 for (const [name, fault] of Object.entries(faults)) {
-  test(`a program that ${name} on the primary moves to the standby, and stays there`, async () => {
+  test(`a program that ${name} on the primary moves to the standby where its check passes, and stays there`, async () => {
     const story = await Story.start();
+    if (fault !== isMissing) story.checkFailsOn('a');
     story.faults = [['a', broken, fault]];
     await story.seconds(200);
     assert.deepEqual(story.moves, ['b']);
@@ -82,16 +90,75 @@ for (const [name, fault] of Object.entries(faults)) {
   });
 }
 
-test('programs whose start is refused move to the standby', async () => {
+const alone = ({ units: [first] }: FailoverGroupSpec): Partial<FailoverGroupSpec> => ({
+  units: first ? [first] : [],
+});
+
+const withoutEvidence: Readonly<Record<string, (story: Story) => void>> = {
+  'has no check': () => undefined,
+  'passes its check everywhere': (story) => story.checkFailsOn(),
+  'fails its check everywhere': (story) => story.checkFailsOn('a', 'b'),
+};
+
+for (const [name, prepare] of Object.entries(withoutEvidence))
+  test(`a failing program that ${name} does not restart its healthy neighbour`, async () => {
+    const story = await Story.start();
+    const { since } = story.group.world.host('a').units.get(healthy) as SimUnit;
+    prepare(story);
+    story.faults = [['a', broken, exits('failed')]];
+    await story.seconds(120);
+    assert.deepEqual([story.moves, story.group.world.host('a').units.get(healthy)?.since], [[], since]);
+    assert.match(story.finding, /nothing shows that another node would do better/);
+  });
+
+for (const [files, there, moves] of [
+  ['differ', 'old', ['b']],
+  ['are the same', 'new', []],
+] as const)
+  test(`a failing program whose files ${files} on the standby causes ${moves.length} moves`, async () => {
+    const story = await Story.start((spec) => ({
+      units: spec.units.map((unit) => ({ ...unit, sameFiles: ['/code'] })),
+    }));
+    const hashed = (digest: string) => ({ checks: [], files: { '/code': digest } });
+    story.group.programs = () => ({ rehearsals: { a: hashed('new'), b: hashed(there) } });
+    story.faults = [['a', broken, exits('failed')]];
+    await story.seconds(55);
+    assert.deepEqual(story.moves, []);
+    await story.seconds(90);
+    assert.deepEqual(story.moves, moves);
+  });
+
+for (const [name, fault] of Object.entries({
+  'crashes during its work': crashes,
+  'exits with 0 at once': exits('stopped'),
+}))
+  test(`the only program moves nothing if it ${name}`, async () => {
+    const story = await Story.start(alone);
+    story.faults = [['a', broken, fault]];
+    await story.seconds(200);
+    assert.deepEqual(story.moves, []);
+    assert.match(story.finding, /cannot run on a/);
+  });
+
+test('a program that fails from a failover on moves back to where it worked', async () => {
   const story = await Story.start();
+  story.group.edit({ failback: { policy: 'Manual', stableSeconds: 5 } });
+  story.faults = [['b', broken, exits('failed')]];
+  endProcess(story.group.world.get('a'), 'crashed', story.group.world.now);
+  await story.seconds(120);
+  assert.deepEqual([story.moves, story.group.status.lastTransition?.cause], [['a'], 'ProgramFailed']);
+});
+
+test('the only program moves to the standby if its start is refused', async () => {
+  const story = await Story.start(alone);
   story.group.world.refuseStarts.add('a');
   story.group.world.crashUnit('a', broken);
   await story.seconds(60);
   assert.deepEqual(story.moves, ['b']);
 });
 
-test('a cold program that is broken everywhere moves once, also under a new controller, until it has recovered', async () => {
-  const story = await Story.start();
+test('the only program, if it starts nowhere, moves once, also under a new controller, until it has recovered', async () => {
+  const story = await Story.start(alone);
   story.faults = [
     ['a', broken, exits('failed')],
     ['b', broken, exits('failed')],
@@ -109,6 +176,7 @@ test('a cold program that is broken everywhere moves once, also under a new cont
 
 test('the primary moves back for good when a healthy program fails on the standby', async () => {
   const story = await Story.start();
+  story.checkFailsOn('a');
   story.faults = [
     ['a', broken, exits('failed')],
     ['b', healthy, crashes],

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { type Bot, SimBots } from '../../support/world/sim-bots.ts';
+import { addCheck } from '../../support/world/sim-checks.ts';
 import { units } from '../../support/world/sim-group.ts';
 
 const [first = '', second = ''] = units;
@@ -21,8 +22,18 @@ async function working(
   return Object.assign(story, { bot });
 }
 
-test('a hung program is restarted twice, then the primary moves once, and then a person is told', async () => {
+test('a hung program is restarted twice, and does not restart its healthy neighbour', async () => {
   const story = await working();
+  story.bot.hangs = () => true;
+  await story.minutes(12);
+  assert.deepEqual(story.told, [restart, restart]);
+  assert.match(story.alive?.message ?? '', /The primary stays, because nothing shows/);
+});
+
+test('the only program is restarted twice, then the primary moves once, and then a person is told', async () => {
+  const story = await working();
+  story.group.edit({ units: story.group.spec.units.slice(0, 1) });
+  story.group.world.stopUnit('a', second);
   story.bot.hangs = () => true;
   await story.minutes(2);
   assert.deepEqual(story.told, [restart]);
@@ -50,6 +61,7 @@ test('a program that hangs only on one node is not moved to and fro, whatever th
   const story = await working();
   story.group.edit({ failback: { policy: 'Automatic', stableSeconds: 30 } });
   story.bot.hangs = (_now, node) => node === 'a';
+  addCheck(story.group, first, (node) => node === 'a' && story.group.status.currentPrimary === 'a');
   await story.minutes(240);
   assert.deepEqual(story.told, [restart, restart, 'move to b']);
 });
@@ -213,14 +225,18 @@ test('a restart of the controller gives a hung program no new startup time', asy
   assert.deepEqual(story.told, [restart]);
 });
 
-test('a program that systemd restarts is notified at once, and at most every ten minutes', async () => {
+test('a crash that systemd restarts is notified at once, and at most every ten minutes', async () => {
   const story = await working();
   const { group } = story;
   const titlesAfterRestart = async () => {
     const before = group.status;
     const unit = group.world.host('a').units.get(first);
     assert.ok(unit);
-    Object.assign(unit, { restarts: unit.restarts + 1, since: group.world.now });
+    Object.assign(unit, {
+      restarts: unit.restarts + 1,
+      since: group.world.now,
+      lastExit: { result: 'signal' },
+    });
     await story.minutes(0.05);
     const titles = changeNotices(before, group.status, { spec: group.spec }).map(({ title }) => title);
     await story.minutes(6);

@@ -507,7 +507,7 @@ function simFence(world: World, name: string, meddling: Meddling): FencePort {
 }
 
 function unitView(name: string, unit: SimUnit, now: number): UnitView {
-  const { state, kind, restarts, gate, since, gateAfterMs } = unit;
+  const { state, kind, restarts, gate, since, gateAfterMs, lastExit } = unit;
   const isLoading = gateAfterMs !== undefined && (state !== 'running' || now - since < gateAfterMs);
   const isDown = state === 'stopped' || state === 'failed';
   if (kind === 'missing' && isDown) return plainUnit(name, 'unknownUnit');
@@ -516,6 +516,10 @@ function unitView(name: string, unit: SimUnit, now: number): UnitView {
     restarts,
     // Between two starts by systemd the result of the last one stands.
     ...(state === 'starting' ? { result: 'exit-code' } : {}),
+    ...(lastExit === undefined ? {} : { lastExit }),
+    ...(lastExit === undefined || state === 'running'
+      ? {}
+      : { result: lastExit.result, endedSeconds: (now - since) / 1000 }),
     ...(gate === undefined ? {} : { gate: gate === 'closed' && !isLoading ? ('waiting' as const) : gate }),
     ...(state === 'running' ? { life: since } : {}),
     tellsReady: kind !== 'crashes' && unit.hasTrial !== true,

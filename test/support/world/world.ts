@@ -29,6 +29,7 @@ export interface SimUnit {
   stubborn: boolean;
   kind: UnitKind;
   restarts: number;
+  lastExit?: { readonly result: string; readonly isOwn?: boolean };
   /** Since when it is in this state (ms). */
   since: number;
   /** The host's script neither starts nor stops it. */

@@ -113,7 +113,7 @@ test('a supervisor whose controller died before it said go has started nothing',
   await stage.host().observe();
   const record = stage.recordFile('bot.service');
   const command = ['/bin/sh', '-c', `echo $$ >>${stage.runsFile('bot.service')}; exec sleep 600`];
-  const child = spawn('/bin/sh', [script, record, 'no', '0.1', '10', ...command], {
+  const child = spawn('/bin/sh', [script, record, 'no', '0.1', '10', '0', ...command], {
     stdio: ['pipe', 'ignore', 'ignore'],
     env: { UNDERSTUDY_UNIT: join(stage.directory, 'bot.service') },
   });

@@ -47,6 +47,7 @@ WantedBy=multi-user.target
     killSignal: 'SIGINT',
     restart: 'on-failure',
     restartSeconds: 0.25,
+    successCodes: [],
     runsOnce: false,
   });
 });
@@ -68,6 +69,7 @@ Environment=
     killSignal: 'SIGTERM',
     restart: 'no',
     restartSeconds: 0.1,
+    successCodes: [],
     runsOnce: false,
   });
 });

@@ -82,3 +82,15 @@ test('the name is the one that was asked for, and half an answer is none', () =>
   assert.equal(unitView('bot.service', ['Id=bot.service', 'LoadState=loaded'], 1), undefined);
   assert.equal(unitView('bot.service', [], 1), undefined);
 });
+
+test("the last exit comes from the node's record, or else from systemd while it still knows", () => {
+  const times = (prefix: string) => ({
+    [`${prefix}ExecMainStartTimestampMonotonic`]: '90000000',
+    [`${prefix}ExecMainExitTimestampMonotonic`]: '97500000',
+  });
+  const recorded = { ...times('Last'), LastResult: 'exit-code', LastJob: '' };
+  assert.deepEqual(view(recorded)?.lastExit, { result: 'exit-code', ranSeconds: 7.5, isOwn: true });
+  assert.equal(view({ ...recorded, LastJob: '810' })?.lastExit?.isOwn, false);
+  assert.deepEqual(view({ ...down, ...times('') })?.lastExit, { result: 'success', ranSeconds: 7.5 });
+  assert.equal(view({ NRestarts: '2' })?.lastExit, undefined);
+});

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Status } from '../../../../crd/status.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { BotStatus } from '../../../support/postgres/bot-status.ts';
 import { until } from '../../../support/redis/until.ts';
@@ -106,16 +107,13 @@ async function keepsHanging(stage: Stage): Promise<Ending> {
   // From now on it hangs on every start, on every host.
   for (const node of nodeNames) await stage.dropIn(node, equity, hangsOnStart);
   await stage.on('ct100', `systemctl kill --signal=STOP ${equity}`);
-  const { lastTransition } = await stage.until(
-    'the primary has moved',
-    ({ currentPrimary, transition }) => currentPrimary === 'ct101' && transition === undefined,
-    120_000,
-  );
-  assert.equal(lastTransition?.cause, Reason.ProgramHung);
-  assert.equal(lastTransition?.lostBytes ?? 0, 0);
+  const stays = ({ conditions = [] }: Status) =>
+    conditions.some(({ message }) => message.includes('The primary stays'));
+  await stage.until('the controller has given up', stays, 120_000);
+  await stage.nothingMoves(5_000);
   await stage.said('Ready', Reason.ProgramHung);
   await stage.written();
-  return { primary: 'ct101', notReady: Reason.ProgramHung, brokenBot: 'equity' };
+  return { primary: 'ct100', notReady: Reason.ProgramHung, brokenBot: 'equity' };
 }
 
 export const hungProgram: Scenario<Way> = {
@@ -123,7 +121,7 @@ export const hungProgram: Scenario<Way> = {
   shippedName: 'hang',
   on: everyWay,
   about:
-    'A bot that hangs is restarted where it is. On the checkout it keeps hanging, is moved with the primary, and then reported.',
+    'A bot that hangs is restarted where it is. On the checkout it keeps hanging, which is reported and moves nothing.',
   // Each bot writes to its log all the time.
   group: { user: 'understudy' },
   before: async (stage) => {

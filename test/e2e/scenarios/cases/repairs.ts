@@ -129,13 +129,14 @@ const breakage = `/etc/systemd/system/${equity}.d/broken.conf`;
 export const failedProgram: Scenario<Way> = {
   name: 'program-cannot-start',
   shippedName: 'program cannot start',
-  about: "A bot cannot start on the primary's host any more: the primary moves to where it can, and stays.",
+  about:
+    "systemd on the primary's host cannot load a bot any more: the primary moves to where it can, and stays.",
   on: everyWay,
   async run(stage, { primary, standby }) {
     const { lastTransition } = await stage.moves(standby, async () => {
       await stage.on(
         primary,
-        `mkdir -p $(dirname ${breakage}) && printf '[Service]\\nExecStart=\\nExecStart=/bin/false\\n' >${breakage} && systemctl daemon-reload`,
+        `mkdir -p $(dirname ${breakage}) && printf '[Service]\\nExecStart=\\n' >${breakage} && systemctl daemon-reload`,
       );
       await stage.crash(primary, equity);
       await stage.tookOver(standby, patience.timeoutMs);

@@ -6,6 +6,7 @@ import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { isolate } from '../../../support/world/events.ts';
 import { SimBots } from '../../../support/world/sim-bots.ts';
+import { addCheck } from '../../../support/world/sim-checks.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../../support/world/sim-redis.ts';
 import { blockWrites } from '../../../support/world/write-faults.ts';
@@ -95,6 +96,7 @@ test('a program that hung before the primary moved has been down since its last 
   const bots = await withHeartbeats();
   const { group } = bots;
   Object.assign(bots.bots[bot] ?? {}, { hangs: (_now: number, node: string) => node === 'a' });
+  addCheck(group, bot, (node) => node === 'a');
   const since = group.world.now;
   await bots.minutes(10);
   const last = group.status.lastTransition;

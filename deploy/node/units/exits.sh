@@ -1,0 +1,11 @@
+# How each program's latest run ended. systemd forgets that at the next start, so the guard's ExecStopPost= records it
+# in $run/exit-UNIT (install/guards.sh).
+
+has_exited() { [ -s "$run/exit-$1" ]; } # UNIT, since we started it
+forget_exit() { ! has_exited "$1" || rm -f "$run/exit-$1"; }
+# Adds the record to $blocks, with "Last" before each property.
+add_last_exit() { # UNIT
+  local recorded
+  has_exited "$1" || return 0
+  while IFS= read -r recorded; do blocks=${blocks}Last$recorded$newline; done 2>/dev/null <"$run/exit-$1"
+}

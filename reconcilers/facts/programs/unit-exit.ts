@@ -1,0 +1,61 @@
+import { isUnitDown, type UnitView } from '../observation.ts';
+
+/** clean: it did its work and exited. quick: it exited without an error, but at once. */
+export type Exit = 'clean' | 'quick' | 'crash';
+
+/** What earlier probes have shown of the run that is ending. */
+export interface EndingRun {
+  /** The last probe found it running, or already down. */
+  readonly seen?: 'running' | 'down';
+  /** Since when it has worked, or when it was last seen down (ms). A clean exit does not interrupt that. */
+  readonly upSince: number;
+  /** When its present process began (ms), if that was later. */
+  readonly lifeSince?: number;
+  /** It is behind its gate. Opening that starts no process, so the supervisor keeps its count of restarts. */
+  readonly isGated?: boolean;
+  /** It has waited at its gate in this life; `leftAt`: since when it no longer does, though nobody opened that (ms). */
+  readonly gate?: { readonly leftAt?: number };
+}
+
+/** A shorter run (ms) has ended at once. */
+const atOnceMs = 900;
+/** The usual time between two probes (ms). */
+const probeMs = 1_000;
+
+export const processSince = ({ lifeSince, upSince }: EndingRun): number => lifeSince ?? upSince;
+
+/** Its supervisor waits to start it again (RestartSec=). */
+export const awaitsRestart = ({ state, result, endedSeconds }: UnitView): boolean =>
+  state === 'starting' && (result !== 'success' || endedSeconds !== undefined);
+
+export const isBetweenRuns = (unit: UnitView): boolean => isUnitDown(unit) || awaitsRestart(unit);
+
+/** systemd forgets the result at the next start. Without the host's record, nothing shows that the program failed. */
+export const resultOfExit = ({ result, lastExit }: UnitView): string =>
+  result === 'success' ? (lastExit?.result ?? result) : result;
+
+/**
+ * Only RuntimeMaxSec= times out a program that has been running. The start limit counts good runs too, and does not replace
+ * the result of a failed one.
+ */
+export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
+  const result = resultOfExit(unit);
+  if (result === 'start-limit-hit') return (unit.lastExit?.result ?? 'success') === 'success';
+  return result === 'timeout' ? run.seen === 'running' : result === 'success' && unit.state !== 'failed';
+}
+
+/** How a program ended. `count` runs have ended since the last probe. */
+export function exitOf(run: EndingRun, unit: UnitView, count: number, now: number): Exit {
+  const wasLoading = run.isGated === true && run.gate === undefined;
+  if (wasLoading || !isCleanResult(run, unit)) return 'crash';
+  return ranMs(run, unit, count, now) < atOnceMs ? 'quick' : 'clean';
+}
+
+/** The length of the last run. It is estimated from the probes unless the host reports it. */
+function ranMs(run: EndingRun, unit: UnitView, count: number, now: number): number {
+  if (unit.lastExit?.ranSeconds !== undefined) return unit.lastExit.ranSeconds * 1000;
+  if (run.seen === 'down') return 0;
+  const unseenMs = isBetweenRuns(unit) ? probeMs : 0;
+  const agoMs = unit.endedSeconds === undefined ? unseenMs : unit.endedSeconds * 1000;
+  return Math.max(0, now - agoMs - processSince(run)) / count;
+}

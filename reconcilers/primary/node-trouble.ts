@@ -1,0 +1,69 @@
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { unitsOn } from '../facts/observation.ts';
+import { retriedWithinMs } from '../facts/programs/unit-failures.ts';
+
+/** A program that hangs or fails on the primary's node. */
+export interface Trouble {
+  readonly name: string;
+  /** When it began (ms). */
+  readonly since: number;
+  /** Its restarts get nowhere, and no other program works there: trying another node interrupts no program. */
+  readonly isNothingWorking: boolean;
+}
+
+interface Comparison {
+  readonly group: GroupFacts;
+  readonly from: NodeFacts;
+  readonly to: NodeFacts;
+  readonly trouble: Trouble;
+}
+
+/** Files are hashed every 30 s, and a deployment may be on its way to the other node (ms). */
+const deploymentMs = 60_000;
+
+const specOf = ({ group, trouble }: Comparison) => group.spec.units.find(({ name }) => name === trouble.name);
+
+/** The guards of a switchover require the unit on the other node. */
+const isMissingHere = ({ from, trouble }: Comparison): boolean =>
+  unitsOn(from.host).some(({ name, state }) => name === trouble.name && state === 'unknownUnit');
+
+function checkFailsOnlyHere(comparison: Comparison): boolean {
+  const { from, to, trouble } = comparison;
+  const check = specOf(comparison)?.check;
+  const resultOn = ({ memory }: NodeFacts): string | undefined => {
+    const last = check === undefined ? undefined : memory.rehearsal?.checks[check];
+    return (last?.endedAt ?? 0) >= trouble.since ? last?.state : undefined;
+  };
+  return resultOn(from) === 'failed' && resultOn(to) === 'passed';
+}
+
+function filesDiffer(comparison: Comparison): boolean {
+  const { group, from, to } = comparison;
+  return (specOf(comparison)?.sameFiles ?? []).some((path) => {
+    const [here, there] = [from, to].map(({ memory }) => memory.rehearsal?.files[path]);
+    if (here === undefined || there === undefined || there.digest === null) return false;
+    return here.digest !== there.digest && group.now - Math.max(here.since, there.since) > deploymentMs;
+  });
+}
+
+/** A failover has no trial. The program had not been in trouble on the node that it came from. */
+function beganWithFailover({ group, to, trouble }: Comparison): boolean {
+  const last = group.status.lastTransition;
+  if (last?.kind !== 'Failover' || last.from !== to.name) return false;
+  const afterMs = trouble.since - Date.parse(last.startTime);
+  return afterMs >= 0 && afterMs < retriedWithinMs;
+}
+
+const evidence: readonly ((comparison: Comparison) => boolean)[] = [
+  isMissingHere,
+  checkFailsOnlyHere,
+  filesDiffer,
+  beganWithFailover,
+];
+
+/**
+ * Whether a program's trouble is a reason to move the primary to that node. A bad deployment, a poison job or a dead third
+ * party would follow it there, so something must tell the two nodes apart.
+ */
+export const wouldMoveHelp = (comparison: Comparison): boolean =>
+  comparison.trouble.isNothingWorking || evidence.some((shows) => shows(comparison));
