@@ -172,6 +172,8 @@ export type Effect =
       readonly replicationLogin: boolean;
       /** The setting may change again in a moment: the config file is written once it has lasted. */
       readonly mayPass?: boolean;
+      /** The `tcp-keepalive` of the node's config file, if its host can tell, replaces the one in `settings`. */
+      readonly restoresKeepalive?: boolean;
     }
   /** Lets only these nodes replicate from the process `runId`: their data has been compared with its own. */
   | {

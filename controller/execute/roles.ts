@@ -1,6 +1,7 @@
 import { type EffectOf, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
+import { keepalive } from '../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import type { ReplicationPosition } from '../ports/redis-node.ts';
@@ -156,12 +157,20 @@ export async function applyConfig(
   epoch: number,
 ): Promise<Outcome> {
   const { redis } = node;
+  const own = terms.restoresKeepalive === true ? await ownKeepalive(node) : undefined;
+  const settings = own === undefined ? terms.settings : { ...terms.settings, [keepalive]: own };
   return inOrder([
     () => redis.claim(epoch),
     ...(terms.replicationLogin ? [() => redis.setReplicationLogin()] : []),
-    () => setEach(node, terms.settings),
+    () => setEach(node, settings),
     ...(terms.mayPass === true ? [] : [() => persist(node, epoch)]),
   ]);
+}
+
+async function ownKeepalive({ redis, host }: GroupNode): Promise<string | undefined> {
+  const view = await redis.observe();
+  const file = view.state === 'answers' ? view.configFile : undefined;
+  return file === undefined ? undefined : (await host?.roleAtStart?.(file))?.keepalive;
 }
 
 /** A server stops at the first value that it refuses. The settings are then sent one by one, so that the others apply. */

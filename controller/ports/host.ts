@@ -34,6 +34,8 @@ export interface RoleAtStart {
   readonly replicaOf: string;
   /** Where users and modules are declared. Hosts of older versions do not report it. */
   readonly declared?: readonly Declaration[];
+  /** The administrator's `tcp-keepalive`, or Redis's default. Hosts of older versions do not report it. */
+  readonly keepalive?: string;
 }
 
 /** How a node's Redis must start, whatever its config file says (docs/design/start-hook.md). */

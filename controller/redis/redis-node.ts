@@ -10,6 +10,7 @@ import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/guard-users.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { signInKey } from './key-sign.ts';
+import { runWhileOpen } from './late-commands.ts';
 import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { positionIn, positionQuestions } from './position.ts';
@@ -18,7 +19,7 @@ import { Look } from './probe/look.ts';
 import { WriteTrial } from './probe/write-trial.ts';
 import { RedisReason } from './refusals.ts';
 import { dropLink, killReplica } from './replication-link.ts';
-import { Demotion, killClients, LastLook, readFirst } from './role-change.ts';
+import { Demotion, killClients, LastLook } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import { garbledView } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';
@@ -296,13 +297,13 @@ export class RedisNode implements RedisNodePort {
     if (ready.kind !== 'ready') return ready;
     const run: Pipeline = async (commands) => {
       this.#look.changing();
-      return replyOf(await ready.connection.run(commands, deadline.left));
+      return replyOf(await runWhileOpen(ready.connection, commands, deadline.left));
     };
     return { kind: 'done', value: run };
   }
 
   async #changeRole(host: string, port: string | number, prelude: readonly Command[] = []): Promise<Outcome> {
-    const reply = await this.#send([...readFirst, ...prelude, ['replicaof', host, port]], 'onlyAsLookedAt');
+    const reply = await this.#send([...prelude, ['replicaof', host, port]], 'onlyAsLookedAt');
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
@@ -321,7 +322,7 @@ export class RedisNode implements RedisNodePort {
     this.#look.changing();
     const refusal = how === 'onlyAsLookedAt' ? this.#lastLook.refusal(ready.connection) : undefined;
     if (refusal !== undefined) return refusal;
-    const reply = await ready.connection.run(commands, deadline.left);
+    const reply = await runWhileOpen(ready.connection, commands, deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
     if (how === 'looksAtIt') this.#lastLook.over(ready.connection);

@@ -26,10 +26,12 @@ export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined
     const kind = declarationKinds.find((one) => one === word);
     return kind === undefined ? [] : [{ kind, name: text(name), place: text(place) }];
   });
+  const [, keepalive] = lines.flatMap((line) => /^keepalive (\d+)/.exec(line) ?? []);
   return {
     file: text(file),
     replicaOf: text(replicaOf),
     ...(lines.includes('declarations') ? { declared } : {}),
+    ...(keepalive === undefined ? {} : { keepalive }),
   };
 }
 

@@ -29,6 +29,8 @@ give_to_redis() { # FILE CONFIG_FILE
 }
 
 own_lines() {
+  set -- $(own_keepalive)
+  [ $# != 2 ] || echo "tcp-keepalive $1"
   merge_config own || return 1
   [ "$own_user" != - ] || quoted_line masteruser "$login"
   [ "$passwords" != outdated ] || [ -n "$login" ] || quoted_line requirepass "$password"

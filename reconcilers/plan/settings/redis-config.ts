@@ -10,6 +10,7 @@ import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '.
 import { canUseRefusal, maxLagSeconds, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
+import { defaultKeepalive, hasImposedKeepalive, keepalive } from './imposed-keepalive.ts';
 import { mayLogInAnew } from './password-rotation.ts';
 
 /** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
@@ -35,12 +36,10 @@ const ownSettings: Readonly<Record<string, string>> = {
   'replica-ignore-disk-write-errors': 'yes',
   // A writable replica acknowledges writes that its next resync drops.
   'replica-read-only': 'yes',
-  // Redis closes the connection of a dead controller within 6 s (3 s of silence and three probes), not after 10 minutes.
-  // So it never carries out an order that the network has delayed for longer.
-  'tcp-keepalive': '3',
   // A primary that has had no replica for an hour takes another replication id, names no former one, and stops counting
   // what it writes. A standby that comes back then seems to hold what the primary has lost.
-  'repl-backlog-ttl': '0' /* safeguard: keep-backlog */,
+  // This is 68 years. 0 would do the same, but marks a node of an earlier release (imposed-keepalive.ts).
+  'repl-backlog-ttl': '2147483647' /* safeguard: keep-backlog */,
 };
 
 /**
@@ -70,7 +69,9 @@ export const implicitSettings: readonly string[] = [
 /** The names of all settings that the controller keeps or compares: what a look must report. */
 export function managedSettings(spec: FailoverGroupSpec): string[] {
   const listens = spec.address === undefined ? [] : ['bind'];
-  return [...new Set([...Object.keys(wantedEverywhere(spec)), alone, ...comparedSettings, ...listens])];
+  return [
+    ...new Set([...Object.keys(wantedEverywhere(spec)), alone, ...comparedSettings, ...listens, keepalive]),
+  ];
 }
 
 /**
@@ -155,6 +156,18 @@ export function configActions(group: Group, primary: NodeFacts, moving: readonly
     const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
     const isComplete = Object.keys(settings).length === 0;
     const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
+    if (hasImposedKeepalive(spec, data.config)) {
+      // The restore asks the host first, which must not delay the write fence.
+      if (settings[alone] !== undefined)
+        return [
+          { kind: 'applyConfig', node: name, settings: { [alone]: settings[alone] }, replicationLogin },
+        ];
+      // It comes before repl-backlog-ttl, so that an interrupted restore is repeated.
+      const restored = { [keepalive]: defaultKeepalive, ...settings };
+      return [
+        { kind: 'applyConfig', node: name, settings: restored, replicationLogin, restoresKeepalive: true },
+      ];
+    }
     if (isComplete && !replicationLogin) return [];
     const mayPass =
       !replicationLogin &&

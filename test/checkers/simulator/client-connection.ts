@@ -1,4 +1,5 @@
 import type { Answer, Answers, Command } from '../../../controller/redis/answers.ts';
+import { isHarmfulLate } from '../../../controller/redis/late-commands.ts';
 import type { NoAnswer } from '../../../controller/redis/transport/classify-fault.ts';
 import type { ClientIdentity, Wire } from '../../../controller/redis/transport/connection.ts';
 import type { Fate, Network } from './network.ts';
@@ -40,6 +41,7 @@ export class ClientConnection implements Wire {
   #lastArrival = 0;
   /** When our reset is there: what the server's kernel had not taken by then never arrives. */
   #resetAt = Number.POSITIVE_INFINITY;
+  #abandonedAt = Number.POSITIVE_INFINITY;
 
   constructor(terms: ClientTerms, id: number) {
     this.#terms = terms;
@@ -91,6 +93,7 @@ export class ClientConnection implements Wire {
     const { time, wayMs } = this.#way();
     const { network, node } = this.#terms;
     const givenUp = time.now + deadPeerMs(network.stage.server(node));
+    this.#abandonedAt = time.now;
     this.#unanswered.clear();
     this.#end(Math.max(Math.min(this.#lastArrival, givenUp), time.now + wayMs));
   }
@@ -142,6 +145,7 @@ export class ClientConnection implements Wire {
     const server = network.stage.server(node);
     const connection = server.connections.get(this.identity.id);
     if (network.time.now > this.#resetAt && !survivesReset(message)) return;
+    if (network.time.now > this.#abandonedAt + inFlightMs && commands.some(isHarmfulLate)) return;
     if (!this.#reaches()) {
       // The sender's kernel tries again, until the server gives the connection up.
       network.hold(node, () => this.#deliver(message), deadPeerMs(server));
@@ -168,7 +172,10 @@ export class ClientConnection implements Wire {
   }
 }
 
-/** A server that hung reads what its kernel has taken, but a change of role: see controller/redis/role-change.ts. */
+/** A dead controller's command that arrives later than this (ms) was retransmitted: see controller/redis/late-commands.ts. */
+const inFlightMs = 6_000;
+
+/** A server that hung reads what its kernel has taken, but a change of role: see controller/redis/late-commands.ts. */
 const survivesReset = ({ commands, isTaken }: Message): boolean =>
   isTaken === true && !commands.some(([name]) => name === 'replicaof');
 

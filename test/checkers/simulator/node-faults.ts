@@ -66,7 +66,7 @@ export function leaveCrashed(context: FaultContext, server: Server): void {
 function releaseBacklog(context: FaultContext, name: string): void {
   const { stage } = context;
   const server = stage.server(name);
-  if (server.role !== 'primary' || server.config['repl-backlog-ttl'] === '0') return;
+  if (server.role !== 'primary' || Number(server.config['repl-backlog-ttl']) > 3_600) return;
   context.note(`${name} has had no replica for an hour, and begins another history`);
   server.data = continued(server.data, `${name}-alone${Math.floor(stage.now)}`);
   server.former = undefined;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Secret } from '../../../controller/ports/secret.ts';
 import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
@@ -58,6 +59,39 @@ test('the same holds with TLS', async (t) => {
   const address = { port: replica.tlsPort, tls: { ca: await authority.pem() } };
   assert.equal(await promoteWhileHung(t, replica.server, address), 'slave');
 });
+
+const harmful: Readonly<Record<string, (controller: RedisNode) => Promise<{ kind: string }>>> = {
+  'role change': (controller) => controller.follow({ host: '127.0.0.1', port: 1 }),
+  pause: (controller) => controller.pauseWrites(600_000),
+  'write fence': (controller) => controller.setConfig({ 'min-replicas-to-write': '1' }),
+};
+
+for (const [name, send] of Object.entries(harmful))
+  test(`a ${name} that arrives after its controller has died is not carried out`, async (t) => {
+    const redis = await RedisServer.start();
+    t.after(() => redis.stop());
+    const closed = Promise.withResolvers<unknown>();
+    // The kernel of a dead process delivers what was sent, and closes the connection without a reset.
+    const kernel = createServer((client) => {
+      const server = connect(redis.port, '127.0.0.1').on('close', closed.resolve);
+      client.on('error', () => server.destroy());
+      client.pipe(server).pipe(client);
+    }).listen(0, '127.0.0.1');
+    t.after(() => kernel.close());
+    await once(kernel, 'listening');
+    const controller = node(t, kernel.address() as AddressInfo, redis.password);
+    assert.deepEqual(await controller.claim(1), { kind: 'done' });
+    await redis.kill('SIGSTOP');
+    assert.equal((await send(controller)).kind, 'unknown');
+    await closed.promise;
+    await redis.kill('SIGCONT');
+    const admin = await redis.admin();
+    for (;;) if (!String(await admin.client('LIST')).includes('understudy:test')) break;
+    assert.equal(
+      await Promise.race([admin.set('accepted', 1), sleep(10_000, 'paused', { ref: false })]),
+      'OK',
+    );
+  });
 
 /** How the controller ends a connection to a hung Redis, as a kernel between them sees it. */
 async function endAtHung(t: TestContext, redis: RedisServer, { port, tls }: Address): Promise<string> {

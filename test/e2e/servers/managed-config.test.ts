@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { rotatePassword } from '../../../controller/execute/passwords.ts';
 import { applyConfig, setGuard } from '../../../controller/execute/roles.ts';
+import { roleAtStart } from '../../../controller/hosts/local/redis/redis-config.ts';
 import { StartRecorder } from '../../../controller/hosts/ssh/start-recorder.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
@@ -96,6 +97,29 @@ test('managed settings outlive a crash, and every other setting follows the file
   assert.deepEqual(await shown(), before);
   assert.deepEqual([await setting('maxclients'), await setting('databases')], ['200', '4']);
 });
+
+const ofEarlierRelease =
+  'repl-backlog-ttl 0\nrepl-ping-replica-period 1\nmin-replicas-max-lag 3\ntcp-keepalive 3';
+
+for (const [name, lines, own] of [
+  ['its own value', 'tcp-keepalive 77', '77'],
+  ['its own 3', 'tcp-keepalive 3', '3'],
+  ['the default', '', '300'],
+  ['the default, if a rewrite has replaced its value', ofEarlierRelease, '300'],
+  ['its own value from above a rewritten one', `tcp-keepalive 77\n${ofEarlierRelease}`, '77'],
+])
+  test(`a node with the tcp-keepalive of an earlier release gets ${name}, also after a restart`, async (t) => {
+    const { server, machine, restart, setting } = await hooked(t, lines);
+    await server.call('CONFIG', 'SET', 'tcp-keepalive', '3');
+    const node = connect(t, machine);
+    const settings = { 'tcp-keepalive': '300' };
+    const withFiles = { ...node, host: { ...node.host, roleAtStart } } as GroupNode;
+    const terms = { settings, replicationLogin: false, restoresKeepalive: true };
+    assert.deepEqual(await applyConfig(withFiles, terms, 1), done);
+    assert.equal(await setting('tcp-keepalive'), own);
+    await restart();
+    assert.equal(await setting('tcp-keepalive'), own);
+  });
 
 test('a primary stays one despite an included replicaof, and its own CONFIG REWRITE reaches the real file', async (t) => {
   const { server, machine, restart, setting } = await hooked(t, 'replicaof 127.0.0.1 1\nmaxclients 100');

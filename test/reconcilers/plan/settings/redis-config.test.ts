@@ -96,12 +96,28 @@ const onBoth = (settings: Readonly<Record<string, string>>) => [
   ['b', settings],
 ];
 
-test('every node soon closes the connection of a controller that is gone, and with it the orders still on their way', async () => {
-  assert.deepEqual(await setOver({ 'tcp-keepalive': '300' }), onBoth({ 'tcp-keepalive': '3' }));
+const forever = { 'repl-backlog-ttl': '2147483647' };
+const ofEarlierRelease = {
+  'tcp-keepalive': '3',
+  'repl-backlog-ttl': '0',
+  'repl-ping-replica-period': '1',
+  'min-replicas-max-lag': '3',
+};
+
+test("the user's tcp-keepalive is left alone, even if it is 3", async () => {
+  for (const value of ['300', '0', '3'])
+    assert.deepEqual(await setOver({ ...ofEarlierRelease, ...forever, 'tcp-keepalive': value }), []);
+  const unmanaged = { ...ofEarlierRelease, 'repl-backlog-ttl': '3600' };
+  assert.deepEqual(await setOver(unmanaged), onBoth(forever));
+});
+
+test("an earlier release's tcp-keepalive is taken back, unless the spec names one", async () => {
+  assert.deepEqual(await setOver(ofEarlierRelease), onBoth({ 'tcp-keepalive': '300', ...forever }));
+  assert.deepEqual(await setOver(ofEarlierRelease, { config: { 'tcp-keepalive': '3' } }), onBoth(forever));
 });
 
 test('a primary keeps its history however long it has no replica: with another one it seems to have lost its data', async () => {
-  assert.deepEqual(await setOver({ 'repl-backlog-ttl': '3600' }), onBoth({ 'repl-backlog-ttl': '0' }));
+  assert.deepEqual(await setOver({ 'repl-backlog-ttl': '3600' }), onBoth(forever));
 });
 
 test('where the ports speak TLS, the replicas do, too', async () => {
