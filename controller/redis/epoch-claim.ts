@@ -112,8 +112,6 @@ export class EpochClaim {
   }
 }
 
-export { listClients };
-
 /** Runs `first`, then finds the controllers' connections in the list of all clients. */
 export async function readAll(
   connection: Wire,

@@ -1,10 +1,10 @@
 import type { RedisView, WriteBlock } from '../../../reconcilers/facts/observation.ts';
-import { errorOf, textOf } from '../answers.ts';
-import { listClients } from '../epoch-claim.ts';
+import { errorOf } from '../answers.ts';
 import { connectTrips, type RedisNodeOptions } from '../options.ts';
 import type { Wire } from '../transport/connection.ts';
 import { Deadline } from '../transport/deadline.ts';
 import { HeldConnection } from '../transport/held-connection.ts';
+import { HeldWriters } from './held-writers.ts';
 
 /** Redis checks this like any write. It changes and replicates nothing, whatever the key holds. */
 export const emptyWrite = ['setrange', 'understudy:trial', 0, ''] as const;
@@ -23,16 +23,13 @@ const refusals: Readonly<Record<string, WriteBlock>> = {
   NOREPLICAS: 'replicas',
 };
 
-/** A line of CLIENT LIST: a blocked client whose command blocks only in a pause. */
-const heldWriter =
-  / flags=\w*b.* cmd=(?:[mh]?set(?:nx|ex)?|hmset|h?(?:in|de)cr\w*|[lr](?:push|pop)|[szx]add|[sz]rem|h?del|unlink|p?expire|eval(?:sha)?|fcall|exec|publish) /;
-
 /**
  * Finds out whether a primary accepts writes. INFO does not show a pause on most versions, and a paused write blocks its
  * connection. So trials run in the background over a second connection, and a probe reports the last result.
  */
 export class WriteTrial {
   readonly #held: HeldConnection;
+  readonly #writers = new HeldWriters();
   #block: WriteBlock | undefined;
   /** Trials in a row without an answer. */
   #unanswered = 0;
@@ -95,19 +92,18 @@ export class WriteTrial {
       if (!/^(NOPERM|ERR unknown command)/.test(error)) return refusalIn(error);
       this.#denied = new Deadline(deniedMs);
     }
-    return withoutWriting(connection);
+    return this.#withoutWriting(connection);
+  }
+
+  /** For a user who may not write: PING gets MISCONF too, and a pause shows in the clients that wait for its end. */
+  async #withoutWriting(connection: Wire): Promise<WriteBlock | undefined> {
+    const timeoutMs = answerMs + this.#held.roundTrip.allowanceMs(1);
+    const reply = await connection.run([['ping'], ...HeldWriters.questions], timeoutMs);
+    if (reply.kind !== 'answered') return undefined;
+    const [pong, ...answers] = reply.answers;
+    const refusal = refusalIn(errorOf(pong));
+    return refusal ?? ((await this.#writers.areThere(connection, answers, timeoutMs)) ? 'pause' : undefined);
   }
 }
 
 const refusalIn = (error: string): WriteBlock | undefined => refusals[error.split(' ', 1)[0] ?? ''];
-
-/** For a user who may not write: PING gets MISCONF too, and a pause shows in the clients that wait for its end. */
-async function withoutWriting(connection: Wire): Promise<WriteBlock | undefined> {
-  const reply = await connection.run([['ping'], ['info', 'clients']], answerMs);
-  if (reply.kind !== 'answered') return undefined;
-  const [pong, info] = reply.answers;
-  const refusal = refusalIn(errorOf(pong));
-  if (refusal !== undefined || !/\nblocked_clients:[1-9]/.test(textOf(info))) return refusal;
-  const list = await connection.run([listClients], answerMs);
-  return list.kind === 'answered' && heldWriter.test(textOf(list.answers[0])) ? 'pause' : undefined;
-}

@@ -60,6 +60,30 @@ describe('the probe of a primary', { concurrency: true }, () => {
     assert.equal(await written, 1);
   });
 
+  test('finds a pause among many blocked workers without listing them at every trial', async (t) => {
+    const { server, admin, node, finds } = await primaryFor(t);
+    const workers = await Promise.all(Array.from({ length: 200 }, () => server.admin()));
+    for (const worker of workers) worker.blpop('jobs', 0).catch(() => undefined);
+    await until('the workers to wait', async () => (await info(admin, 'clients')).blocked_clients === '200');
+    const writer = await server.admin();
+    await admin.client('PAUSE', 600_000, 'WRITE');
+    const written = writer.incr('orders');
+    await finds('pause');
+    await admin.config('RESETSTAT');
+    await until(
+      'two more trials',
+      async () => {
+        await finds('pause');
+        return /cmdstat_ping:calls=(?!1,)/.test(await admin.info('commandstats'));
+      },
+      { everyMs: 300 },
+    );
+    const { total_net_output_bytes: bytes } = await info(admin, 'stats');
+    assert.ok(Number(bytes) < 200 * 500, `Redis sent ${bytes} bytes`);
+    await node.resumeWrites('pause');
+    assert.equal(await written, 1);
+  });
+
   for (const rights of [['allkeys'], []])
     test(`finds a failed save, ${rights.length === 0 ? 'without' : 'with'} the right to write`, async (t) => {
       const { server, admin, finds } = await primaryFor(t, ...rights);
