@@ -90,6 +90,7 @@ export function withRequest(situation: Situation, { to, failbackEpoch }: MoveReq
 function plannersRefusal(situation: Situation, to: string): Finding | undefined {
   const { verdict, plan } = reconcile(situation);
   if (verdict.change?.to === to) return plan.blocked;
+  if (verdict.blocked?.reason === Reason.WaitingForSnapshot) return undefined;
   if (verdict.current === to && verdict.analysis?.verdict === 'alive') return undefined;
   return (
     verdict.blocked ??

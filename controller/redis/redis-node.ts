@@ -76,6 +76,7 @@ export class RedisNode implements RedisNodePort {
     const seen = await this.#observe(mayRecall);
     const view = seen.state === 'answers' && this.#ip !== undefined ? { ...seen, ip: this.#ip } : seen;
     if (view.state === 'answers') this.#demotion.note(view);
+    if (this.#demotion.isKillDue) void this.dropClients();
     return this.#writes?.notedIn(view) ?? view;
   }
 
@@ -142,7 +143,9 @@ export class RedisNode implements RedisNodePort {
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
     this.#lastLook.over(opened.connection);
-    return positionIn(reply.kind === 'answered' ? reply.answers : []);
+    const answers = reply.kind === 'answered' ? reply.answers : [];
+    this.#demotion.notePosition(answers);
+    return positionIn(answers);
   }
 
   /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
@@ -166,7 +169,7 @@ export class RedisNode implements RedisNodePort {
   }
 
   follow(primary: Endpoint): Promise<Outcome> {
-    return this.#changeRole(primary.host, primary.port, this.#demotion.prelude);
+    return this.#changeRole(primary.host, primary.port, this.#demotion.begin());
   }
 
   promote(): Promise<Outcome> {
@@ -174,6 +177,7 @@ export class RedisNode implements RedisNodePort {
   }
 
   async dropClients(): Promise<Outcome> {
+    if (this.#demotion.defersKill()) return { kind: 'done' };
     const outcome = await this.#change(killClients, ['client', 'KILL', 'TYPE', 'pubsub']);
     if (outcome.kind === 'done') this.#controllers.noteClientsKilled();
     return outcome;

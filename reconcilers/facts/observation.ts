@@ -72,6 +72,8 @@ export interface RedisData {
   readonly unsavedChanges?: number;
   /** A snapshot (BGSAVE) is being written. */
   readonly isSaving?: boolean;
+  /** For how long a child process has held the clients' sockets, so that CLIENT KILL closes nothing. Only before Redis 7.2. */
+  readonly socketsHeldSeconds?: number;
   /** Whether the last write to disk failed (`rdb_last_bgsave_status`, `aof_last_write_status`, MISCONF). */
   readonly diskFailing: boolean;
   /** The failed write was to the AOF, so no fork is involved and BGSAVE does not help. */

@@ -18,6 +18,7 @@ import { chooseSuccessor, successorsOf } from './choose-successor.ts';
 import { evidenceOf } from './evidence.ts';
 import { expectedPrimary } from './expected-primary.ts';
 import { whyNotFailOver, whyNotSwitchOver } from './guards.ts';
+import { heldClients } from './held-clients.ts';
 import { requestForPrograms } from './hung-programs.ts';
 import { firstStart, type Remedy, redisToStart, scriptToEnd, wayBack } from './remedy.ts';
 import type { Request } from './request.ts';
@@ -160,7 +161,10 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
   const isByOperator = cause === Reason.Requested || cause === Reason.FailbackRequested;
   const running =
     isByOperator && group.status.transition === undefined ? blocker(group, 'switchover') : undefined;
-  const finding = running ?? whyNotSwitchOver({ group, from: current, to: nodeOf(group, to) });
+  const finding =
+    running ??
+    whyNotSwitchOver({ group, from: current, to: nodeOf(group, to) }) ??
+    heldClients(group, current, request);
   if (finding !== undefined) return blocking(finding);
   return { change: { kind, from: current.name, to, cause, how: 'handOver' } };
 }

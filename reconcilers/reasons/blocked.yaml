@@ -44,6 +44,11 @@ reasons:
     meaning: An unreachable node may accept writes or run programs until its lease expires.
     remedy: Wait until the time in the message. Or power the node off, then run `understudy confirm-off NODE`.
     repaired: { ground: transient }
+  WaitingForSnapshot:
+    severity: info
+    meaning: Before 7.2, Redis cannot disconnect clients during a snapshot or an AOF rewrite, so a switchover waits for its end.
+    remedy: "None: the switchover begins when it has ended, or has run for 5 minutes."
+    repaired: { ground: transient }
   OldPrimaryHostSilent:
     meaning: A host is unreachable, so nothing proves that its programs have stopped.
     remedy: Restore SSH access to the host named in the message.

@@ -51,6 +51,7 @@ export const catalogue = {
   CoolingDown: {"severity":"info"},
   FencingMissing: {},
   WaitingForLease: {},
+  WaitingForSnapshot: {"severity":"info"},
   OldPrimaryHostSilent: {},
   ReplicaWritable: {},
   RetryingLater: {},

@@ -49,6 +49,7 @@ function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
   const asRequested = conditionOf(status, 'PrimaryAsRequested');
   const available = conditionOf(status, 'PrimaryAvailable');
   if (asRequested?.status !== 'False' || asRequested.reason.endsWith('InProgress')) return undefined;
+  if (asRequested.reason === 'WaitingForSnapshot') return undefined;
   // The controller has read the spec, but not yet the failback request that follows it.
   if (asRequested.reason === 'FailedOver') return undefined;
   // While the state of the primary is unclear, nothing is refused yet.

@@ -54,6 +54,8 @@ const listed = [
   'evicted_keys',
   'aof_last_write_status',
   'aof_rewrite_in_progress',
+  'rdb_current_bgsave_time_sec',
+  'aof_current_rewrite_time_sec',
 ] as const;
 
 export type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
@@ -156,8 +158,18 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   const unsavedChanges = natural(info, 'rdb_changes_since_last_save');
   if (unsavedChanges !== undefined) data.unsavedChanges = unsavedChanges;
   if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
+  const childSeconds = childSecondsIn(info);
+  if (childSeconds !== undefined && childHoldsSockets(version(info).version))
+    data.socketsHeldSeconds = childSeconds;
   return Object.assign(data, version(info), history(info), appendOnlyFile(info));
 }
+
+/** The age of the process that writes a snapshot, also for a full resync, or rewrites the AOF. undefined: none runs. */
+export const childSecondsIn = (info: InfoFields): number | undefined =>
+  natural(info, 'rdb_current_bgsave_time_sec') ?? natural(info, 'aof_current_rewrite_time_sec');
+
+/** Since 7.2, Redis shuts a socket down when it closes it (https://github.com/redis/redis/pull/11376). */
+export const childHoldsSockets = (version = ''): boolean => /^Redis (6|7\.0)\./.test(version);
 
 function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
   const replica: ReplicaData = {

@@ -1,0 +1,34 @@
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import type { Request } from './request.ts';
+
+/** The primary works and stays, so these switchovers can wait. The others end or prevent an outage. */
+const patientCauses: readonly Reason[] = [
+  Reason.Requested,
+  Reason.FailbackRequested,
+  Reason.FailbackPolicy,
+  Reason.NodeDrained,
+  Reason.Drill,
+  Reason.Rollout,
+];
+
+/** A child process that has run this long may be stuck, and delays no switchover. */
+const maxChildSeconds = 300;
+
+/**
+ * A switchover does not begin while the old primary's clients could not be disconnected. One that has begun goes on, since
+ * its programs may have stopped (docs/design/switchover.md#during-a-snapshot).
+ */
+export function heldClients(
+  { status }: Pick<GroupFacts, 'status'>,
+  { name, data, isLeaving }: NodeFacts,
+  { cause }: Request,
+): Finding | undefined {
+  if (status.transition !== undefined || isLeaving || !patientCauses.includes(cause)) return undefined;
+  if ((data?.socketsHeldSeconds ?? maxChildSeconds) >= maxChildSeconds) return undefined;
+  return {
+    reason: Reason.WaitingForSnapshot,
+    message: `Redis on ${name} is writing a snapshot or rewriting its AOF, and cannot disconnect its clients until that ends. The switchover waits up to ${maxChildSeconds / 60} minutes for it.`,
+    retryInMs: 200,
+  };
+}
