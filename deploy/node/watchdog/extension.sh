@@ -35,18 +35,46 @@ end_of_extension() { # SAMPLED_AT: $end, both in hundredths of a second
   fi
 }
 
-# Fails unless $extended_to has grown.
+# Fails unless $extended_to has grown by what its own Redis says.
 extend_lease() {
-  local asked_at answer line role offset id acknowledged has_stranger
+  local asked_at role offset id acknowledged has_stranger
+  ask_offsets || return 1
+  has_offsets || { [ -n "$role" ] || extend_by_peers; return 1; }
+  [ "$acknowledged" != 0 ] || readmit_in_background
+  take_sample
+}
+# No question outlasts the lease, so its end is never noticed late. Fails if there is no time for one.
+ask_offsets() { # $asked_at, and what take_offset_line sets
+  local redis_seconds=1 seconds line
+  find_end
+  if [ "$state" != expired ] && [ $left -lt 100 ]; then
+    [ $left -ge 10 ] || return 1
+    in_seconds $left
+    redis_seconds=$seconds
+  fi
   uptime_now
   hundredths "$up"
   asked_at=$hundredths
-  answer=$(ask_redis info replication) || return 1
   forget_offsets
-  for line in $answer; do take_offset_line "$line"; done
-  has_offsets || return 1
-  [ "$acknowledged" != 0 ] || readmit_in_background
-  take_sample
+  for line in $(ask_redis info replication); do take_offset_line "$line"; done
+}
+# A Redis at maxclients turns the watchdog away, and still serves its clients and replicas. A replica with its replication
+# ID whose offset has grown has heard from it since the previous sample. $peer_samples: PEER=OFFSET:TIME.
+extend_by_peers() {
+  local peer redis_host redis_port sample end previous="$peer_samples"
+  peer_samples=''
+  [ "$state" != expired ] && [ -n "$sampled_id" ] || return 0
+  for peer in $(IFS=,; echo $peers); do
+    redis_host=${peer%:*} redis_port=${peer##*:}
+    [ "$peer" != - ] && ask_offsets && [ "$role:$id" = "slave:$sampled_id" ] || continue
+    case $offset in '' | *[!0-9]*) continue ;; esac
+    peer_samples="$peer_samples $peer=$offset:$asked_at"
+    case $previous in *" $peer="*) sample=${previous#*" $peer="} sample=${sample%% *} ;; *) continue ;; esac
+    end_of_extension "${sample#*:}"
+    [ "${sample%:*}" -lt "$offset" ] && [ $end -gt "$extended_to" ] || continue
+    extended_to=$end
+    note extended "$terms $extended_to"
+  done
 }
 # $samples: OFFSET:TIME of those that no replica has passed yet.
 take_sample() {

@@ -51,18 +51,6 @@ find_end() { # $ends_at and $left, in hundredths of a second
   time_until $ends_at
 }
 
-# No question outlasts the lease, so its end is never noticed late.
-look_for_replica() { # Fails unless a replica has extended the lease.
-  local redis_seconds=1 seconds
-  find_end
-  if [ "$state" != expired ] && [ $left -lt 100 ]; then
-    [ $left -ge 10 ] || return 1
-    in_seconds $left
-    redis_seconds=$seconds
-  fi
-  extend_lease
-}
-
 watch_once() { # $interval: the pause (s) before the next check
   local terms deadline redis_port peers units longest='' ends_at left seconds is_extended=no
   interval=1
@@ -72,7 +60,7 @@ watch_once() { # $interval: the pause (s) before the next check
   peers=${peers%,0.0.0.0:3}
   case $peers in *,0.0.0.0:*) longest=${peers##*:} peers=${peers%,*} ;; esac
   [ "$state" != none ] || recall_extension
-  if [ -e "$run/refusing" ] || ! has_time 800; then ! look_for_replica || is_extended=yes; fi
+  if [ -e "$run/refusing" ] || ! has_time 800; then ! extend_lease || is_extended=yes; fi
   find_end
   if [ $left -le 0 ]; then
     # A program that is started after the end gets the same time to stop.
@@ -95,7 +83,7 @@ watch_once() { # $interval: the pause (s) before the next check
 }
 watch() {
   local limiter=within patience=1 aliases='' stop_accepted close_failed interval
-  local state=none redis_host=127.0.0.1 learn_at=0 readmit_at=0 extended_to=0 samples='' sampled_id=''
+  local state=none redis_host=127.0.0.1 learn_at=0 readmit_at=0 extended_to=0 samples='' sampled_id='' peer_samples=''
   # For observe: a watch that an older script started is another process.
   note refuses-all "$$"
   note kills-on-time "$$"

@@ -220,6 +220,24 @@ onShells('the watch', (stage) => {
     assert.equal(await killedAt(), 1000 + 5 + 3);
   });
 
+  const follower = 'role:slave\r\nmaster_replid:ab\r\nmaster_repl_offset:@now\r\n';
+  const stalled = (offset: string) => follower.replace('@now', offset);
+  for (const [what, first, second, state] of [
+    ['receives its stream', follower, '', 'carrying-on'],
+    ['receives its stream while another has stalled', stalled('7'), follower, 'carrying-on'],
+    ['has stalled, and so has one that is further ahead', stalled('7'), stalled('9'), 'expired'],
+    ['follows another primary', follower.replace(':ab', ':cd'), '', 'expired'],
+    ['is a primary', follower.replace('slave', 'master'), '', 'expired'],
+  ] as const)
+    it(`is ${state} when its Redis is at maxclients and a peer ${what}`, async () => {
+      await set(replica(acked));
+      await stage().put('state/replication-of-10.92.3.28', first);
+      await stage().put('state/replication-of-ct102', second);
+      const after = { 100200: 'echo ERR max number of clients reached >state/replication' };
+      const states = await watch(stage(), { peers: short, after, end: 1009 });
+      assert.match(states.at(-1) ?? '', new RegExp(` ${state}$`));
+    });
+
   it('gives a replica as long as the lease lasts to come back', async () => {
     await set(replica(acked));
     const restart = { 100600: 'touch state/silent', 101400: release };
