@@ -286,6 +286,7 @@ export class Controller {
   /** Probes, and with them the leases, keep their pace whatever fails. */
   #scheduleRetry(key: string, { failures }: ConnectedGroup, lookAgainInMs = Number.POSITIVE_INFINITY): void {
     const periodMs = periodOf(this.#groups.count, this.#options.probeMs);
+    // safeguard: retry-at-probe-pace
     this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), lookAgainInMs));
   }
 

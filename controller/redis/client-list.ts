@@ -3,7 +3,7 @@ import { type Answer, type Command, textOf } from './answers.ts';
 /** Its reply has about 330 bytes for each client of the server. */
 export const listClients: Command = ['client', 'LIST', 'TYPE', 'normal'];
 /** Up to this many clients, that reply fits into TCP's first window. */
-export const fewClients = 32;
+export const fewClients = 32 /* safeguard: few-clients */;
 /** Time limit (ms) for a longer one. */
 export const longListMs = 60_000;
 

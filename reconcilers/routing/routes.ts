@@ -39,6 +39,7 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
     spec.paused ||
     status.currentPrimary === undefined ||
     roles.some(({ view }) => view?.otherAgent === true);
+  // safeguard: route-by-role
   const found =
     promotedTarget(status, roles, before) ?? standingPrimary(status, roles, { goesByRoles, before });
   const isKnown = !isBlind && !(known.isStale === true && isFencedAlone(roles, found));

@@ -48,6 +48,7 @@ export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
 export function exitOf(run: EndingRun, unit: UnitView, count: number, now: number): Exit {
   const wasLoading = run.isGated === true && run.gate === undefined;
   if (wasLoading || !isCleanResult(run, unit)) return 'crash';
+  // safeguard: clean-exit
   return ranMs(run, unit, count, now) < atOnceMs ? 'quick' : 'clean';
 }
 

@@ -55,6 +55,7 @@ const withTls: Readonly<Record<string, string>> = { 'tls-replication': 'yes' };
 /** Our settings come first, and win over the spec's. */
 function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   const defaults = { ...defaultSettings, ...(spec.redis.tls === undefined ? {} : withTls) };
+  // safeguard: imposed-settings
   return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
 }
 

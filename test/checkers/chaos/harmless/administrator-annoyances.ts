@@ -88,6 +88,18 @@ const editSpec = (name: string, change: (spec: Scene['stage']['ordinarySpec']) =
   },
 });
 
+/** The program exits with 0 after each batch. In the managed group, the controller has to start it again. */
+const finishBatches = (scene: Scene): Promise<unknown> =>
+  onBothSides(scene, async ({ primary }) => {
+    const starts = (): number => scene.stage.programLog(primary).split('batch start').length;
+    for (let batch = 0; batch < 6; batch += 1) {
+      const before = starts();
+      await delay(1_500);
+      await scene.stage.run(primary, 'systemctl kill --kill-whom=main --signal=USR1 batch');
+      await eventually('the next batch', async () => starts() > before);
+    }
+  });
+
 async function takeNetworkAway(): Promise<void> {
   const rules = `ip daddr ${remoteAddress} drop; ip saddr ${remoteAddress} drop;`;
   const chains = ['input', 'output'].map(
@@ -101,6 +113,7 @@ async function takeNetworkAway(): Promise<void> {
 /** An administrator's ordinary work and mistakes. */
 export const administratorAnnoyances: readonly Annoyance[] = [
   { name: 'subscriber-network-away', play: takeNetworkAway },
+  { name: 'short-batches', play: finishBatches },
   killClients('normal'),
   killClients('pubsub'),
   pause('WRITE'),

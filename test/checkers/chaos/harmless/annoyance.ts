@@ -24,6 +24,8 @@ export interface Annoyance {
   /** The harm that it must do to the twin, as further evidence of its effect. */
   readonly causes?: string;
   readonly losesStandby?: true;
+  /** It blocks the primary for longer than the write fence lets a standby go unheard. */
+  readonly outlastsFence?: true;
   /** The store that it needs. Absent: any. */
   readonly store?: Store;
 }

@@ -8,4 +8,44 @@ export interface HarmfulBreak {
   readonly foundAs: RegExp;
 }
 
-export const harmfulBreaks: readonly HarmfulBreak[] = [];
+export const harmfulBreaks: readonly HarmfulBreak[] = [
+  {
+    name: 'routes-by-health',
+    mutation: {
+      'route-by-role':
+        "$promoted($status, $roles, $before) ?? $standing -> $status['conditions']?.['flatMap'](Object.values).includes('PrimaryDiskFailing') ? undefined : ($promoted($status, $roles, $before) ?? $standing)",
+    },
+    annoyance: 'failing-saves',
+    foundAs: /no primary named: newcomer \(Sentinel\)/,
+  },
+  {
+    name: 'leases-wait-for-backoff',
+    mutation: {
+      'retry-at-probe-pace':
+        'Math.min($backoff($count, $first, $period), $due) -> $backoff($count, $first, 5000)',
+    },
+    annoyance: 'action-fails-and-standby-stopped',
+    foundAs: /stopped: .*bot/,
+  },
+  {
+    name: 'lists-all-clients',
+    mutation: { 'few-clients': 'Infinity' },
+    annoyance: 'controller-distant-and-standby-stopped',
+    foundAs: /writes were refused for/,
+  },
+  {
+    name: 'imposes-short-keepalive',
+    mutation: {
+      'imposed-settings':
+        "{ ...$a, ...$b, ...$c, ...$d } -> { ...$a, ...$b, ...$c, ...$d, 'tcp-keepalive': '3' }",
+    },
+    annoyance: 'subscriber-network-away',
+    foundAs: /disconnected: quiet subscriber/,
+  },
+  {
+    name: 'clean-exit-is-a-crash',
+    mutation: { 'clean-exit': "'crash'" },
+    annoyance: 'short-batches',
+    foundAs: /not started again: batch/,
+  },
+];

@@ -9,6 +9,8 @@ import { clientAddress, remoteAddress } from './twin-stage.ts';
 const slowMs = 1_000;
 /** Connections that are opened at once. More would overflow the server's listen queue. */
 const batch = 100;
+/** Connections of a crowd that take part in a round. */
+const sample = 10;
 
 /** One kind of client on one route. It works in rounds, records what goes wrong, and reconnects in its next round. */
 export class Client {
@@ -86,15 +88,18 @@ export class Client {
   async #work(): Promise<boolean> {
     const from = monotonicMs();
     this.#rounds += 1;
-    const works = this.#lines.map(async (line) => {
-      if (await this.kind.work(line, this.#rounds)) this.useful += 1;
-    });
+    // A round of the whole crowd would itself be a slow command. The others tell when they are closed.
+    const works = this.#lines
+      .filter((line, at) => at < sample || line.isClosed)
+      .map(async (line) => {
+        if (await this.kind.work(line, this.#rounds)) this.useful += 1;
+      });
     const causes = await this.#timed(causesOf(works));
     for (const cause of causes)
       if (cause === disconnected) this.#note('interruption', cause, this.#aliveAt);
       else this.#note('error', cause, from);
-    // A connection that has closed since its reply stays, so that the next round reports it.
-    if (causes.includes(disconnected)) this.#lines = this.#lines.filter((line) => !line.isClosed);
+    // The whole crowd reconnects, so that one loss counts once.
+    if (causes.includes(disconnected)) this.close();
     this.#aliveAt = from;
     return causes.length === 0;
   }

@@ -91,6 +91,6 @@ export async function harmlessCommand(
     tell(`Everything that was recorded is in ${folders.join(' and ')}. To see it again: ${again}`);
   else if (flags.keep !== true)
     for (const folder of folders) await rm(folder, { recursive: true, force: true });
-  console.log(JSON.stringify(flags.json ? { seed, minutes, ...json } : { ok: code === 0 }));
+  console.log(JSON.stringify(flags.json ? { seed, minutes, ...json, folders } : { ok: code === 0 }));
   return code;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientTimeoutMs, type Harm, refusalBoundMs, violationsOf } from './oracle.ts';
+import { clientTimeoutMs, type Harm, recountMs, refusalBoundMs, violationsOf } from './oracle.ts';
 
 const window = { from: 10_000, to: 30_000 };
 
@@ -18,8 +18,10 @@ const lost = (change: Partial<Harm> = {}): Harm =>
   error('disconnected', 15_000, { type: 'interruption', ...change });
 const wait = (ms: number): Harm => error('slow reply', 15_000, { type: 'wait', to: 15_000 + ms });
 const ofTwin = (harm: Harm): Harm => ({ ...harm, side: 'twin' });
-const judge = (...harms: Harm[]): string[] => violationsOf({ window, losesStandby: false, harms });
-const judgeAlone = (...harms: Harm[]): string[] => violationsOf({ window, losesStandby: true, harms });
+const judge = (...harms: Harm[]): string[] =>
+  violationsOf({ window, losesStandby: false, outlastsFence: false, harms });
+const judgeAlone = (...harms: Harm[]): string[] =>
+  violationsOf({ window, losesStandby: true, outlastsFence: false, harms });
 
 test('one error that the twin did not have is a violation, which names the cause, the client and its route', () => {
   assert.deepEqual(judge(error('no primary named', 15_000, { victim: 'newcomer', route: 'Sentinel' })), [
@@ -78,6 +80,14 @@ test('writes may be refused when the standby is lost, up to the bound', () => {
 test('no write may be refused while the standby is there, or before it is lost', () => {
   assert.equal(judge(error('NOREPLICAS')).length, 1);
   assert.equal(judgeAlone(error('NOREPLICAS', 9_000)).length, 1);
+});
+
+test('after a command that outlasts the write fence, writes may be refused only until Redis counts its replicas again', () => {
+  const judgeBlocked = (harm: Harm): string[] =>
+    violationsOf({ window, losesStandby: false, outlastsFence: true, harms: [harm] });
+  assert.deepEqual(judgeBlocked(error('NOREPLICAS', window.to + recountMs)), []);
+  assert.equal(judgeBlocked(error('NOREPLICAS', window.to + recountMs + 1)).length, 1);
+  assert.equal(judgeBlocked(error('READONLY', window.to)).length, 1);
 });
 
 test('a lost standby allows no other error', () => {

@@ -28,11 +28,14 @@ export interface Episode {
   /** From before the annoyance begins on either side until it is undone on both. */
   readonly window: Interval;
   readonly losesStandby: boolean;
+  readonly outlastsFence: boolean;
   readonly harms: readonly Harm[];
 }
 
 /** How long (ms) a primary may refuse writes when it has lost its standby (docs/guarantees.md). */
 export const refusalBoundMs = 5_000;
+/** A primary that was blocked has not heard its standby, and refuses writes until it next counts its replicas (ms). */
+export const recountMs = 1_100;
 /** A reply that takes this much (ms) longer than any of the twin's is a timeout to a client. */
 export const clientTimeoutMs = 5_000;
 
@@ -52,8 +55,11 @@ export function refusalMs(harms: readonly Harm[]): number {
 const isRefusal = ({ side, cause }: Harm): boolean => side === 'managed' && cause === 'NOREPLICAS';
 
 /** What the managed side has suffered and the twin has not. */
-export function violationsOf({ window, losesStandby, harms }: Episode): string[] {
-  const isAllowed = (harm: Harm): boolean => losesStandby && isRefusal(harm) && harm.to >= window.from;
+export function violationsOf({ window, losesStandby, outlastsFence, harms }: Episode): string[] {
+  const isAllowed = (harm: Harm): boolean =>
+    isRefusal(harm) &&
+    harm.to >= window.from &&
+    (losesStandby || (outlastsFence && harm.from <= window.to + recountMs));
   const judged = harms.filter((harm) => !isAllowed(harm));
   const during = judged.filter((harm) => overlaps(harm, window));
   const outside = judged.filter((harm) => !overlaps(harm, window));

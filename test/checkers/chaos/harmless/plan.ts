@@ -21,6 +21,7 @@ export const openings: Readonly<Record<Store, readonly string[]>> = {
     'failing-saves',
     'subscriber-network-away',
     'action-fails-and-standby-stopped',
+    'short-batches',
     'slow-command',
   ],
   database: ['database-down'],

@@ -4,10 +4,11 @@ import type { Harm, Interval, SideName } from './oracle.ts';
 export const programLog = '/var/log/programs.log';
 export const programScriptFile = '/usr/local/bin/program';
 
-/** Logs its start, works for so long, and logs that it is done. */
+/** Logs its start, works for so long or until SIGUSR1, and logs that it is done. */
 export const programScript = `#!/bin/sh
-echo "$1 start" >>${programLog}
 trap 'echo "$1 stop" >>${programLog}; exit 0' TERM
+trap 'echo "$1 done" >>${programLog}; exit 0' USR1
+echo "$1 start" >>${programLog}
 sleep "$2" &
 wait $! || exit 1
 echo "$1 done" >>${programLog}
@@ -16,8 +17,8 @@ echo "$1 done" >>${programLog}
 /** `restart` is its Restart= in the managed group. The twin has only systemd to start a program again. */
 export const programs = [
   { name: 'bot', seconds: 'infinity', restart: 'always' },
-  { name: 'worker', seconds: '6', restart: 'always' },
-  { name: 'batch', seconds: '8', restart: 'on-failure' },
+  { name: 'worker', seconds: '4', restart: 'always' },
+  { name: 'batch', seconds: 'infinity', restart: 'on-failure' },
 ] as const;
 
 /** A program that is done must start again within this time (ms). */

@@ -18,13 +18,16 @@ import { disconnected } from './line.ts';
 
 const megabyte = 1024 * 1024;
 
-const sleep = (scene: Scene, ms: number): Promise<unknown> =>
-  onPrimaries(scene, 'DEBUG', 'SLEEP', String(ms / 1_000));
-
 /** TIME moves within a script, unlike the clock of expiry. */
 const spin = `local function ms() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
 local stop = ms() + ARGV[1]
 while ms() < stop do end`;
+
+/** With a high threshold, a script is like any slow command: Redis works on it and answers nobody. */
+const block = (scene: Scene, ms: number): Promise<unknown> =>
+  withSetting(scene, 'primary', ['busy-reply-threshold', '60000'], () =>
+    onPrimaries(scene, 'EVAL', spin, '0', String(ms)),
+  );
 
 const ballast = "for i = 1, 80 do redis.call('SET', ARGV[1] .. i, string.rep('x', 100000), 'EX', 20) end";
 
@@ -89,11 +92,14 @@ const reachMaxclients = (scene: Scene, meanwhile: () => Promise<unknown>): Promi
 
 /** Slow commands, saves, and Redis's own limits. */
 export const redisAnnoyances: readonly Annoyance[] = [
-  { name: 'slow-command', causes: 'slow reply', play: (scene) => sleep(scene, scene.lengthMs(1_800, 2_500)) },
+  { name: 'slow-command', causes: 'slow reply', play: (scene) => block(scene, scene.lengthMs(1_600, 1_900)) },
+  // Redis uses no CPU meanwhile, so unreachableAfterSeconds of this would be a failure of the primary.
+  { name: 'short-hang', causes: 'slow reply', play: (scene) => onPrimaries(scene, 'DEBUG', 'SLEEP', '1.5') },
   {
     name: 'very-slow-command',
     causes: 'slow reply',
-    play: (scene) => sleep(scene, scene.lengthMs(4_000, 12_000)),
+    outlastsFence: true,
+    play: (scene) => block(scene, scene.lengthMs(4_000, 10_000)),
   },
   {
     name: 'slow-script',

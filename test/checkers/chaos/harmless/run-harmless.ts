@@ -130,10 +130,10 @@ async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> 
   const moves = await movedPrimaries(scene, from);
   if (moves.length > 0) failures.push('the run ends here, since a primary was replaced');
   const harms = [...workload.harms.splice(0), ...moves];
-  const { name, causes, losesStandby = false } = annoyance;
+  const { name, causes, losesStandby = false, outlastsFence = false } = annoyance;
   if (causes !== undefined && !harms.some(({ side, cause }) => side === 'twin' && cause === causes))
     failures.push(`it did not take effect: the twin had no "${causes}"`);
-  const episode = { window, losesStandby, harms };
+  const episode = { window, losesStandby, outlastsFence, harms };
   appendFileSync(
     join(stage.folder, 'episodes.jsonl'),
     `${JSON.stringify({ name, ended: new Date(), ...episode })}\n`,

@@ -9,13 +9,15 @@ import { outlastRefusal, whileStandbyIsStopped } from './standby-annoyances.ts';
 
 const warnLevel = 40;
 
-/** The store's trouble took effect if the controller has logged a warning or an error since it began. */
+/** The store's trouble took effect if the controller has logged it. */
 async function untilLogged({ controller }: Scene, work: () => Promise<unknown>): Promise<void> {
   const { process: running } = controller;
   const mark = running?.mark ?? 0;
   await work();
   await eventually('the controller to log the trouble', async () =>
-    (running?.since(mark) ?? []).some(({ level }) => level >= warnLevel),
+    (running?.since(mark) ?? []).some(
+      ({ level, reason }) => level >= warnLevel || reason === 'StoreUnavailable',
+    ),
   );
 }
 

@@ -18,10 +18,13 @@ export function summaryOf(results: readonly HarmlessResult[]): {
   const byName = [...Map.groupBy(played, ({ name }) => name)];
   const annoyances = Object.fromEntries(byName.map(([name, all]) => [name, all.length]));
   const longestRefusalMs = Math.max(0, ...played.map(({ refusedMs }) => refusedMs));
+  const refusals = played
+    .filter(({ refusedMs }) => refusedMs > 0)
+    .map(({ name, refusedMs }) => ({ name, refusedMs }));
   const code = violations.length > 0 ? 2 : Math.min(failures.length, 1);
   return {
     code,
-    json: { ok: code === 0, annoyances, work, longestRefusalMs, violations, failures },
+    json: { ok: code === 0, annoyances, work, refusals, longestRefusalMs, violations, failures },
     lines: [
       '',
       `${played.length} annoyances of ${byName.length} kinds; writes were refused for ${longestRefusalMs} ms at the most`,
