@@ -62,9 +62,9 @@ describe('the probe of a primary', { concurrency: true }, () => {
 
   test('finds a pause among many blocked workers without listing them at every trial', async (t) => {
     const { server, admin, node, finds } = await primaryFor(t);
-    const workers = await Promise.all(Array.from({ length: 200 }, () => server.admin()));
+    const workers = await Promise.all(Array.from({ length: 400 }, () => server.admin()));
     for (const worker of workers) worker.blpop('jobs', 0).catch(() => undefined);
-    await until('the workers to wait', async () => (await info(admin, 'clients')).blocked_clients === '200');
+    await until('the workers to wait', async () => (await info(admin, 'clients')).blocked_clients === '400');
     const writer = await server.admin();
     await admin.client('PAUSE', 600_000, 'WRITE');
     const written = writer.incr('orders');
@@ -79,7 +79,7 @@ describe('the probe of a primary', { concurrency: true }, () => {
       { everyMs: 300 },
     );
     const { total_net_output_bytes: bytes } = await info(admin, 'stats');
-    assert.ok(Number(bytes) < 200 * 500, `Redis sent ${bytes} bytes`);
+    assert.ok(Number(bytes) < 400 * 200, `Redis sent ${bytes} bytes`);
     await node.resumeWrites('pause');
     assert.equal(await written, 1);
   });
