@@ -106,7 +106,7 @@ END
 }
 # The drop-ins name their group, so they are found also when the conf no longer has their units.
 take_other_guards() { # UNIT...: those that keep theirs
-  local kept=" $* " file unit
+  local kept=" $* " file unit persistence
   set +f
   set -- "$root"/etc/systemd/system/*.d/understudy.conf
   set -f
@@ -117,6 +117,7 @@ take_other_guards() { # UNIT...: those that keep theirs
     case $kept in *" $unit "*) continue ;; esac
     stop_waiting "$unit"
     allow_restarts "$unit"
+    persistence_of "$unit" && rm -f "$persistence"
     take "${file#"$root"}"
     rmdir "${file%/*}" 2>/dev/null || :
   done

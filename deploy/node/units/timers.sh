@@ -23,17 +23,18 @@ forget_jobs() { # UNIT..., which have stopped with their jobs
   local unit
   for unit; do ! is_timer "$unit" || rm -f "$run/jobs/$unit"; done
 }
-ask_timer() { # TIMER: $id, its real name, and $job, which is empty unless it triggers a service
-  local shown line
+ask_timer() { # TIMER: $id, its real name, $job, which is empty unless it triggers a service, and $schedule
+  local line
   id=$1 job=''
-  shown=$(systemd show --property=Id,Unit -- "$1") || unknown 'systemd does not answer'
-  for line in $shown; do
+  schedule=$(systemd show --property=Id,Unit,Persistent,TimersCalendar,InactiveExitTimestampMonotonic -- "$1") ||
+    unknown 'systemd does not answer'
+  for line in $schedule; do
     case $line in Id=?*) id=${line#*=} ;; Unit=*) ! is_service "${line#*=}" || job=${line#*=} ;; esac
   done
 }
 # A full /run must not prevent a stop.
 find_jobs() { # UNIT...: $jobs
-  local unit id job unrecorded=''
+  local unit id job schedule unrecorded=''
   for unit; do
     is_timer "$unit" || continue
     ask_timer "$unit"
@@ -44,7 +45,7 @@ find_jobs() { # UNIT...: $jobs
 }
 # For the watchdog, which could not stop a job that it does not know.
 need_jobs_recorded() { # UNIT...
-  local unit id job
+  local unit id job schedule
   for unit; do
     is_timer "$unit" || continue
     ask_timer "$unit"
@@ -54,16 +55,13 @@ need_jobs_recorded() { # UNIT...
 
 # Fails, with $why, if the timer must not start.
 prepare_timer() { # TIMER
-  local id job stamp
+  local id job schedule
   ask_timer "$1"
   why='it triggers no service'
   [ -n "$job" ] || return 1
   why="cannot write to $run"
   record_job "$1" "$job" || return 1
-  # With Persistent=true, systemd would repeat a run that another node has made since this node's last one.
-  stamp=$root/var/lib/systemd/timers/stamp-$id
-  why="cannot update $stamp, so it could repeat a run"
-  [ ! -e "$stamp" ] || touch "$stamp" 2>/dev/null
+  skip_missed_runs "$id" "$schedule"
 }
 
 # "job INDEX" and the properties of each job, the current one first, in $job_blocks. Call it after the timers were shown:

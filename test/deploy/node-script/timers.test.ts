@@ -83,6 +83,30 @@ onShells('a timer', (stage) => {
     assert.notEqual((await stat(join(stage().folder, stamp))).mtimeMs, 1000);
   });
 
+  const persistence = `root/run/systemd/system/${timer}.d/zz-understudy-persistent.conf`;
+  const calendar = { TimersCalendar: '{ OnCalendar=*-*-* 00:00:00 ; next_elapse=(null) }' };
+  const remembered = { InactiveExitTimestampMonotonic: '904372958' };
+  for (const [what, properties, isChanged, hasStamp] of [
+    ['whose last start systemd remembers', { ...calendar, ...remembered }, true, true],
+    [
+      'that is persistent, and has lost its stamp',
+      { ...calendar, ...remembered, Persistent: 'yes' },
+      false,
+      true,
+    ],
+    ['that systemd has forgotten', { ...calendar, InactiveExitTimestampMonotonic: '0' }, false, false],
+    ['without OnCalendar=', remembered, false, false],
+  ] as const)
+    it(`${what} starts ${hasStamp ? 'with' : 'without'} a new stamp`, async () => {
+      await set('inactive', 'inactive');
+      await stage().unit(timer, 'inactive', { Unit: job, Persistent: 'no', ...properties });
+      assert.equal(await order('start', timer), 'done');
+      assert.equal(await stage().get(persistence), isChanged ? '[Timer]\nPersistent=true\n' : undefined);
+      assert.equal((await stage().get(`root/var/lib/systemd/timers/stamp-${timer}`)) !== undefined, hasStamp);
+      const reloads = isChanged ? ['systemctl daemon-reload'] : [];
+      assert.deepEqual(await stage().called(), [...reloads, `systemctl start -- ${timer}`]);
+    });
+
   it('is refused if it triggers no service, and the other programs start', async () => {
     await stage().unit(timer, 'inactive', { Unit: 'jobs.target' });
     await stage().unit(bot);

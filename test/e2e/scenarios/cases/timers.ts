@@ -8,7 +8,9 @@ import type { Site } from '../shipped/site.ts';
 import { Stage } from '../stage.ts';
 import { isolatePrimary } from './network.ts';
 
-const timers = ['quantshift-often.timer', 'quantshift-yearly.timer'];
+const once = 'quantshift-once.timer';
+const timers = ['quantshift-often.timer', 'quantshift-yearly.timer', once];
+const target = 'quantshift-jobs.target';
 const job = 'quantshift-settle.service';
 const folder = '/etc/systemd/system';
 const runs = '/var/lib/quantshift-runs';
@@ -37,6 +39,18 @@ mkdir -p /var/lib/systemd/timers
 touch -d '2 years ago' ${stamp}
 : >${runs}
 systemctl daemon-reload`;
+
+/** A target keeps the timers loaded, so systemd remembers when each was last started. The third is due once, at that second. */
+const wantedByTarget = (due: number): string =>
+  `printf '[Timer]\\nOnCalendar=@${due}\\nAccuracySec=100ms\\n' >${folder}/${once}
+printf '[Service]\\nType=oneshot\\nExecStart=/bin/sh -c "echo run >>${runs}.once"\\n' >${folder}/quantshift-once.service
+printf '[Unit]\\nWants=${timers.join(' ')}\\n' >${folder}/${target}
+: >${runs}.once
+systemctl daemon-reload
+systemctl start --job-mode=ignore-dependencies ${target} ${once}`;
+
+const runsOnceOn = async (stage: Stage | Site, node: string): Promise<string> =>
+  (await stage.on(node, `cat ${runs}.once`)).trim();
 
 async function listTimers(stage: Stage | Site, names: readonly string[]): Promise<void> {
   const added = names.map((name) => ({ name }));
@@ -77,6 +91,13 @@ export const timer: Scenario<Way> = {
   before: (stage) => stage.install(),
   async run(stage, { primary, standby, check }) {
     for (const node of nodeNames) await stage.on(node, unitFiles);
+    const due = Math.ceil(Date.now() / 1000) + 12;
+    await stage.on(standby, `${wantedByTarget(due)}\nsystemctl stop ${once}`);
+    await stage.on(primary, wantedByTarget(due));
+    await until('the job that is due once has run', async () => (await runsOnceOn(stage, primary)) !== '', {
+      timeoutMs: 60_000,
+      everyMs: 250,
+    });
     await listTimers(stage, timers);
     await jobRuns(stage, primary);
     await stage.settled(primary);
@@ -93,12 +114,15 @@ export const timer: Scenario<Way> = {
     await jobMoved(stage, standby, primary);
 
     await listTimers(stage, []);
+    const runsOnce = [await runsOnceOn(stage, primary), await runsOnceOn(stage, standby)];
+    assert.deepEqual(runsOnce, ['run', ''], 'a due time was served twice');
     for (const node of nodeNames) {
-      const left = `ls -d ${runs}.yearly ${folder}/${job}.d ${folder}/quantshift-yearly.*.d 2>/dev/null || true`;
+      const left = `ls -d ${runs}.yearly ${folder}/${job}.d ${folder}/quantshift-yearly.*.d /run/systemd/system/${once}.d/* 2>/dev/null || true`;
       assert.equal((await stage.on(node, left)).trim(), '', `a repeated run or a guard on ${node}`);
       await stage.on(
         node,
-        `systemctl stop ${timers.join(' ')} ${job}
+        `systemctl stop ${target} ${timers.join(' ')} ${job}
+        rm -f ${runs}.once ${folder}/${target} ${folder}/quantshift-once.* /var/lib/systemd/timers/stamp-${once}
         rm ${stamp} ${runs} ${runs}.sh ${folder}/${job} ${folder}/quantshift-often.timer ${folder}/quantshift-yearly.*
         systemctl daemon-reload; systemctl reset-failed ${job} || true`,
       );
