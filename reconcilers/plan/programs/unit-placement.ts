@@ -149,7 +149,12 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const { name, host } = node;
   const { whyIdle } = group;
   const next = whyIdle === undefined ? 'They are being stopped.' : `Nobody stops them: ${whyIdle}.`;
-  const misplaced = othersThan(group.nodes, node).filter(({ activeUnits = [] }) => activeUnits.length > 0);
+  // The target of a switchover starts the address's unit early, and takes the address only with its role.
+  const isAwaited = (other: string, unit: string): boolean =>
+    isAddressUnit(unit) && group.status.transition?.to === other;
+  const misplaced = othersThan(group.nodes, node).filter(({ name: other, activeUnits = [] }) =>
+    activeUnits.some((unit) => !isAwaited(other, unit)),
+  );
   if (misplaced.length > 0)
     return {
       reason: Reason.UnitsMisplaced,
