@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { openGroup } from '../../../../controller/access/open-group.ts';
 import type { RecordedStatus } from '../../../../controller/ports/group-access.ts';
@@ -108,6 +109,16 @@ test('two controllers share a database', async (t) => {
 
   await t.test('a leader that is frozen is replaced, and changes nothing when it resumes', async () => {
     const [leader, follower] = await roles();
+    // A write that the freeze catches in flight would be logged as done afterwards.
+    await until(
+      'the leader to rest',
+      async () => {
+        const { length } = controllers[leader].log;
+        await delay(1_500);
+        return controllers[leader].log.length === length;
+      },
+      patience,
+    );
     controllers[leader].freeze();
     await untilRecord('the other to lead', (record) => record.leader === follower);
     await run('switchover a');
