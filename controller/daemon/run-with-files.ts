@@ -63,7 +63,8 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   // systemd names a folder of the service's own, in memory, that outlives its restarts.
   const secrets = new FileSecrets(surroundings, process.env.RUNTIME_DIRECTORY);
   const ending = new AbortController();
-  const directory = new Directory({ store });
+  const firstRead = Promise.withResolvers<void>();
+  const directory = new Directory({ store, firstRead: firstRead.promise });
   const state = { isReady: false };
   const ports = await openPorts(options, {
     ...{ directory, log, ending: ending.signal },
@@ -116,6 +117,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   const ended = endSignal(log);
   await controller.start();
   state.isReady = true;
+  firstRead.resolve();
   ports.setLeading(true);
   log.write('info', 'started', {
     detail: `${path}: ${store.keys().join(', ') || 'no group yet'}; state in ${dirs.current}`,

@@ -74,8 +74,10 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
       group && { location: locationOf(key), group, commandOptions, controllerAdvice: databaseAdvice(key) }
     );
   };
+  const firstRead = Promise.withResolvers<void>();
   const directory = new Directory({
     store,
+    firstRead: firstRead.promise,
     isStale: () => mirror.staleMs >= nodeElectionTimes.renewDeadlineMs,
   });
   const ending = new AbortController();
@@ -115,7 +117,12 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     if (kind === 'spec') followGroups(contenders, shared);
     if (kind === 'status') directory.refresh(group);
   });
-  await mirror.start((fault) => (ending.signal.aborted ? undefined : watch.note(fault)));
+  await mirror.start((fault) => {
+    firstRead.resolve();
+    if (!ending.signal.aborted) watch.note(fault);
+  });
+  // The copy on disk is enough, and the database may be slow to fail.
+  if (store.keys().length > 0) firstRead.resolve();
   log.write('info', 'started', {
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
   });

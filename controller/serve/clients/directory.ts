@@ -46,6 +46,8 @@ interface DirectoryTerms {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
   /** Whether the store may have a newer status than this process. Absent: never. */
   readonly isStale?: () => boolean;
+  /** Resolves when the store has tried to read its groups. The ports open earlier. */
+  readonly firstRead?: Promise<void>;
 }
 
 /** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
@@ -125,6 +127,7 @@ export class Directory {
    * or of one that has just crashed, waits by itself before it asks again: node-redis for a second.
    */
   async findWithPrimary(name: string, longestMs: number): Promise<ListedGroup | undefined> {
+    if (this.find(name) === undefined) await this.#terms.firstRead;
     const signal = AbortSignal.timeout(longestMs);
     for (;;) {
       const group = this.find(name);

@@ -173,3 +173,17 @@ test('finding one group among a thousand reads only that one from the store', ()
   assert.equal(directory.find('market/group-7')?.name, 'group-7');
   assert.deepEqual([...read], ['market/group-7']);
 });
+
+test('a query that comes before the groups have been read waits for them', async () => {
+  const group = {
+    metadata: { name: 'quantshift' },
+    spec: { ...spec, nodes: nodesAt({ a: ownPort(), b: 1 }) },
+  };
+  const groups = new Map<string, StoredGroup>();
+  const { promise: firstRead, resolve } = Promise.withResolvers<void>();
+  const store = { keys: () => [...groups.keys()], get: (name: string) => groups.get(name) };
+  const told = new Directory({ store, firstRead }).findWithPrimary('quantshift', longestMs);
+  groups.set(key, { key, group, status: ruledBy('a') } as StoredGroup);
+  resolve();
+  assert.equal((await told)?.primary, 'a');
+});
