@@ -121,7 +121,9 @@ export function cpuNow(
   if (elapsedMs < shortestMeasureMs) return before;
   // safeguard: busy-not-hung
   const works = (seconds - before.seconds) * 1000 >= leastShare * elapsedMs;
-  const { idleSince = before.at, worksSince } = before;
+  // It may have served its clients until this probe.
+  const isFirstSilence = before.answered === true && redis.state === 'silent';
+  const { idleSince = isFirstSilence ? now : before.at, worksSince } = before;
   const measured = { seconds, at: now, works, worksSince };
   if (!works) return { ...measured, idleSince: before.works ? now : idleSince };
   if (before.works) return measured;

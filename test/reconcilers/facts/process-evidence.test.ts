@@ -138,3 +138,10 @@ test('two looks that are too close measure nothing, nor does a process that answ
   assert.equal(cpuNow(idle, uses(11), 1_299), idle);
   assert.equal(cpuNow(idle, uses(11, true), 2_000)?.works, false);
 });
+
+test('a Redis that stalls between two probes counts as hung only from the probe that it left unanswered', () => {
+  const idle = host({ cpuSeconds: 5 });
+  const answered = cpuNow(undefined, { host: idle, redis: primaryView() }, 1_000);
+  const first = cpuNow(answered, { host: idle, redis: { state: 'silent' } }, 2_000);
+  assert.equal(cpuNow(first, { host: idle, redis: { state: 'silent' } }, 3_000)?.idleSince, 2_000);
+});
