@@ -40,7 +40,7 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
     ...lifeOf(values),
     ...ended(values, uptime),
     ...lastExitOf(values),
-    ...typeOf(values),
+    ...(absent.has(load) ? {} : typeOf(values)),
   };
   // A unit that still runs is reported even when its file is gone.
   if (isDown && absent.has(load))

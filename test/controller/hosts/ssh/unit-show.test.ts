@@ -67,6 +67,11 @@ test('the type of a unit says whether it tells when it is ready, and whether it 
   assert.deepEqual(typed('oneshot', { RemainAfterExit: 'yes' }), neither);
 });
 
+test('a unit without ExecStart= is invalid, though systemd calls it a oneshot', () => {
+  const { state, runsOnce } = view({ ...down, LoadState: 'bad-setting', Type: 'oneshot' }) ?? {};
+  assert.deepEqual([state, runsOnce], ['unknownUnit', undefined]);
+});
+
 test('how it ended and how long ago is told, but not a time that cannot be', () => {
   const failed = { ...down, ActiveState: 'failed', Result: 'signal', NRestarts: '3' };
   const ended = view({ ...failed, ExecMainExitTimestampMonotonic: '97500000' });
