@@ -60,6 +60,13 @@ export const untilInfo = (
     passes((await stage.info(machine))[field] ?? ''),
   );
 
+/** The controller leads, and has probed the group since. */
+export const untilManaged = ({ controller }: Scene): Promise<unknown> =>
+  eventually('the controller to manage the group', async () => {
+    const signs = ['primary analysis changed', 'no longer leading'];
+    return controller.process?.lines.findLast(({ msg }) => signs.includes(msg))?.msg === signs[0];
+  });
+
 /** Lets the annoyance last. */
 export const last = ({ lengthMs }: Scene, least: number, most: number): Promise<void> =>
   delay(lengthMs(least, most));

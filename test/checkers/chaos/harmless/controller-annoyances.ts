@@ -116,6 +116,7 @@ export const controllerAnnoyances: readonly Annoyance[] = [
     play: (scene) =>
       whileDistant(scene, async () => {
         await restartController(scene, 'SIGKILL', 0);
+        await untilManaged(scene);
         await delay(5_000);
         await whileStandbyIsStopped(scene, () => outlastRefusal(scene));
       }),

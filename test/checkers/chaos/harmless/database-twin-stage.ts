@@ -11,8 +11,8 @@ const port = 5_432;
 
 /** The controller keeps the group in PostgreSQL, which it reaches through a door of its own. */
 export class DatabaseTwinStage extends TwinStage {
-  postgres!: PostgresServer;
   databaseDoor!: Door;
+  #postgres!: PostgresServer;
   readonly #urlFile = join(this.folder, 'store-url');
 
   override get ordinarySpec(): TwinStage['ordinarySpec'] {
@@ -21,9 +21,8 @@ export class DatabaseTwinStage extends TwinStage {
 
   override async raise(): Promise<void> {
     await super.raise();
-    this.postgres = await PostgresServer.start();
-    const hosts = { own: clientAddress, target: '127.0.0.1' };
-    this.databaseDoor = Door.open({ own: port, target: this.postgres.port, hosts }, () => controllerName, '');
+    this.#postgres = await PostgresServer.start();
+    this.#openDatabaseDoor();
     writeFileSync(this.#urlFile, `postgres://postgres@${clientAddress}:${port}/postgres\n`, { mode: 0o600 });
     const { code, err } = await runCommand([
       'apply',
@@ -38,8 +37,28 @@ export class DatabaseTwinStage extends TwinStage {
   override async strike(): Promise<void> {
     // Both are absent if the lab did not come up.
     this.databaseDoor?.close();
-    await this.postgres?.stop();
+    await this.#postgres?.stop();
     await super.strike();
+  }
+
+  /** The door closes first: a server that is shutting down would wait for its idle connection. */
+  async stopDatabase(): Promise<void> {
+    this.databaseDoor.close();
+    await this.#postgres.halt();
+  }
+
+  async startDatabase(): Promise<void> {
+    await this.#postgres.launch();
+    this.#openDatabaseDoor();
+  }
+
+  #openDatabaseDoor(): void {
+    const hosts = { own: clientAddress, target: '127.0.0.1' };
+    this.databaseDoor = Door.open(
+      { own: port, target: this.#postgres.port, hosts },
+      () => controllerName,
+      '',
+    );
   }
 
   override runArguments(): readonly string[] {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
 import { Chance } from '../../simulator/chance.ts';
 import { ChaosController } from '../chaos-controller.ts';
-import { type Annoyance, eventually, type Scene, type Store, settingOf } from './annoyance.ts';
+import { type Annoyance, eventually, type Scene, type Store, settingOf, untilManaged } from './annoyance.ts';
 import { DatabaseTwinStage } from './database-twin-stage.ts';
 import { startHaproxy } from './haproxy.ts';
 import { type Harm, refusalMs, violationsOf } from './oracle.ts';
@@ -119,6 +119,7 @@ async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> 
   const failures: string[] = [];
   const attempt = (what: string, work: Promise<unknown>): Promise<unknown> =>
     work.catch((error: Error) => failures.push(`${what}: ${error.message}`));
+  await attempt('it could not begin', untilManaged(scene));
   if (annoyance.losesStandby) await attempt('it could not begin', untilFenced(scene));
   const from = monotonicMs();
   await attempt('it did not take effect', annoyance.play(scene));

@@ -31,10 +31,10 @@ const whileDiskIsFull: During = async (scene, work) => {
 };
 
 const whileDatabaseIsDown: During = async (scene, work) => {
-  const { postgres } = stageAs(scene.stage, DatabaseTwinStage);
-  await untilLogged(scene, () => postgres.halt());
+  const stage = stageAs(scene.stage, DatabaseTwinStage);
+  await untilLogged(scene, () => stage.stopDatabase());
   await work();
-  await postgres.launch();
+  await stage.startDatabase();
 };
 
 const onDatabaseLink = (scene: Scene, weather: Partial<Weather>): Promise<unknown> =>

@@ -108,7 +108,7 @@ export class TwinStage extends LabStage {
       ];
       writeFileSync(
         this.root(machine, `/etc/systemd/system/${name}.service`),
-        ['[Service]', ...lines, ''].join('\n'),
+        ['[Unit]', 'StartLimitIntervalSec=0', '[Service]', ...lines, ''].join('\n'),
       );
     }
     await this.run(machine, `systemctl daemon-reload && systemctl restart ${redisUnit}`);
