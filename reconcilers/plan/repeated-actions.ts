@@ -66,6 +66,8 @@ export function noteRepetition(
   { endedAt, epoch }: { readonly endedAt: number; readonly epoch: number },
 ): Memory {
   if (outcome.kind !== 'done') return withRepetitions(memory, []);
+  // A worker may need any number of starts. One that does not last has a backoff of its own.
+  if (action.kind === 'startUnits') return memory;
   const id = identityOf(action);
   const { repetitions = [] } = memory;
   const before = repetitions.find((one) => one.id === id && one.epoch === epoch);

@@ -144,7 +144,10 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
 function rests(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
   if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isLoop(after))
     return false;
-  if (before === undefined) return awaitsRestart(unit) && unit.result === 'success';
+  if (before === undefined) {
+    const hasExited = unit.state === 'stopped' && unit.lastExit?.isOwn === true;
+    return (hasExited || awaitsRestart(unit)) && unit.result === 'success';
+  }
   if (unit.state === 'stopping') {
     const endsItself = unit.result === 'timeout' || unit.endedSeconds !== undefined;
     return endsItself && isCleanResult(before, { ...unit, lastExit: { result: unit.result } });

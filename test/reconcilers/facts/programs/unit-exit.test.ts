@@ -89,6 +89,26 @@ for (const [name, ending] of Object.entries(cleanEndings))
 
 const controllerRestarts: Ending = () => ({ state: 'stopped', ...own('success') });
 
+test('a worker with batches of 2 s is started again at once, however often', async () => {
+  const story = new Story(controllerRestarts);
+  assert.ok(await story.group.settle());
+  story.runMs = 2_000;
+  await story.seconds(100);
+  assert.ok(!story.alarms.has('ActionIneffective'));
+  assert.ok(story.runs >= 45, `only ${story.runs} runs`);
+});
+
+test('a new controller raises no alarm for a worker that it finds between two runs', async () => {
+  const story = new Story(controllerRestarts);
+  assert.ok(await story.group.settle());
+  const unit = story.unit('a', worker);
+  Object.assign(unit, controllerRestarts(unit));
+  story.group.restart();
+  await story.seconds(3);
+  assert.equal(unit.state, 'running');
+  assert.ok(!story.alarms.has('UnitsNotRunning'), [...story.alarms].join());
+});
+
 test('a drill passes with such a worker', async () => {
   const story = new Story(controllerRestarts);
   const { group } = story;
