@@ -15,7 +15,7 @@ export interface Answers {
   readonly whyNotReady: () => string | undefined;
   readonly metrics: () => Promise<{ readonly type: string; readonly text: string }>;
   /** What a proxy asks about a node, by its URL; undefined: it asks for something else. */
-  readonly health?: (url: string) => HealthAnswer | undefined;
+  readonly health?: (url: string) => Promise<HealthAnswer | undefined>;
   /** Answers a request that is none of these; false: nor is it one of its own. */
   readonly page?: (request: IncomingMessage, response: ServerResponse) => Promise<boolean>;
   /** Further names that the Host header may have. */
@@ -79,7 +79,7 @@ async function answer(
   const plain = (status: number, text: string) =>
     response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`);
   const path = request.url?.split('?')[0];
-  const asked = health?.(request.url ?? '/');
+  const asked = await health?.(request.url ?? '/');
   if (asked !== undefined) {
     if (asked.isBare === true) request.socket.end(asked.text === '' ? '' : `${asked.text}\n`);
     else plain(asked.status, asked.text);

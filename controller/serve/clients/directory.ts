@@ -122,12 +122,16 @@ export class Directory {
     return this.#named(namesakes).find((group) => group.name === name || group.key === name);
   }
 
+  /** A controller that has just started must deny no group before it has read them. */
+  async whenRead(): Promise<void> {
+    await this.#terms.firstRead;
+  }
+
   /**
    * As `find`, but waits up to `longestMs` while the group has no primary, or that is in doubt. A client that is told of none,
    * or of one that has just crashed, waits by itself before it asks again: node-redis for a second.
    */
   async findWithPrimary(name: string, longestMs: number): Promise<ListedGroup | undefined> {
-    if (this.find(name) === undefined) await this.#terms.firstRead;
     const signal = AbortSignal.timeout(longestMs);
     for (;;) {
       const group = this.find(name);

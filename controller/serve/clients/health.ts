@@ -49,7 +49,7 @@ function bytesIn(text: string | null): number | undefined {
  * `/GROUP/NODE/primary` and its like: 200, or 503 when it is not so. `?no=404` gives 404 instead, which HAProxy can tell from a
  * controller that is away. undefined: the path asks for something else.
  */
-export function healthAnswer(directory: Directory, url: string): HealthAnswer | undefined {
+export async function healthAnswer(directory: Directory, url: string): Promise<HealthAnswer | undefined> {
   if (!URL.canParse(url, 'http://localhost')) return undefined;
   const { pathname, searchParams } = new URL(url, 'http://localhost');
   const words = pathname.split('/').filter((word) => word !== '');
@@ -57,6 +57,7 @@ export function healthAnswer(directory: Directory, url: string): HealthAnswer | 
   const check = Object.hasOwn(checks, question) ? checks[question] : undefined;
   const name = words.slice(0, -2).join('/');
   if (check === undefined || name === '') return undefined;
+  await directory.whenRead();
   const group = directory.find(name);
   const isAgent = question === 'agent';
   // HAProxy goes on with what it has heard last.

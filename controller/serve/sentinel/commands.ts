@@ -186,7 +186,8 @@ const commands: Readonly<Record<string, Answer>> = {
   ACL: (_desk, _client, [word = '']) =>
     word.toUpperCase() === 'WHOAMI' ? 'default' : withoutAnswer(['ACL', word], ['WHOAMI']),
   CLIENT: (_desk, client, words) => answerClient(client, words),
-  SENTINEL: (desk, client, [word = '', ...more]) => {
+  SENTINEL: async (desk, client, [word = '', ...more]) => {
+    await desk.directory.whenRead();
     const answer = ofSentinel[word.toUpperCase()];
     return answer === undefined
       ? withoutAnswer(['SENTINEL', word], Object.keys(ofSentinel))

@@ -5,6 +5,8 @@ import { after, before, test } from 'node:test';
 import type { ControllerEvent } from '../../../../controller/loop/controller.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
 import { Directory } from '../../../../controller/serve/clients/directory.ts';
+import { healthAnswer } from '../../../../controller/serve/clients/health.ts';
+import { answerCommand } from '../../../../controller/serve/sentinel/commands.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { primaryView, replicaOf } from '../../../reconcilers/group-of.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
@@ -174,7 +176,7 @@ test('finding one group among a thousand reads only that one from the store', ()
   assert.deepEqual([...read], ['market/group-7']);
 });
 
-test('a query that comes before the groups have been read waits for them', async () => {
+test('a query and a proxy check that come before the groups have been read wait for them', async () => {
   const group = {
     metadata: { name: 'quantshift' },
     spec: { ...spec, nodes: nodesAt({ a: ownPort(), b: 1 }) },
@@ -182,8 +184,13 @@ test('a query that comes before the groups have been read waits for them', async
   const groups = new Map<string, StoredGroup>();
   const { promise: firstRead, resolve } = Promise.withResolvers<void>();
   const store = { keys: () => [...groups.keys()], get: (name: string) => groups.get(name) };
-  const told = new Directory({ store, firstRead }).findWithPrimary('quantshift', longestMs);
+  const directory = new Directory({ store, firstRead });
+  const desk = { directory, peers: () => [], password: async () => undefined };
+  const told = answerCommand(desk as never, {} as never, ['SENTINEL', 'MASTERS']);
+  const checked = healthAnswer(directory, '/quantshift/a/primary');
+  await new Promise(setImmediate);
   groups.set(key, { key, group, status: ruledBy('a') } as StoredGroup);
   resolve();
-  assert.equal((await told)?.primary, 'a');
+  assert.match(JSON.stringify(await told), /"quantshift"/);
+  assert.equal((await checked)?.status, 200);
 });
