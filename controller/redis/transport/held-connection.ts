@@ -75,7 +75,7 @@ const noConnection = (detail: string) => ({
 
 /** A Redis with TLS closes connections without TLS and, by default, those without a client certificate. */
 const closing = (byTls: boolean): string =>
-  `it takes connections and closes them at once; ${
+  `it takes connections and closes them at once, as it does at maxclients; ${
     byTls
       ? 'if it asks its clients for certificates, set tls-auth-clients no there'
       : 'if this port of it speaks TLS, set spec.redis.tls'
