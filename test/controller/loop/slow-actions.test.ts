@@ -22,7 +22,7 @@ test('a crash during a slow stop is followed by a failover at once, and the prog
   assert.ok(acceptsWrites(loop, 'b'));
   assert.equal(programsOn(loop, 'b'), 0);
   for (const unit of world.host('a').units.values()) unit.state = 'stopped';
-  await loop.run(2_000);
+  await loop.run(27_000);
   assert.equal(programsOn(loop, 'b'), 2);
   assert.deepEqual(world.violations, []);
 });

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import type { Endpoint } from '../../../controller/ports/redis-node.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import type { RedisNodeOptions } from '../../../controller/redis/options.ts';
+import { commandTrips, connectTrips } from '../../../controller/redis/options.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
 import { FaultProxy } from '../../support/network/fault-proxy.ts';
 import { startPair } from '../../support/redis/redis-pair.ts';
@@ -173,9 +174,10 @@ test('a look for which this process had no time says that the server is silent, 
   const server = await started(t);
   const one = node(t, server.address, { connectTimeoutMs: 500, commandTimeoutMs: 10 });
   await until('a look is quick enough', async () => (await one.observe()).state === 'answers');
+  const overMs = 520 + (one.allowanceMs() / commandTrips) * connectTrips;
   const look = one.observe();
   // Busy with other groups until the time for this look is over.
-  for (const begun = performance.now(); performance.now() - begun < 520; );
+  for (const begun = performance.now(); performance.now() - begun < overMs; );
   assert.deepEqual(await look, { state: 'silent' });
 });
 
