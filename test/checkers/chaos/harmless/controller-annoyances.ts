@@ -11,6 +11,7 @@ import {
   last,
   type Scene,
   settingOf,
+  untilManaged,
 } from './annoyance.ts';
 import { whileSavesFail } from './redis-annoyances.ts';
 import { outlastRefusal, whileStandbyIsStopped } from './standby-annoyances.ts';
