@@ -17,7 +17,7 @@ find_address() {
   if [ "$address" = "$conf" ]; then address=''; else address=${address%%"$newline"*}; fi
 }
 has_address() { find_address && [ -n "$address" ] && [ -x "$holder" ]; }
-move_address() { (IFS=, && exec "$holder" "$1" "$group" $address 9>&-); } # add|remove
+move_address() { (IFS=, && exec "$holder" "$1" "$group" $address 9>&-); } # add|reset|remove
 # Clients wait for it, and programs for this order: so it ends when the address is there, and systemd goes on with the unit
 # that holds it. If that fails, the address expires, and a look shows it.
 start_address() { # UNIT
@@ -48,6 +48,8 @@ release_address() { # UNIT
   local address
   has_address || return 1
   withdraw "$1"
+  # First, because the end of the holder removes the address too.
+  move_address reset
   end_holder "$1"
   move_address remove || return 1
   # Also a start that is queued. Nobody waits for this, but for the next order here: it keeps the lock.

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Made by understudy-node-install. usage: add|hold|remove|ask GROUP INTERFACE IP/LENGTH…
+# Made by understudy-node-install. usage: add|hold|reset|remove|ask GROUP INTERFACE IP/LENGTH…
 # Lists of addresses are split on purpose:
 # shellcheck shell=dash disable=SC2086
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
@@ -143,6 +143,12 @@ linger() { # IP/LENGTH, prints a line for ip -batch
   # The kernel removes it by itself.
   echo "address replace ${1%/*}/$length dev lo valid_lft 3 preferred_lft 0"
 }
+# Once the address is gone, an idle client could never learn that its connection has ended. Redis cannot close those that a
+# snapshot's child holds, but the kernel can.
+reset_connections() {
+  local address
+  for address; do ss -HKtn state established src "[${address%/*}]" >/dev/null 2>&1 || :; done
+}
 remove() {
   local held shown ip set address
   held='' shown=$(ip -o address show dev "$interface")
@@ -215,7 +221,7 @@ case $verb in
       know_login
       # The controller may have died in the middle of a move: a host whose Redis is a replica removes the address by itself, for
       # good. That Redis may end then, or come back with its old role.
-      case $(role) in slave) remove "$@" && exit ;; esac
+      case $(role) in slave) reset_connections "$@" && remove "$@" && exit ;; esac
       present='' missing=''
       for address; do
         if is_there "$address"; then present="$present $address"; else missing="$missing $address"; fi
@@ -236,6 +242,7 @@ case $verb in
       [ $((turn % 5)) != 0 ] || look_for_strangers "$@"
     done
     ;;
+  reset) reset_connections "$@" ;;
   remove)
     rm -f "$run/address-taken"
     remove "$@"

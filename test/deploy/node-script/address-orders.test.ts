@@ -26,7 +26,8 @@ onShells("the clients' address", (stage) => {
     assert.equal(verdict(await stage().run(['stop', group, '1', unit])), 'done');
     assert.equal(verdict(await stage().run(['start', group, '1', unit])), 'done');
     assert.equal(await stage().stateOf(unit), 'active');
-    assert.deepEqual((await stage().called()).slice(0, 4), [
+    assert.deepEqual((await stage().called()).slice(0, 5), [
+      `reset ${words}`,
       `systemctl kill -- ${unit}`,
       `remove ${words}`,
       `systemctl stop --no-block -- ${unit}`,

@@ -40,6 +40,7 @@ const commands: Readonly<Record<string, string>> = {
   *' to '*) grep -F "$7/" "$state/addresses" | sed 's/.*/2: eth0 inet & scope global/' ;;
 esac`,
   perl: ':',
+  ss: ':',
   hostname: ':',
   sleep: `echo "sleep $1" >>"$state/log"
 slept=$(grep -c '^sleep' "$state/log")

@@ -152,4 +152,5 @@ export const catalogue: readonly Row[] = [
   [address.addressKept],
   [address.addressOrphaned, 'variant', gate],
   [address.addressTaken, 'variant'],
+  [address.addressMovesDuringSnapshot, 'variant'],
 ];

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { addressUnit } from '../../../../crd/spec/address-spec.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { until } from '../../../support/redis/until.ts';
-import { address, nodeNames, redisUnit } from '../group-document.ts';
+import { address, nodeNames, redisUnit, units } from '../group-document.ts';
 import type { Scenario } from '../scenario.ts';
 import { isMove, type Stage } from '../stage.ts';
 
 const ips = [address.ip, ...address.also];
-const [, ip6] = ips.map((ip) => ip.replace(/\/.*/, ''));
+const [ip4, ip6] = ips.map((ip) => ip.replace(/\/.*/, ''));
 
 const holds = async (stage: Stage, node: string): Promise<boolean> => {
   const there = await stage.on(node, 'ip -o address show dev eth0');
@@ -107,5 +107,35 @@ export const addressTaken: Scenario = {
     await stage.on('n2', `ip address del ${address.ip} dev eth0`);
     await stage.said('FailoverReady', Reason.WouldSucceed);
     return { primary: 'ct100' };
+  },
+};
+
+export const addressMovesDuringSnapshot: Scenario = {
+  name: 'address-moves-during-snapshot',
+  about:
+    'A snapshot begins while the programs stop for a switchover: an idle client of the virtual IP loses its connection all the same.',
+  before: (stage) => stage.dropIn('ct100', units[0], '[Service]\nExecStop=/bin/sleep 3\n'),
+  run: async (stage) => {
+    await heldBy(stage, 'ct100');
+    // Such a client sends no keepalives, and exits when its connection ends.
+    const client = `exec </dev/tcp/${ip4}/6379; echo open >/run/idle; cat; echo closed >/run/idle`;
+    await stage.on('n2', `: >/run/idle; systemd-run --quiet bash -c '${client}'`);
+    const is = (state: string) => async () => (await stage.on('n2', 'cat /run/idle')).trim() === state;
+    await until('the client connects', is('open'));
+    await stage.lab.redis('ct100', 'CONFIG', 'SET', 'rdb-key-save-delay', '1000000');
+    stage.edit(['spec', 'primary'], 'ct101');
+    await until('the program stops', async () => {
+      const state = await stage.on('ct100', `systemctl show --value --property=ActiveState ${units[0]}`);
+      return state.trim() === 'deactivating';
+    });
+    await stage.lab.redis('ct100', 'BGSAVE');
+    await heldBy(stage, 'ct101');
+    await until('the client notices', is('closed'), { timeoutMs: 20_000 });
+    assert.match(await stage.lab.redis('ct100', 'INFO', 'persistence'), /rdb_bgsave_in_progress:1/);
+    await stage.lab.redis('ct100', 'CONFIG', 'SET', 'rdb-key-save-delay', '0');
+    const main = `$(systemctl show --value --property=MainPID ${redisUnit})`;
+    // On this signal the child exits, and Redis reports no failed save.
+    await stage.on('ct100', `pid=${main}; kill -USR1 $(cat /proc/$pid/task/$pid/children)`);
+    await stage.settled('ct101');
   },
 };
