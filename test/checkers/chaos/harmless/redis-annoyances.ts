@@ -134,6 +134,8 @@ export const redisAnnoyances: readonly Annoyance[] = [
     play: (scene) =>
       reachMaxclients(scene, async () => {
         await scene.controller.kill();
+        // Longer than the lease.
+        await last(scene, 6_000, 10_000);
         scene.controller.start();
       }),
   },
