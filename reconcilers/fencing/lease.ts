@@ -43,17 +43,18 @@ export function renewals(
 }
 
 /**
- * Another node is the primary, and this one has a Redis that is not known to be a replica. Its lease must run out, so that its
+ * Another node is the primary, and this former primary has not been seen as a replica since. Its lease must run out, so that its
  * watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
  */
 function mayBeReplacedPrimary(
-  { spec, status: { currentPrimary, transition } }: Pick<GroupFacts, 'spec' | 'status'>,
+  { spec, status: { currentPrimary, transition, history = [] } }: Pick<GroupFacts, 'spec' | 'status'>,
   name: string,
-  { knownRole = roleName(), redisProcess }: NodeMemory,
+  { knownRole, redisProcess }: NodeMemory,
 ): boolean {
   if (spec.paused || (currentPrimary ?? name) === name || transition?.to === name) return false;
   const hasEnded = redisProcess?.says === 'crashed' || redisProcess?.says === 'stoppedCleanly';
-  return knownRole === roleName() && !hasEnded;
+  const wasPrimary = [transition, ...history].some((change) => change?.from === name);
+  return (knownRole === undefined ? wasPrimary : knownRole === roleName()) && !hasEnded;
 }
 
 /** The length (s) of the lease that runs from the last probe that the host answered. undefined: that probe renewed none. */

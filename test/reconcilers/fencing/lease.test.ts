@@ -207,7 +207,12 @@ const renewed: readonly (readonly [string, GroupTerms, object])[] = [
   ['all is well', { nodes: both }, { ct100: 15, ct101: 15 }],
   ['ct101’s host did not answer', { nodes: { ct100: { memory: heard } } }, { ct100: 15 }],
   ['ct101 was last seen as a primary', { nodes: beside(replaced) }, { ct100: 15 }],
-  ['this controller has never seen the role of ct101', { nodes: beside(heard) }, { ct100: 15 }],
+  ['this controller has never seen the role of ct101', { nodes: beside(heard) }, { ct100: 15, ct101: 15 }],
+  [
+    'an earlier controller has failed over from ct101',
+    { nodes: beside(heard), status: { history: [{ from: 'ct101', to: 'ct100' } as never] } },
+    { ct100: 15 },
+  ],
   [
     'the Redis of the former primary ct101 has crashed, and its programs may still be stopping',
     { nodes: beside({ ...replaced, redisProcess: { says: 'crashed', since: 0 } }) },
