@@ -67,7 +67,7 @@ export function reconcile(situation: Situation): Decision {
   const verdict = restore === undefined ? decidePrimary(facts) : restoreVerdict(facts, restore);
   const group = recordVerdict(facts, verdict, nodeStatuses(facts, verdict.current));
   const plan = restore === undefined ? planFor(group, verdict) : restorePlan(group, restore);
-  const outcome = plan.opened ?? statusAfter(group, verdict, plan);
+  const outcome = plan.opened ?? statusAfter(situation, { group, verdict, plan });
   const planned = { group: withRepetitions(group, plan, outcome), verdict, plan, outcome };
   return decision(situation, planned, report(situation, planned));
 }
@@ -163,9 +163,9 @@ export function takeOver(situation: Situation): Decision | undefined {
 const remembered = (group: GroupFacts): GroupFacts => withMemory(group, noteLook(group));
 
 /** The status after this pass. While the group is paused, an open change stays open: nothing is planned or settled. */
-function statusAfter(group: GroupFacts, { change }: PrimaryVerdict, { actions }: Plan): Status {
-  const isOver = !group.spec.paused && change === undefined && isFinished(group, actions);
-  return isOver ? closeTransition(group) : group.status;
+function statusAfter({ observation }: Situation, { group, verdict, plan }: Omit<Planned, 'outcome'>): Status {
+  const mayClose = !group.spec.paused && verdict.change === undefined && observation.isPlacingUnits !== true;
+  return mayClose && isFinished(group, plan.actions) ? closeTransition(group) : group.status;
 }
 
 function recording(before: Status, status: Status): Action {

@@ -102,7 +102,15 @@ export async function reconcilePass(
     };
   const leases = renewals(stored.group.spec, stored.status, memory);
   const seen = await observer.observe(nodes.values(), leases);
-  const observation = { ...seen, ...dependencies.comparisons?.(seen), ...dependencies.programs?.() };
+  const isPlacingUnits = slow
+    ?.under(epochOf(stored.status))
+    .some(({ kind }) => kind === 'startUnits' || kind === 'stopUnits');
+  const observation: Observation = {
+    ...seen,
+    ...dependencies.comparisons?.(seen),
+    ...dependencies.programs?.(),
+    ...(isPlacingUnits === true ? { isPlacingUnits } : {}),
+  };
   const situation: Situation = {
     spec: stored.group.spec,
     generation: stored.group.metadata.generation ?? 0,

@@ -408,6 +408,8 @@ export interface Observation {
   /** The controller's latest absences. Absent: there was none. */
   readonly absences?: readonly Absence[];
   readonly nodes: readonly NodeObservation[];
+  /** A start or stop of programs from an earlier pass still waits for its host. */
+  readonly isPlacingUnits?: true;
   readonly comparisons?: readonly ContentComparison[];
   /** Absent: nothing compares preserved snapshots with the primary. */
   readonly snapshotReports?: readonly SnapshotReport[];

@@ -38,6 +38,19 @@ test('a switchover whose host needs 3 s for every stop completes, and no stop is
   assert.equal(loop.group.status.failedAttempt, undefined);
 });
 
+test("a failover stays open while its stop is suspended, and records the programs' downtime", async () => {
+  const loop = await RunningLoop.start();
+  const units = [...loop.group.world.host('a').units.values()];
+  for (const unit of units) unit.kind = 'slow';
+  loop.delayStops('a', 3_500);
+  loop.crash('a');
+  await loop.run(3_000);
+  assert.equal(loop.group.status.transition?.kind, 'Failover');
+  for (const unit of units) unit.state = 'stopped';
+  await loop.run(6_000);
+  assert.equal(typeof loop.group.status.lastTransition?.unitsSeconds, 'number');
+});
+
 test('a start that is suspended while it proves the stop elsewhere goes no further after a failover', async () => {
   const loop = await RunningLoop.start();
   const { world, meddling } = loop.group;
