@@ -56,12 +56,14 @@ const scenes: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     await when('it is back', 60, () => isolate(group.world, 'ct100', false));
   },
 
-  'a program keeps ending': keepsEnding,
+  'the only program cannot start': ({ group, when }) =>
+    when(`${units[0]} can no longer be started on ct100`, 120, () => {
+      group.edit({ units: group.spec.units.slice(0, 1) });
+      group.world.refuseStarts.add('ct100');
+      group.world.crashUnit('ct100', units[0] ?? '');
+    }),
 
-  'a program keeps ending, and may not be moved': (scene) => {
-    scene.group.edit({ repair: { failedPrograms: false } });
-    return keepsEnding(scene);
-  },
+  'a program keeps ending, and nothing ties that to its node': keepsEnding,
 
   'the standby is away for a reboot of 40 s, then for good': async ({ group, when }) => {
     await when('ct101 is off', 40, () => group.world.power('ct101', false));
