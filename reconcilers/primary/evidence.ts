@@ -112,9 +112,16 @@ function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): numbe
   return heardItThen ? Math.max(heard.at, now - longestUnseenMs) : heard.at;
 }
 
+/** A ping that comes up to this late (ms) is no silence. */
+const latePingMs = 500;
+
+/** INFO subtracts whole seconds, so two pings that are just over a second apart can show 2 for a moment. */
+const idleMs = ({ lastIoSeconds = 0 }: ReplicaView): number =>
+  lastIoSeconds * 1000 - (lastIoSeconds === 2 ? latePingMs : 0);
+
 /** INFO counts in whole seconds and may show 1 for a link that has just failed. An earlier look that found it up is more exact. */
 function silentSince({ memory }: NodeFacts, replica: ReplicaView, now: number): number {
-  if (replica.link !== 'down') return now - (replica.lastIoSeconds ?? 0) * 1000;
+  if (replica.link !== 'down') return now - idleMs(replica);
   const { heard } = memory;
   const looked = heard?.of === addressOf(replica) ? heard.at : Number.NEGATIVE_INFINITY;
   return Math.max(now - (replica.linkDownSeconds ?? 0) * 1000, looked);

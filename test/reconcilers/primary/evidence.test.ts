@@ -167,3 +167,17 @@ for (const [sentence, redis, milliseconds] of cases)
     const { nodes } = groupOf({ nodes: { ct101: { redis } } });
     assert.equal(copyWaitMs(nodes, 'ct100'), milliseconds);
   });
+
+test('a replica that shows 2 s of silence may be between two pings, so that alone does not last for 2 s', () => {
+  const silenceMs = (lastIoSeconds: number): number => {
+    const group = groupOf({
+      failover: { unreachableAfterSeconds: 2 },
+      nodes: {
+        ct100: { redis: { state: 'silent' } },
+        ct101: { redis: replicaOf('ct100', { lastIoSeconds }) },
+      },
+    });
+    return now - (lostSince(group, nodeOf(group, 'ct100')) ?? now);
+  };
+  assert.deepEqual([1, 2, 3].map(silenceMs), [0, 1_500, 3_000]);
+});
