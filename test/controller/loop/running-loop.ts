@@ -73,6 +73,10 @@ export class RunningLoop extends GroupsStore {
   crash(name: string): void {
     const { world } = this.group;
     endProcess(world.get(name), 'crashed', world.now);
+    this.loseConnection(name);
+  }
+
+  loseConnection(name: string): void {
     this.#onLost.get(name)?.();
   }
 

@@ -51,6 +51,26 @@ test("a failover stays open while its stop is suspended, and records the program
   assert.equal(typeof loop.group.status.lastTransition?.unitsSeconds, 'number');
 });
 
+test('a fence that closes the connection to Redis is followed by the promotion in the same pass', async () => {
+  const loop = await RunningLoop.start();
+  const host = loop.host('a');
+  const order = host.order.bind(host);
+  host.order = async (what, epoch) => {
+    await loop.sleep(100);
+    loop.loseConnection('a');
+    await loop.sleep(100);
+    return order(what, epoch);
+  };
+  loop.group.world.get('a').process = 'hung';
+  await loop.run(10_000);
+  const passOf = (kind: string) =>
+    loop.events.flatMap((event) =>
+      event.kind === 'acted' && event.action.kind === kind ? [event.pass] : [],
+    );
+  assert.equal(passOf('fence').length, 1);
+  assert.deepEqual(passOf('promote'), passOf('fence'));
+});
+
 test('a start that is suspended while it proves the stop elsewhere goes no further after a failover', async () => {
   const loop = await RunningLoop.start();
   const { world, meddling } = loop.group;
