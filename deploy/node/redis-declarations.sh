@@ -19,13 +19,13 @@ print_declarations() ( # CONFIG_FILE
       print "declares", state, $5, $1
     }
     END { print "role", role }'
-  echo "keepalive $(own_keepalive)"
+  echo "keepalive $(own_keepalive "$directives")"
 )
 
-# Prints the administrator's tcp-keepalive from $directives. It is followed by "overridden" if Redis would start with a 3
+# Prints the administrator's tcp-keepalive. It is followed by "overridden" if Redis would start with a 3
 # that CONFIG REWRITE saved for an earlier release (reconcilers/plan/settings/imposed-keepalive.ts).
-own_keepalive() {
-  printf '%s\n' "$directives" | awk '
+own_keepalive() { # DIRECTIVES
+  printf '%s\n' "$1" | awk '
     BEGIN { other = last["tcp-keepalive"] = 300 }
     { last[$4] = $5 }
     $4 == "tcp-keepalive" && $5 != 3 { other = $5 }

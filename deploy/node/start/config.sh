@@ -29,8 +29,9 @@ give_to_redis() { # FILE CONFIG_FILE
 }
 
 own_lines() {
-  set -- $(own_keepalive)
-  [ $# != 2 ] || echo "tcp-keepalive $1"
+  local keepalive
+  keepalive=$(own_keepalive "$directives")
+  case $keepalive in *' overridden') echo "tcp-keepalive ${keepalive% *}" ;; esac
   merge_config own || return 1
   [ "$own_user" != - ] || quoted_line masteruser "$login"
   [ "$passwords" != outdated ] || [ -n "$login" ] || quoted_line requirepass "$password"

@@ -66,12 +66,12 @@ extend_by_peers() {
   [ "$state" != expired ] && [ -n "$sampled_id" ] || return 0
   for peer in $(IFS=,; echo $peers); do
     redis_host=${peer%:*} redis_port=${peer##*:}
-    [ "$peer" != - ] && ask_offsets && [ "$role:$id" = "slave:$sampled_id" ] || continue
+    { [ "$peer" != - ] && ask_offsets && [ "$role:$id" = "slave:$sampled_id" ]; } || continue
     case $offset in '' | *[!0-9]*) continue ;; esac
     peer_samples="$peer_samples $peer=$offset:$asked_at"
     case $previous in *" $peer="*) sample=${previous#*" $peer="} sample=${sample%% *} ;; *) continue ;; esac
     end_of_extension "${sample#*:}"
-    [ "${sample%:*}" -lt "$offset" ] && [ $end -gt "$extended_to" ] || continue
+    { [ "${sample%:*}" -lt "$offset" ] && [ $end -gt "$extended_to" ]; } || continue
     extended_to=$end
     note extended "$terms $extended_to"
   done
