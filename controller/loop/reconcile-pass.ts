@@ -203,7 +203,9 @@ async function carryOut(
     const leftMs = lookedAt + longestRestMs - begun.begunAt;
     if (action !== decision.actions[0] && leftMs < 0) break;
     const work = (): Promise<Outcome> => act(reach, stored, { action, epoch, done });
-    const outcome = await (slow === undefined ? work() : slow.run(begun, leftMs, work));
+    // The failover needs its fence first, and a probe meanwhile could find the dying Redis alive for a moment.
+    const isFailoverFence = action.kind === 'fence' && !decision.verdict.settled;
+    const outcome = await (slow === undefined || isFailoverFence ? work() : slow.run(begun, leftMs, work));
     if (outcome === undefined) return { remembered: noteSent(remembered, action), failed };
     remembered = concluded(dependencies, remembered, { ...begun, outcome });
     // safeguard: unknown-is-failed

@@ -51,12 +51,9 @@ export class SlowActions {
     return this.#turn(new Job(begun, work, this.#onReady), patienceMs);
   }
 
-  /**
-   * A connection to Redis has closed, so a probe is due now: the running action is suspended in its present call, or in its
-   * next. A fence closes that connection itself.
-   */
+  /** A node needs a probe now: the running action is suspended in its present call, or in its next. */
   interrupt(): void {
-    if (this.#running?.begun.action.kind !== 'fence') this.#running?.hurry();
+    this.#running?.hurry();
   }
 
   /** Continues the actions whose calls have returned, up to their next slow call. `epoch` is the one on record. */

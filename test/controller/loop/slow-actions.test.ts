@@ -71,6 +71,26 @@ test('a fence that closes the connection to Redis is followed by the promotion i
   assert.deepEqual(passOf('promote'), passOf('fence'));
 });
 
+test('a hung Redis that answers for a moment while it is being fenced does not cancel the failover', async () => {
+  const loop = await RunningLoop.start();
+  const { epoch = 0 } = loop.group.status;
+  const [host, redis] = [loop.host('a'), loop.group.world.get('a')];
+  const order = host.order.bind(host);
+  host.order = async (what, under) => {
+    if (what !== 'stopRedis') return order(what, under);
+    await loop.sleep(2_500);
+    // systemd sends SIGCONT with SIGTERM.
+    redis.process = 'running';
+    await loop.sleep(1_000);
+    redis.process = 'hung';
+    return order(what, under);
+  };
+  redis.process = 'hung';
+  await loop.run(20_000);
+  const { lastTransition } = loop.group.status;
+  assert.deepEqual([lastTransition?.cause, lastTransition?.epoch], ['PrimaryHung', epoch + 1]);
+});
+
 test('a start that is suspended while it proves the stop elsewhere goes no further after a failover', async () => {
   const loop = await RunningLoop.start();
   const { world, meddling } = loop.group;
