@@ -20,6 +20,7 @@ async function primaryFor(t: TestContext, ...rights: string[]) {
     connectionName: 'understudy:writes',
     managedSettings: [],
     triesWrites: true,
+    connectTimeoutMs: 10_000,
     commandTimeoutMs: 10_000,
   });
   t.after(async () => {
