@@ -82,12 +82,15 @@ test('what is astray at the end, no rest and a dead controller are told', () => 
 });
 
 test('excuses reach the JSON and the text, and one above its ceiling fails the run', () => {
-  const ceiling = ceilingOf('killed-without-aof', 'chaos', 10);
+  const ceiling = ceilingOf('killed-without-aof', { kind: 'chaos', length: 10 });
   const run = (count: number): ChaosResult =>
     had({ ...ofTen, excuses: { 'killed-without-aof': count } }, { answers: ['a@3'] });
   assert.deepEqual(lackingOf(run(ceiling), 10), []);
   assert.match(lackingOf(run(ceiling + 1), 10).join(), /^killed-without-aof was excused/);
   const { json, lines } = summaryOf(run(2), { seed: 7, minutes: 10, lacking: [] });
   assert.deepEqual((json as Verdict).excuses, { 'killed-without-aof': 2, 'operator-needed': 1 });
-  assert.match(lines.join('\n'), /killed-without-aof \(data loss\): 2 of at most \d+, seed 7/);
+  assert.match(
+    lines.join('\n'),
+    /killed-without-aof \(Data needs a disk and memory to survive\): 2 of at most \d+, seed 7/,
+  );
 });

@@ -17,7 +17,7 @@ export function lackingOf(result: ChaosResult, minutes: number): readonly string
     found >= needed ? [] : [`only ${found} ${words}: ${needed} are the least in ${minutes} minutes`];
   return [
     ...verdict.problems,
-    ...aboveCeiling(excusesOf(result), 'chaos', minutes),
+    ...aboveCeiling(excusesOf(result), { kind: 'chaos', length: minutes }),
     ...deaths.map((end) => `the controller ended by itself (${end})`),
     ...(convergence.converged ? [] : [`no rest after ${convergence.seconds} s: ${convergence.why}`]),
     ...astray,

@@ -44,7 +44,7 @@ export function summaryOf(
         `  ${node} took ${writes} writes of ${bytes} bytes that are lost, at ${secondsOf(from)} to ${secondsOf(to)} s, and was not the primary; ${inCopies} of them are in a copy, ${destroyed} were destroyed`,
     ),
     ...entriesOf(excuses).map(
-      ([id, count]) => `excused: ${excuseLine(id, count, 'chaos', minutes)}, seed ${seed}`,
+      ([id, count]) => `excused: ${excuseLine(id, count, { kind: 'chaos', length: minutes })}, seed ${seed}`,
     ),
     ...lacking.map((problem) => `NOT SO: ${problem}`),
     isConverged ? `at rest ${convergence.seconds} s after the last fault` : lastStatus,

@@ -123,7 +123,7 @@ async function oneSeed(seed: number, terms: Terms): Promise<number> {
     ...(verbose ? { tell: line } : {}),
   }).run();
   if (result.verdict !== 'ok') tellFailure(result, terms);
-  const summary = new Summary();
+  const summary = new Summary(hours, placement);
   summary.add(result);
   tellExcuses(summary, terms);
   const { recent: _told, ...rest } = result;
@@ -142,7 +142,7 @@ function tellExcuses({ excuseLines, aboveCeiling }: Summary, { json }: Terms): v
 
 async function manySeeds(range: Range, terms: Terms): Promise<number> {
   const { hours, json, except, placement } = terms;
-  const summary = new Summary();
+  const summary = new Summary(hours, placement);
   const begun = performance.now();
   const deadline = begun + (range.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   const isOver = (): boolean => performance.now() >= deadline;

@@ -1,6 +1,8 @@
-import { aboveCeiling, excuseLine } from '../excuses/ceilings.ts';
+import { aboveCeiling, excuseLine, type Run } from '../excuses/ceilings.ts';
 import { type ExcuseCounts, entriesOf } from '../excuses/ledger.ts';
+import { type Incidents, measured } from '../excuses/measured.ts';
 import type { ExcuseId } from '../excuses/table.ts';
+import type { Placement } from './setting.ts';
 import type { RunResult, Verdict } from './simulation.ts';
 
 const byGravity: readonly Verdict[] = ['ok', 'notConverged', 'violation', 'crash'];
@@ -8,19 +10,36 @@ const byGravity: readonly Verdict[] = ['ok', 'notConverged', 'violation', 'crash
 /** How many seeds are named for each excuse. */
 const namedSeeds = 8;
 
+interface Excused {
+  count: number;
+  /** The sum of each seed's count, squared. */
+  squares: number;
+  readonly seeds: number[];
+}
+
 /** What many seeds came to. */
 export class Summary {
   readonly #counts: Record<Verdict, number> = { ok: 0, crash: 0, violation: 0, notConverged: 0 };
   readonly #failed: number[] = [];
   readonly #sums = new Map<string, number>();
   readonly #unjudged = new Map<string, number>();
-  readonly #excused = new Map<ExcuseId, { count: number; readonly seeds: number[] }>();
+  readonly #excused = new Map<ExcuseId, Excused>();
   #longestConvergedMs = 0;
   #longestOverlapMs = 0;
+  #lastSeed = 0;
+  readonly #hours: number;
+  readonly #placement: Placement | undefined;
+
+  /** `hours`: of faults in each seed, without the time to converge. `placement`: the one that was forced on all seeds. */
+  constructor(hours: number, placement: Placement | undefined) {
+    this.#hours = hours;
+    this.#placement = placement;
+  }
 
   add(result: RunResult): void {
     const { verdict, seed, hours, faults, passes, tally, convergedInMs } = result;
     this.#counts[verdict] += 1;
+    this.#lastSeed = Math.max(this.#lastSeed, seed);
     if (verdict !== 'ok') this.#failed.push(seed);
     const { longestOverlapMs, unjudged, ...counted } = tally;
     for (const [name, value] of Object.entries({ simulatedHours: hours, faults, passes, ...counted }))
@@ -28,8 +47,9 @@ export class Summary {
     for (const [why, count] of Object.entries(unjudged))
       this.#unjudged.set(why, (this.#unjudged.get(why) ?? 0) + count);
     for (const [id, count] of entriesOf(result.excuses)) {
-      const excused = this.#excused.get(id) ?? { count: 0, seeds: [] };
+      const excused = this.#excused.get(id) ?? { count: 0, squares: 0, seeds: [] };
       excused.count += count;
+      excused.squares += count ** 2;
       excused.seeds.push(seed);
       this.#excused.set(id, excused);
     }
@@ -51,26 +71,31 @@ export class Summary {
   }
 
   get aboveCeiling(): string[] {
-    return aboveCeiling(this.#excuses, 'simulator', this.#days);
+    return aboveCeiling(this.#excuses, this.#run);
   }
 
   get excuseFigures(): Readonly<Record<string, unknown>> {
     const excusedSeeds = Object.fromEntries(this.#byId.map(([id, { seeds }]) => [id, firstOf(seeds)]));
-    return { excuses: this.#excuses, excusedSeeds, aboveCeiling: this.aboveCeiling };
+    const incidents = Object.fromEntries(this.#byId.map(([id, excused]) => [id, incidentsOf(excused)]));
+    return { excuses: this.#excuses, incidents, excusedSeeds, aboveCeiling: this.aboveCeiling };
   }
 
   get excuseLines(): string[] {
     return this.#byId.map(([id, { count, seeds }]) => {
       const more = seeds.length > namedSeeds ? ` and ${seeds.length - namedSeeds} more` : '';
-      return `excused: ${excuseLine(id, count, 'simulator', this.#days)}, seeds ${firstOf(seeds).join(' ')}${more}`;
+      return `excused: ${excuseLine(id, count, this.#run)}, seeds ${firstOf(seeds).join(' ')}${more}`;
     });
   }
 
-  get #days(): number {
-    return (this.#sums.get('simulatedHours') ?? 0) / 24;
+  get #run(): Run {
+    const kind = this.#placement === 'nodes' ? 'nodes' : 'simulator';
+    const length = (this.seeds * this.#hours) / 24;
+    // A measurement of N days ran the seeds 1 to N.
+    const isMeasured = [length, this.seeds, this.#lastSeed].every((one) => one === measured[kind].length);
+    return { kind, length, hasOtherSeeds: !isMeasured || this.#placement === 'apart' };
   }
 
-  get #byId(): [ExcuseId, { count: number; readonly seeds: number[] }][] {
+  get #byId(): [ExcuseId, Excused][] {
     return [...this.#excused].sort(([one], [other]) => one.localeCompare(other));
   }
 
@@ -86,6 +111,8 @@ export class Summary {
       // Nothing run is not well.
       ok: this.seeds > 0 && this.worst === 'ok',
       seeds: this.seeds,
+      hoursPerSeed: this.#hours,
+      placement: this.#placement,
       ...sums,
       unjudgedPromotions: Object.fromEntries(this.#unjudged),
       crashes: crash,
@@ -100,5 +127,10 @@ export class Summary {
     };
   }
 }
+
+const incidentsOf = ({ count, squares }: Excused): Incidents => ({
+  count,
+  cluster: Math.ceil(squares / count),
+});
 
 const firstOf = (seeds: readonly number[]): number[] => seeds.toSorted((a, b) => a - b).slice(0, namedSeeds);

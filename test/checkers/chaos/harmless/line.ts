@@ -7,7 +7,7 @@ export class Failure extends Error {}
 
 export const disconnected = 'disconnected';
 /** Longer (ms) than any annoyance holds a reply. */
-export const patienceMs = 30_000;
+const patienceMs = 30_000;
 
 /** One RESP2 value and the position after it, or undefined while it is incomplete. */
 function parse(text: string, at: number): readonly [Reply, number] | undefined {

@@ -1,3 +1,5 @@
+import { allowances } from '../../excuses/allowances.ts';
+
 /** The managed group, or its unmanaged twin. */
 export type SideName = 'managed' | 'twin';
 
@@ -32,12 +34,9 @@ export interface Episode {
   readonly harms: readonly Harm[];
 }
 
-/** How long (ms) a primary may refuse writes when it has lost its standby (docs/guarantees.md). */
-export const refusalBoundMs = 5_000;
-/** A primary that was blocked has not heard its standby, and refuses writes until it next counts its replicas (ms). */
-export const recountMs = 1_100;
-/** A reply that takes this much (ms) longer than any of the twin's is a timeout to a client. */
-export const clientTimeoutMs = 5_000;
+export const refusalBoundMs: number = allowances['standby-lost-refusal'].boundMs;
+export const recountMs: number = allowances['blocked-primary-refusal'].boundMs;
+export const clientTimeoutMs: number = allowances['slower-reply'].boundMs;
 
 const lengthOf = ({ from, to }: Interval): number => to - from;
 const overlaps = (one: Interval, other: Interval): boolean => one.from <= other.to && other.from <= one.to;

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Endpoint } from '../../../../controller/ports/redis-node.ts';
-import { Failure, Line, patienceMs } from './line.ts';
+import { allowances } from '../../excuses/allowances.ts';
+import { Failure, Line } from './line.ts';
 import type { SideName } from './oracle.ts';
 import { clientAddress, groupName, proxyEndpoint, sentinelEndpoint, type TwinStage } from './twin-stage.ts';
 
@@ -13,7 +14,8 @@ export interface Route {
 
 /** Like a library, it waits while the port is closed, as it is during a restart of the controller. */
 async function askSentinel(): Promise<Endpoint> {
-  for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await delay(100)) {
+  const { boundMs } = allowances['sentinel-port-closed'];
+  for (const deadline = performance.now() + boundMs; performance.now() < deadline; await delay(100)) {
     const line = new Line({ ...sentinelEndpoint, localAddress: clientAddress });
     const reply = await line
       .call('SENTINEL', 'get-master-addr-by-name', groupName)
