@@ -3,15 +3,7 @@ import { test } from 'node:test';
 import { acceptDataOfAnnotation } from '../../crd/annotations.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../support/world/sim-redis.ts';
-
-async function run(group: SimGroup, milliseconds: number): Promise<void> {
-  const until = group.world.now + milliseconds;
-  while (group.world.now < until) {
-    group.world.write();
-    const result = await group.pass();
-    group.world.advance(result === 'idle' || result === 'failed' ? 500 : 1);
-  }
-}
+import { runWithWrites } from '../support/world/sim-steps.ts';
 
 /** The old primary ct100 is back with writes of its own, and its disk takes no copy of them: status asks what to do. */
 async function asking(savesForMs = 0): Promise<SimGroup> {
@@ -26,12 +18,12 @@ async function asking(savesForMs = 0): Promise<SimGroup> {
   old.snapshot = old.data;
   endProcess(old, 'crashed', world.now);
   world.cut('ct100', 'ct101', false);
-  await run(group, 5_000);
+  await runWithWrites(group, 5_000);
   assert.equal(group.status.currentPrimary, 'ct101');
   old.savesFail = true;
   old.savesForMs = savesForMs;
   startProcess(old, world.now);
-  await run(group, 60_000);
+  await runWithWrites(group, 60_000);
   assert.equal(old.role, 'primary');
   return group;
 }
@@ -45,7 +37,7 @@ test('an answer that is given while the controller is down is carried out, thoug
   const group = await asking(5_000);
   group.restart();
   answer(group);
-  await run(group, 120_000);
+  await runWithWrites(group, 120_000);
   assert.equal(group.world.get('ct100').role, 'replica');
 });
 
@@ -53,9 +45,9 @@ test('an answer is carried out though its node is silent for a moment', async ()
   const group = await asking();
   group.world.cut('@', 'ct100', true);
   answer(group);
-  await run(group, 2_000);
+  await runWithWrites(group, 2_000);
   group.world.cut('@', 'ct100', false);
-  await run(group, 60_000);
+  await runWithWrites(group, 60_000);
   assert.equal(group.world.get('ct100').role, 'replica');
 });
 
@@ -63,8 +55,8 @@ test('an answer that is given while the group is paused is carried out when it i
   const group = await asking();
   group.edit({ paused: true });
   answer(group);
-  await run(group, 5_000);
+  await runWithWrites(group, 5_000);
   group.edit({ paused: false });
-  await run(group, 60_000);
+  await runWithWrites(group, 60_000);
   assert.equal(group.world.get('ct100').role, 'replica');
 });

@@ -5,8 +5,8 @@ import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
 import { answersClients } from '../support/world/held-address.ts';
 import { isMovedBack } from '../support/world/moved-back.ts';
-import { answerQuestions } from '../support/world/operator.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
+import { settleWithOperator } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
 
 interface Beginning {
@@ -35,14 +35,6 @@ const hostsWithAddress = ({ world }: SimGroup): string[] =>
   [...world.hosts.values()]
     .filter(({ units }) => [...units.values()].some(answersClients))
     .map(({ name }) => name);
-
-async function settleWithOperator(group: SimGroup): Promise<boolean> {
-  for (let question = 0; question < 5; question += 1) {
-    if (await group.settle(question < 4 ? 100 : 400)) return true;
-    answerQuestions(group);
-  }
-  return false;
-}
 
 /** Messes that a former version did not get out of, as fast-check shrank them. */
 const once: readonly (readonly WorldEvent[])[] = [

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, harmless, healEverything } from '../support/world/events.ts';
-import { answerQuestions } from '../support/world/operator.ts';
-import { SimGroup } from '../support/world/sim-group.ts';
+import type { SimGroup } from '../support/world/sim-group.ts';
+import { settledGroup, settleWithOperator } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
 
 interface Drain {
@@ -39,19 +39,14 @@ async function live(group: SimGroup, events: readonly Event[]): Promise<void> {
 }
 
 async function settle(group: SimGroup): Promise<void> {
-  for (let question = 0; question < 5; question += 1) {
-    if (await group.settle(question < 4 ? 100 : 400)) return;
-    answerQuestions(group);
-  }
-  assert.fail(JSON.stringify(group.status.conditions));
+  assert.ok(await settleWithOperator(group), JSON.stringify(group.status.conditions));
 }
 
 test('a drained node loses the primary without a lost write, whatever is interrupted', async () => {
   await fc.assert(
     fc.asyncProperty(fc.boolean(), mixedWith(harmless), fc.nat(2), async (third, events, last) => {
       const names = third ? ['a', 'b', 'c'] : ['a', 'b'];
-      const group = new SimGroup(names);
-      assert.ok(await group.settle());
+      const group = await settledGroup(names);
       await live(group, events);
       for (const at of names.keys()) setDrained(group, at, at === last % names.length);
       await settle(group);
@@ -74,8 +69,7 @@ test('from any mess with drained nodes the loop converges once they are free, an
   await fc.assert(
     fc.asyncProperty(fc.constantFrom(0, 15), mixedWith(anything), async (leaseSeconds, events) => {
       const names = ['a', 'b', 'c'];
-      const group = new SimGroup(names, leaseSeconds);
-      assert.ok(await group.settle());
+      const group = await settledGroup(names, leaseSeconds);
       await live(group, events);
       for (const at of names.keys()) setDrained(group, at, false);
       await settle(group);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { SimGroup } from '../support/world/sim-group.ts';
+import type { SimGroup } from '../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../support/world/sim-redis.ts';
+import { settledGroup } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
 
 /** What happens to a converged group of ct100 (primary) and ct101, before the loop runs on. */
@@ -17,8 +18,7 @@ const stories: Readonly<Record<string, (group: SimGroup) => void>> = {
 };
 
 async function begin(): Promise<SimGroup> {
-  const group = new SimGroup(['ct100', 'ct101']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101']);
   for (let write = 0; write < 5; write += 1) {
     group.world.write();
     group.world.advance(10);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { SimGroup } from '../support/world/sim-group.ts';
+import { settledGroup } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
 
 const wires = [
@@ -69,8 +70,7 @@ test('however wires fail and heal, a unit starts elsewhere only when the lease h
 
 test('when the primary’s machine is cut off for good, its units run on the other node once its lease is over', async () => {
   for (const leaseSeconds of [5, 15, 60]) {
-    const group = new SimGroup(['a', 'b'], leaseSeconds);
-    assert.ok(await group.settle());
+    const group = await settledGroup(['a', 'b'], leaseSeconds);
     pull(group, 'a', true);
     const begun = group.world.now;
     const runs = () => [...group.world.host('b').units.values()].every(({ state }) => state === 'running');
@@ -85,15 +85,13 @@ test('when the primary’s machine is cut off for good, its units run on the oth
 });
 
 test('a controller that is away stops nothing as long as a replica is attached', async () => {
-  const group = new SimGroup(['a', 'b'], 5);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 5);
   for (let second = 0; second < 300; second += 1) group.world.advance(1000);
   assert.ok([...group.world.host('a').units.values()].every(({ state }) => state === 'running'));
 });
 
 test('a group that does without leases from now on loses its watches, and is stopped by none', async () => {
-  const group = new SimGroup(['a', 'b'], 5);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 5);
   group.edit({ failover: { ...group.spec.failover, leaseSeconds: 0 } });
   await pass(group, 5, 1000);
   assert.deepEqual(

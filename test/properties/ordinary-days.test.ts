@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { readStatus } from '../../crd/read-status.ts';
-import { SimGroup, units } from '../support/world/sim-group.ts';
+import { type SimGroup, units } from '../support/world/sim-group.ts';
+import { settledGroup } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
 
 /** What people do to a group on an ordinary day. */
@@ -85,8 +86,7 @@ test('edits of the unit list, other versions of script and controller, and switc
       fc.array(ordinary, { maxLength: 5 }),
       fc.constantFrom(0, 15),
       async (steps, leaseSeconds) => {
-        const group = new SimGroup(names, leaseSeconds);
-        assert.ok(await group.settle());
+        const group = await settledGroup(names, leaseSeconds);
         for (const step of steps) {
           const before = runs(group);
           const { currentPrimary } = group.status;

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { changeGuard } from '../support/world/sim-guard.ts';
 import { becomeReplica, endProcess, startProcess } from '../support/world/sim-redis.ts';
+import { runWithWrites } from '../support/world/sim-steps.ts';
 
 const pingBytes = 14;
 
@@ -19,22 +20,11 @@ async function returned(prepare: (group: SimGroup) => void = () => undefined): P
   old.snapshot = old.data;
   endProcess(old, 'crashed', world.now);
   for (const other of ['ct101', 'ct102']) world.cut('ct100', other, false);
-  await run(group, 5_000);
+  await runWithWrites(group, 5_000);
   assert.notEqual(group.status.currentPrimary, 'ct100');
   prepare(group);
   startProcess(old, world.now);
   return group;
-}
-
-/** In the loop's rhythm; clients write all the time. */
-async function run(group: SimGroup, milliseconds: number, each: () => void = () => undefined): Promise<void> {
-  const until = group.world.now + milliseconds;
-  while (group.world.now < until) {
-    group.world.write();
-    each();
-    const result = await group.pass();
-    group.world.advance(result === 'idle' || result === 'failed' ? 500 : 1);
-  }
 }
 
 const count = (group: SimGroup, effect: string): number =>
@@ -50,10 +40,10 @@ test('a save that takes ten minutes is begun once, and the node is a replica soo
     world.get('ct100').savesForMs = 600_000;
     world.host('ct100').copiesForMs = 300_000;
   });
-  await run(group, 890_000);
+  await runWithWrites(group, 890_000);
   assert.equal(group.world.get('ct100').role, 'primary');
   assert.match(group.condition('ReplicaInSync')?.message ?? '', /ct100 has data .* copies that data/);
-  await run(group, 20_000);
+  await runWithWrites(group, 20_000);
   assert.equal(group.world.get('ct100').role, 'replica');
   assert.equal(count(group, 'startSave ct100'), 1);
   assert.equal(count(group, 'copyAside ct100'), 1);
@@ -64,10 +54,10 @@ test('while a save is being written, a failover takes no longer than without it'
   const group = await returned(({ world }) => {
     world.get('ct100').savesForMs = 600_000;
   });
-  await run(group, 10_000);
+  await runWithWrites(group, 10_000);
   const first = group.status.currentPrimary ?? '';
   endProcess(group.world.get(first), 'crashed', group.world.now);
-  await run(group, 2_000);
+  await runWithWrites(group, 2_000);
   const second = group.status.currentPrimary ?? '';
   assert.ok(!['ct100', first].includes(second), second);
   assert.equal(group.world.get(second).role, 'primary');
@@ -85,7 +75,7 @@ test('the PINGs of a returned primary to a replica of its own are no new data', 
   own.data = { ...old.data };
   becomeReplica(own, 'ct100', world.now);
   let pingedAt = world.now;
-  await run(group, 20_000, () => {
+  await runWithWrites(group, 20_000, () => {
     if (old.role !== 'primary' || world.now - pingedAt < 1_000) return;
     pingedAt = world.now;
     old.data = { ...old.data, offset: old.data.offset + pingBytes };
@@ -103,7 +93,7 @@ test('a second primary acknowledges nothing while it is copied, also when the sa
   });
   await group.pass();
   const before = group.world.get('ct100').data.log.length;
-  await run(group, 190_000, () => {
+  await runWithWrites(group, 190_000, () => {
     assert.ok(group.world.get('ct100').pausedUntil > group.world.now, 'its writers are let go');
   });
   assert.equal(group.world.get('ct100').data.log.length, before);
@@ -132,9 +122,9 @@ test('a copy that outlives the controller that ordered it is on record with the 
   const group = await returned(({ world }) => {
     world.host('ct100').copiesForMs = 5_000;
   });
-  while (count(group, 'copyAside ct100') === 0) await run(group, 1);
+  while (count(group, 'copyAside ct100') === 0) await runWithWrites(group, 1);
   group.restart();
-  await run(group, 10_000);
+  await runWithWrites(group, 10_000);
   assert.equal(group.world.get('ct100').role, 'replica');
   assert.equal(count(group, 'copyAside ct100'), 1);
   const [copy] = group.world.host('ct100').copies;
@@ -151,7 +141,7 @@ test('killing the controller after any step towards a slow copy loses no write a
       world.host('ct100').copiesForMs = 2_000;
     });
     group.meddling.killAfter = killAfter;
-    await run(group, 20_000);
+    await runWithWrites(group, 20_000);
     const isOver = group.meddling.killAfter !== undefined;
     group.meddling.killAfter = undefined;
     assert.ok(await group.settle(), `killed after ${killAfter}`);
@@ -165,7 +155,7 @@ test('a copy that fails is tried again with growing pauses, and the condition sa
   const group = await returned(({ world }) => {
     world.get('ct100').savesFail = true;
   });
-  await run(group, 60_000);
+  await runWithWrites(group, 60_000);
   assert.ok(count(group, 'startSave ct100') <= 8, `${count(group, 'startSave ct100')} tries`);
   const message = group.condition('ReplicaInSync')?.message ?? '';
   assert.match(message, /failed: Its disk is full\. .*accept-data-of ct10\d$/);
@@ -173,6 +163,6 @@ test('a copy that fails is tried again with growing pauses, and the condition sa
 
   const { currentPrimary, epoch } = group.status;
   group.annotations = { 'understudy.dev/accept-data-of': `${currentPrimary}@${epoch}` };
-  await run(group, 5_000);
+  await runWithWrites(group, 5_000);
   assert.equal(group.world.get('ct100').role, 'replica');
 });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { SimGroup } from '../support/world/sim-group.ts';
+import type { SimGroup } from '../support/world/sim-group.ts';
+import { settledGroup } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
 
 /** The same document as a GitOps tool would apply it again: equal, with its keys in another order. */
@@ -17,8 +18,7 @@ test('applying the same document again, at any moment of a converged group, does
       fc.array(fc.constantFrom('apply', 'write', 'pass', 'wait', 'restart'), { maxLength: 30 }),
       fc.boolean(),
       async (names, steps, failedOver) => {
-        const group = new SimGroup(names);
-        assert.ok(await group.settle());
+        const group = await settledGroup(names);
         if (failedOver) {
           group.edit({ primary: 'b' });
           assert.ok(await group.settle());
@@ -39,8 +39,7 @@ test('applying the same document again, at any moment of a converged group, does
 });
 
 test('a paused group is watched and left alone, whatever is wrong with it, once its primary takes writes without a replica', async () => {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   assert.equal(group.world.get('a').config['min-replicas-to-write'], '1');
   group.edit({ paused: true, primary: 'b' });
   await group.pass();

@@ -1,21 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimBots } from '../support/world/sim-bots.ts';
-import { SimGroup, units } from '../support/world/sim-group.ts';
-
-async function seconds(group: SimGroup, count: number): Promise<void> {
-  for (const end = group.world.now + count * 1_000; group.world.now < end; ) {
-    const result = await group.pass();
-    group.world.advance(result === 'acted' ? 1 : 500);
-  }
-}
+import { type SimGroup, units } from '../support/world/sim-group.ts';
+import { runLoop, settledGroup } from '../support/world/sim-steps.ts';
 
 /** The primary stops answering a second before the controller is suspended for 10 s. */
 async function suspendedWithPrimary(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.world.get('a').process = 'hung';
-  await seconds(group, 1);
+  await runLoop(group, 1, { probeMs: 500 });
   group.suspend(10_000);
   return group;
 }
@@ -23,7 +16,7 @@ async function suspendedWithPrimary(): Promise<SimGroup> {
 test('a primary that was paused with the controller, and resumes after it, stays the primary', async () => {
   const group = await suspendedWithPrimary();
   const { epoch } = group.status;
-  await seconds(group, 1);
+  await runLoop(group, 1, { probeMs: 500 });
   group.world.get('a').process = 'running';
   assert.ok(await group.settle());
   assert.deepEqual([group.status.currentPrimary, group.status.epoch], ['a', epoch]);
@@ -32,7 +25,7 @@ test('a primary that was paused with the controller, and resumes after it, stays
 test('the time before and after an absence adds up, so a controller that keeps stalling still fails over', async () => {
   const group = await suspendedWithPrimary();
   for (let round = 0; round < 8; round += 1) {
-    await seconds(group, 1);
+    await runLoop(group, 1, { probeMs: 500 });
     group.suspend(1_000);
   }
   assert.equal(group.status.currentPrimary, 'b', group.condition('Ready')?.message);
@@ -64,6 +57,6 @@ test("a heartbeat's source is not blamed for the controller's absence", async ()
   story.group.suspend(77_000);
   await story.group.pass();
   assert.equal(story.group.condition('ProgramsAlive')?.status, 'True');
-  await seconds(story.group, 40);
+  await runLoop(story.group, 40, { probeMs: 500 });
   assert.equal(story.group.condition('ProgramsAlive')?.reason, 'HeartbeatUnreadable');
 });

@@ -1,6 +1,6 @@
-import assert from 'node:assert/strict';
-import { SimGroup } from '../support/world/sim-group.ts';
+import type { SimGroup } from '../support/world/sim-group.ts';
 import { endProcess } from '../support/world/sim-redis.ts';
+import { settledGroup } from '../support/world/sim-steps.ts';
 
 /** Lets so many seconds pass, with one look and `writes` writes in each; gives how often status was written. */
 export async function seconds(group: SimGroup, count: number, writes = 0): Promise<number> {
@@ -15,8 +15,7 @@ export async function seconds(group: SimGroup, count: number, writes = 0): Promi
 
 /** Its standby is off, and the primary a goes on alone. */
 export async function alone(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   endProcess(group.world.get('b'), 'stopped', group.world.now);
   await seconds(group, 5);
   return group;

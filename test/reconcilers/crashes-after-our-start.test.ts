@@ -1,14 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimGroup, units } from '../support/world/sim-group.ts';
-
-/** A look each second. */
-async function look(group: SimGroup, seconds: number): Promise<void> {
-  for (let second = 0; second < seconds; second += 1) {
-    await group.pass();
-    group.world.advance(1000);
-  }
-}
+import { runPasses } from '../support/world/sim-steps.ts';
 
 test('a program without Restart= that crashes 15 s after each start is reported while it runs, too', async () => {
   const group = new SimGroup(['ct100', 'ct101']);
@@ -19,16 +12,16 @@ test('a program without Restart= that crashes 15 s after each start is reported 
   assert.ok(program !== undefined);
   for (let crash = 0; crash < 4; crash += 1) {
     program.state = 'failed';
-    while (program.state === 'failed') await look(group, 1);
-    await look(group, 14);
+    while (program.state === 'failed') await runPasses(group, 1);
+    await runPasses(group, 14);
     assert.equal(program.state, 'running');
   }
   assert.match(group.condition('UnitsPlaced')?.message ?? '', /bot-a.service on ct100 keeps ending/);
   const writes = group.statusWrites;
   program.state = 'failed';
-  while (program.state === 'failed') await look(group, 1);
-  await look(group, 14);
+  while (program.state === 'failed') await runPasses(group, 1);
+  await runPasses(group, 14);
   assert.equal(group.statusWrites, writes, 'nothing new is to be told');
-  await look(group, 60);
+  await runPasses(group, 60);
   assert.equal(group.condition('UnitsPlaced')?.status, 'True', 'it has stayed up');
 });

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { endProcess } from '../support/world/sim-redis.ts';
+import { settledGroup } from '../support/world/sim-steps.ts';
 
 test('a controller without a record leaves the primary where a failover left it, until spec.primary is edited', async () => {
-  const group = new SimGroup(['a', 'b', 'c']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b', 'c']);
   group.edit({ primary: 'b' });
   assert.ok(await group.settle());
   // The group's file comes from Git, where nobody wrote down the switchover, and the record is gone.
@@ -21,8 +21,7 @@ test('a controller without a record leaves the primary where a failover left it,
 });
 
 test('a crashed Redis is started again under an old backup of the record, though its host has seen newer epochs (seed 10171)', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   for (const name of ['a', 'b']) {
     group.world.host(name).epoch = 12;
     endProcess(group.world.get(name), 'crashed', group.world.now);

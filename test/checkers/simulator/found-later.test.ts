@@ -1,23 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { executeAction } from '../../../controller/execute/execute-action.ts';
 import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
-import type { Outcome } from '../../../reconcilers/action.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
-import { simClock, simNodes } from '../../support/world/sim-ports.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { becomeReplica, freshData } from '../../support/world/sim-redis.ts';
+import { act, settledGroup } from '../../support/world/sim-steps.ts';
 
 /** What the simulator found beyond its first thousand seeds, and the model beyond single events, told again without them. */
 
-function act(group: SimGroup, action: Parameters<typeof executeAction>[1]): Promise<Outcome> {
-  const { world, meddling, preserved } = group;
-  const nodes = simNodes(world, meddling, preserved);
-  return executeAction({ nodes, clock: simClock(world), commandTimeoutMs: 500 }, action, { epoch: 9 });
-}
-
 async function begin(names: readonly string[], leaseSeconds = 0): Promise<SimGroup> {
-  const group = new SimGroup(names, leaseSeconds);
-  assert.ok(await group.settle());
+  const group = await settledGroup(names, leaseSeconds);
   for (let write = 0; write < 5; write += 1) group.world.write();
   group.world.advance(1000);
   await group.pass();

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { executeAction } from '../../../controller/execute/execute-action.ts';
 import { acceptDataOfAnnotation, confirmFencedAnnotation } from '../../../crd/annotations.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
@@ -17,7 +16,6 @@ import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.t
 import { isUnderWay, openTransition } from '../../../reconcilers/transition/open-transition.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
-import { simClock, simNodes } from '../../support/world/sim-ports.ts';
 import {
   becomeReplica,
   bytesPerWrite,
@@ -25,6 +23,7 @@ import {
   freshData,
   startProcess,
 } from '../../support/world/sim-redis.ts';
+import { act, settledGroup } from '../../support/world/sim-steps.ts';
 
 /** What the simulator found, told again without it. The seeds are those of the code as it was then (76554e8 and what followed). */
 
@@ -36,12 +35,6 @@ async function begin(): Promise<SimGroup> {
   group.world.advance(10);
   await group.pass();
   return group;
-}
-
-function act(group: SimGroup, action: Parameters<typeof executeAction>[1]): Promise<Outcome> {
-  const { world, meddling, preserved } = group;
-  const nodes = simNodes(world, meddling, preserved);
-  return executeAction({ nodes, clock: simClock(world), commandTimeoutMs: 500 }, action, { epoch: 9 });
 }
 
 test('a candidate that hears its primary is not promoted, however old the look that wanted it (seeds 7 and 18)', async () => {
@@ -79,9 +72,8 @@ test('a replica that was promoted by hand since it was looked at is not made a r
 });
 
 test('what a primary that was demoted by hand alone has is copied before it follows the one that leads (seed 656)', async () => {
-  const group = new SimGroup(['a', 'b', 'c']);
+  const group = await settledGroup(['a', 'b', 'c']);
   const { world } = group;
-  assert.ok(await group.settle());
   world.cut('a', 'b', true);
   world.get('c').lagging = true;
   world.write();
@@ -296,8 +288,7 @@ test('a paused primary that restarts twice with all its data is not taken for on
 
 /** Three nodes whose Redis is told of by SSH and whose units are watched; a leads. */
 async function beginUnderLease(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b', 'c'], 5);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b', 'c'], 5);
   group.world.write();
   for (let second = 0; second < 3; second += 1) {
     group.world.advance(1000);
@@ -407,8 +398,7 @@ test('what comes after an order that took long is decided anew (seed 4057)', asy
     [20_000, []],
     [500, ['follow c']],
   ] as const) {
-    const group = new SimGroup(['a', 'b', 'c']);
-    assert.ok(await group.settle());
+    const group = await settledGroup(['a', 'b', 'c']);
     const { world, meddling } = group;
     endProcess(world.get('a'), 'crashed', world.now);
     meddling.between = (command) => {
@@ -506,9 +496,8 @@ test('who was promoted a moment ago is not given up for the old primary that com
 });
 
 test('a second primary is dealt with before a replica whose data is copied first (seed 1354)', async () => {
-  const group = new SimGroup(['a', 'b', 'c']);
+  const group = await settledGroup(['a', 'b', 'c']);
   const { world } = group;
-  assert.ok(await group.settle());
   // Both have data that the primary does not have; only one takes more.
   for (const name of ['b', 'c']) {
     world.promote(world.get(name));

@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rehearsalOutcome } from '../../../controller/cli/rehearse/rehearse-command.ts';
 import { fileAdvice } from '../../../controller/render/controller-advice.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 test("rehearse fails if the primary's files cannot be read for the comparison", async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const document = {
     location: 'sim.yaml',
     commandOptions: undefined,

@@ -2,16 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Controller } from '../../../controller/loop/controller.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
 import { simClock, simNodes } from '../../support/world/sim-ports.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { done, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 
 const key = 'prod/sim';
 
 test('the loop skips the planner for a group at rest, and still renews its leases at every probe', async () => {
-  const group = new SimGroup(['a', 'b'], 10);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 10);
   const { world, meddling, status } = group;
   const [store, timers] = [new GroupsStore(), new ManualTimers()];
   store.put(key, { status });

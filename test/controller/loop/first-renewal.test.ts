@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Controller } from '../../../controller/loop/controller.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
 import { simClock, simNodes } from '../../support/world/sim-ports.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 
 test('a new controller with nothing to do renews the leases without waiting for its next probe', async () => {
-  const group = new SimGroup(['a', 'b'], 10);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 10);
   const { world, meddling, status } = group;
   const [store, timers] = [new GroupsStore(), new ManualTimers()];
   store.put('prod/sim', { status });

@@ -3,11 +3,10 @@ import { test } from 'node:test';
 import { PlannerWarmUp } from '../../../controller/loop/planner-warm-up.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 async function atRest(): Promise<Situation> {
-  const group = new SimGroup(['ct100', 'ct101']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101']);
   return group.situation();
 }
 

@@ -6,8 +6,9 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StartRecord } from '../../../controller/ports/host.ts';
 import { startRecordOf } from '../../../controller/redis/start-record.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, freshData, startProcess, takesWrites } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** What the last pass did, in order. */
 function acts(group: SimGroup): string[] {
@@ -17,8 +18,7 @@ function acts(group: SimGroup): string[] {
 }
 
 async function switching(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.edit({ primary: 'b' });
   return group;
 }
@@ -59,8 +59,7 @@ test('without its store the controller changes nothing and goes on looking', asy
 });
 
 test('units are started under a lease that is in force, by a controller that has only just started as well', async () => {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   const host = group.world.host('a');
   group.world.cut('a', 'b', true);
   // Nobody renews, and no replica is attached: the watch ends the units.
@@ -77,8 +76,7 @@ test('units are started under a lease that is in force, by a controller that has
 });
 
 test('units are started under a lease that is in force, also where the host refused to renew it under an older epoch', async () => {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   const host = group.world.host('a');
   group.world.cut('a', 'b', true);
   group.world.advance(120_000);
@@ -95,8 +93,7 @@ test('a replica that a deposed controller has paused for a copy takes writes as 
     ({ world }) => endProcess(world.get('a'), 'crashed', world.now),
   ];
   for (const move of moves) {
-    const group = new SimGroup(['a', 'b']);
-    assert.ok(await group.settle());
+    const group = await settledGroup(['a', 'b']);
     const replica = group.world.get('b');
     replica.pausedUntil = group.world.now + 600_000;
     move(group);
@@ -114,8 +111,7 @@ test('a new primary that restarts empty before its switchover is closed is rescu
     ['a', 'b'],
     ['a', 'b', 'c'],
   ]) {
-    const group = new SimGroup(names);
-    assert.ok(await group.settle());
+    const group = await settledGroup(names);
     group.world.write();
     group.world.advance(1_000);
     group.edit({ primary: 'b' });

@@ -8,6 +8,7 @@ import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { powerFence } from '../group-of.ts';
 
 async function groupWithFences(): Promise<SimGroup> {
@@ -133,8 +134,7 @@ test('a drill whose program does not stay up on the standby has failed, and name
 });
 
 test('a group without programs is drilled though its machines cannot be fenced', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const situation = await group.situation();
   const conditions = (situation.status.conditions ?? []).map((one) =>
     one.type === 'FailoverReady' ? { ...one, status: 'False' as const, reason: 'FencingMissing' } : one,

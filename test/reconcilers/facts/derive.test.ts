@@ -5,13 +5,8 @@ import { derive, nodeOf, proofOfPowerOff, withStatus } from '../../../reconciler
 import type { NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 import { becomeReplica, endProcess, takesWrites } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { ago, groupOf, openSwitchover, primaryView } from '../group-of.ts';
-
-async function converged(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b', 'c']);
-  assert.ok(await group.settle());
-  return group;
-}
 
 const links = ({ name, follows, hearsPrimary, inSyncWith }: NodeFacts) => [
   name,
@@ -21,7 +16,7 @@ const links = ({ name, follows, hearsPrimary, inSyncWith }: NodeFacts) => [
 ];
 
 test('each node has its role, the node that it follows, and whether it is in sync, in the order of the spec', async () => {
-  const { nodes } = derive(await (await converged()).situation());
+  const { nodes } = derive(await (await settledGroup(['a', 'b', 'c'])).situation());
   assert.deepEqual(nodes.map(links), [
     ['a', undefined, false, undefined],
     ['b', 'a', true, 'a'],
@@ -35,7 +30,7 @@ test('each node has its role, the node that it follows, and whether it is in syn
 });
 
 test('a replica of a dead primary follows it still, and is in sync with nobody', async () => {
-  const group = await converged();
+  const group = await settledGroup(['a', 'b', 'c']);
   endProcess(group.world.get('a'), 'crashed', group.world.now);
   const { nodes } = derive(await group.situation());
   assert.equal(nodes[0]?.data, undefined);
@@ -43,13 +38,13 @@ test('a replica of a dead primary follows it still, and is in sync with nobody',
 });
 
 test('a node that the spec does not name any more answers nothing', async () => {
-  const group = derive(await (await converged()).situation());
+  const group = derive(await (await settledGroup(['a', 'b', 'c'])).situation());
   const gone = nodeOf(group, 'former');
   assert.deepEqual([gone.spec, gone.redis.state, gone.host.state], [undefined, 'silent', 'silent']);
 });
 
 test('another record changes what is on record of a node, and nothing that the look showed', async () => {
-  const group = derive(await (await converged()).situation());
+  const group = derive(await (await settledGroup(['a', 'b', 'c'])).situation());
   const next = withStatus(group, {
     ...group.status,
     nodes: [{ name: 'b', role: 'replica', reachable: true }],

@@ -2,17 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
+import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
 
 const alone = 'min-replicas-to-write';
 
 /** Seconds of the loop's own rhythm, with clients that write all the time. */
-async function pass(group: SimGroup, seconds: number): Promise<void> {
-  for (const end = group.world.now + seconds * 1000; group.world.now < end; ) {
-    const result = await group.pass();
-    group.world.write();
-    group.world.advance(result === 'acted' ? 1 : 1000);
-  }
-}
+const pass = (group: SimGroup, seconds: number): Promise<void> =>
+  runLoop(group, seconds, { afterPass: () => group.world.write() });
 
 const fence = { ssh: { host: 'power', port: 22, user: 'root' }, command: ['off'] };
 const fenced = ({ nodes }: FailoverGroupSpec) => ({ nodes: nodes.map((node) => ({ ...node, fence })) });
@@ -41,8 +37,7 @@ for (const [what, leaseSeconds, change, value] of groups)
   });
 
 test('a standby that stalls for 2 s every 4 s costs its primary one CONFIG REWRITE, and status a few records', async () => {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   const standby = group.world.get('b');
   const before = { effects: group.meddling.effects.length, writes: group.statusWrites };
   for (let round = 0; round < 10; round += 1) {
@@ -57,8 +52,7 @@ test('a standby that stalls for 2 s every 4 s costs its primary one CONFIG REWRI
 });
 
 test('a primary that was opened while its standby was away depends on it again once that is steady, and keeps it in its file', async () => {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   const { config } = group.world.get('a');
   group.world.get('b').process = 'hung';
   await pass(group, 5);
@@ -79,8 +73,7 @@ test('a primary that was opened while its standby was away depends on it again o
 });
 
 test('a primary never refuses writes because its standby stalls or is gone', async () => {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   for (const seconds of [1, 3, 8, 30]) {
     group.world.get('b').process = 'hung';
     for (let second = 0; second < seconds; second += 1) {
@@ -96,8 +89,7 @@ test('a primary never refuses writes because its standby stalls or is gone', asy
 });
 
 test('status tells of a standby that is gone within 5 s, at once when its process has ended, and of one that stalled for 2 s not at all', async () => {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   const inSync = () => group.condition('ReplicaInSync')?.status;
   const before = group.statusWrites;
   group.world.get('b').process = 'hung';

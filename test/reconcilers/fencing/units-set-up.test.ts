@@ -4,14 +4,13 @@ import type { NodeObservation, UnitView } from '../../../reconcilers/facts/obser
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const fx = 'quantshift-fx.service';
 
 /** A converged group whose spec has one more program than before; `views`: what each host says of it. */
 async function withOneMore(views: Readonly<Record<string, Partial<UnitView>>>): Promise<Situation> {
-  const group = new SimGroup(['ct100', 'ct101'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101'], 15);
   const situation = await group.situation();
   const nodes = situation.observation.nodes.map((node) => withUnit(node, views[node.name] ?? {}));
   const units = [...situation.spec.units, { name: fx }];

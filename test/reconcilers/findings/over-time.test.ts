@@ -1,24 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { SimPostman } from '../../support/world/sim-postman.ts';
 import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { runPasses, settledGroup } from '../../support/world/sim-steps.ts';
 
 const bot = 'bot-a.service';
-
-async function settled(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
-  return group;
-}
-
-async function run(group: SimGroup, seconds: number): Promise<void> {
-  for (let second = 0; second < seconds; second += 1) {
-    await group.pass();
-    group.world.advance(1000);
-  }
-}
 
 const undone = ({ status, world }: SimGroup) =>
   recordedFindings(status, world.now)
@@ -41,19 +29,19 @@ const manual: readonly (readonly [string, (group: SimGroup) => unknown, string])
 
 for (const [what, act, instead] of manual)
   test(`a manual ${what} that is undone suggests ${instead}, and expires without a status write`, async () => {
-    const group = await settled();
+    const group = await settledGroup(['a', 'b'], 15);
     act(group);
     assert.ok(await group.settle());
     group.restart();
     assert.ok(await group.settle());
     assert.deepEqual(undone(group), [instead]);
     const { statusWrites } = group;
-    await run(group, 601);
+    await runPasses(group, 601);
     assert.deepEqual([undone(group), group.statusWrites], [[], statusWrites]);
   });
 
 test('a switchover, a hold, crashes and a reboot are no manual changes', async () => {
-  const group = await settled();
+  const group = await settledGroup(['a', 'b'], 15);
   const { world, spec } = group;
   const steps = [
     () => group.edit({ primary: 'b' }),
@@ -67,19 +55,19 @@ test('a switchover, a hold, crashes and a reboot are no manual changes', async (
   ];
   for (const step of steps) {
     step();
-    await run(group, 45);
+    await runPasses(group, 45);
     assert.deepEqual(undone(group), [], String(step));
   }
 });
 
 test('a contributed finding is notified beside a lasting one, and each ends by itself', async () => {
-  const group = await settled();
+  const group = await settledGroup(['a', 'b'], 15);
   const postman = new SimPostman(group);
   const { programs } = group;
   const notify = [{ afterSeconds: 5, ntfy: { urlFrom: { env: 'URL' } } }];
   const sent = async (): Promise<string[]> => {
     postman.arrived.clear();
-    await run(group, 40);
+    await runPasses(group, 40);
     return (postman.arrived.get('ntfy') ?? []).map(({ state, subject }) => `${state} ${subject}`);
   };
   group.edit({ notify, failover: { ...group.spec.failover, mode: 'Manual' } });

@@ -4,11 +4,11 @@ import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { removeGuards } from '../../support/world/sim-guard.ts';
 import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { seconds } from '../alone.ts';
 
 async function written(names = ['a', 'b']) {
-  const group = new SimGroup(names);
-  assert.ok(await group.settle());
+  const group = await settledGroup(names);
   await seconds(group, 3, 10);
   await seconds(group, 1);
   return { group, world: group.world, a: group.world.get('a'), b: group.world.get('b') };

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const steps = ({ plan }: Decision): string[] =>
   plan.actions.map((action) =>
@@ -11,8 +11,7 @@ const steps = ({ plan }: Decision): string[] =>
   );
 
 test('a switchover has the steps of the runbook, in its order, under the epoch that it is recorded with', async () => {
-  const group = new SimGroup(['a', 'b', 'c']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b', 'c']);
   group.edit({ primary: 'b' });
   const decision = reconcile(await group.situation());
   assert.deepEqual(steps(decision), [
@@ -29,8 +28,7 @@ test('a switchover has the steps of the runbook, in its order, under the epoch t
 });
 
 test('a failover locks the old primary out, brings writes back, and then the programs', async () => {
-  const group = new SimGroup(['a', 'b', 'c']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b', 'c']);
   endProcess(group.world.get('a'), 'crashed', group.world.now);
   group.world.advance(1_000);
   const decision = reconcile(await group.situation());

@@ -4,8 +4,8 @@ import type { Effect } from '../../../reconcilers/action.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import { makeReplicas, moveFollowers } from '../../../reconcilers/plan/followers.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { crashed, type GroupTerms, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
 
 /** An action in a few words: `demote` is a repoint that also sends the node's clients away. */
@@ -171,9 +171,8 @@ test('a second primary that would take writes as a replica is made read-only bef
 });
 
 test('a failover that the standby refuses says why, and goes on when the standby accepts it', async () => {
-  const group = new SimGroup(['ct100', 'ct101']);
+  const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;
-  assert.ok(await group.settle());
   world.refuseRoles.add('ct101');
   endProcess(world.get('ct100'), 'crashed', world.now);
   for (let pass = 0; pass < 10; pass += 1) {
@@ -188,9 +187,8 @@ test('a failover that the standby refuses says why, and goes on when the standby
 });
 
 test('a second primary that refuses to become a replica says why', async () => {
-  const group = new SimGroup(['ct100', 'ct101']);
+  const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;
-  assert.ok(await group.settle());
   world.refuseRoles.add('ct101');
   world.promote(world.get('ct101'));
   for (let pass = 0; pass < 4; pass += 1) {

@@ -4,12 +4,12 @@ import { guardWhilePaused } from '../../../reconcilers/plan/paused-guard.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { changeGuard } from '../../support/world/sim-guard.ts';
 import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { seconds } from '../alone.ts';
 import { groupOf, now, primaryView } from '../group-of.ts';
 
 async function paused() {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   await seconds(group, 3, 10);
   group.edit({ paused: true });
   await seconds(group, 2);

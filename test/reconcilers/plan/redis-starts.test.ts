@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
-
-async function healthy(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
-  return group;
-}
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const crash = ({ world }: SimGroup, node: string) => endProcess(world.get(node), 'crashed', world.now);
 
@@ -33,7 +28,7 @@ async function watch(group: SimGroup, seconds: number, afterPass = () => {}) {
 
 for (const node of ['a', 'b'])
   test(`after a crash of ${node === 'a' ? 'the primary' : 'the standby'}, the group is protected again without a person`, async () => {
-    const group = await healthy();
+    const group = await settledGroup(['a', 'b'], 15);
     crash(group, node);
     const { starts, told } = await watch(group, 30);
     assert.equal(starts.length, 1);
@@ -63,14 +58,14 @@ const leftDown: Record<string, (group: SimGroup) => void> = {
 
 for (const [which, befall] of Object.entries(leftDown))
   test(`a Redis ${which} stays down`, async () => {
-    const group = await healthy();
+    const group = await settledGroup(['a', 'b'], 15);
     befall(group);
     assert.deepEqual(await watch(group, 30), { starts: [], told: [] });
     assert.doesNotMatch(group.condition('FailoverReady')?.message ?? '', /controller starts/);
   });
 
 test('a Redis that keeps crashing is started with backoff and announced once, by any controller', async () => {
-  const group = await healthy();
+  const group = await settledGroup(['a', 'b'], 15);
   crash(group, 'b');
   const { starts, told } = await watch(group, 200, () => {
     crash(group, 'b');
@@ -82,7 +77,7 @@ test('a Redis that keeps crashing is started with backoff and announced once, by
 });
 
 test('the backoff begins again after a Redis has stayed up', async () => {
-  const group = await healthy();
+  const group = await settledGroup(['a', 'b'], 15);
   crash(group, 'b');
   await watch(group, 16, () => crash(group, 'b'));
   await watch(group, 90);

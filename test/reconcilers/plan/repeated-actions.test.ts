@@ -1,16 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Action } from '../../../reconcilers/action.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const bot = 'bot-a.service';
-
-async function settled(): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
-  return group;
-}
 
 const nameOf = (action: Action) => (action.kind === 'preserve' ? action.step : action.kind);
 
@@ -42,7 +37,7 @@ const turnGuardOff = (group: SimGroup) => () => {
 };
 
 test('an action that is always undone is repeated ever more rarely and reported, until it lasts', async () => {
-  const group = await settled();
+  const group = await settledGroup(['a', 'b'], 15);
   const times = await timesOf(group, 'setGuard', 120, turnGuardOff(group));
   assert.ok(times.length > 10 && times.length < 25, `${times.length} times`);
   assert.ok(longestGap(times) <= 30_100);
@@ -57,7 +52,7 @@ test('an action that is always undone is repeated ever more rarely and reported,
 
 for (const saveMs of [150, 8_000])
   test(`snapshots of ${saveMs} ms that never count as preserved back off, and the node keeps its data`, async () => {
-    const group = await settled();
+    const group = await settledGroup(['a', 'b'], 15);
     const { world } = group;
     const b = world.get('b');
     world.promote(b);
@@ -74,7 +69,7 @@ for (const saveMs of [150, 8_000])
   });
 
 test('a program that keeps being started on the standby is still stopped every second', async () => {
-  const group = await settled();
+  const group = await settledGroup(['a', 'b'], 15);
   const times = await timesOf(group, 'stopUnits', 60, () => group.world.startUnit('b', bot));
   assert.ok(times.length < 80, `${times.length} times`);
   assert.ok(longestGap(times) <= 1_100);
@@ -84,7 +79,7 @@ test('a program that keeps being started on the standby is still stopped every s
 test('an action in backoff does not delay a failover', async () => {
   const delays = [];
   for (const seconds of [0, 70]) {
-    const group = await settled();
+    const group = await settledGroup(['a', 'b'], 15);
     await timesOf(group, 'setGuard', seconds, turnGuardOff(group));
     const crashedAt = group.world.now;
     endProcess(group.world.get('a'), 'crashed', crashedAt);
@@ -96,7 +91,7 @@ test('an action in backoff does not delay a failover', async () => {
 });
 
 test('an action that is needed again now and then is neither delayed nor reported', async () => {
-  const group = await settled();
+  const group = await settledGroup(['a', 'b'], 15);
   for (let round = 0; round < 15; round += 1) {
     const changedAt = group.world.now;
     turnGuardOff(group)();
@@ -106,7 +101,7 @@ test('an action that is needed again now and then is neither delayed nor reporte
 });
 
 test('a standby that keeps restarting is repaired at once each time', async () => {
-  const group = await settled();
+  const group = await settledGroup(['a', 'b'], 15);
   const b = group.world.get('b');
   for (let round = 0; round < 15; round += 1) {
     endProcess(b, 'crashed', group.world.now);

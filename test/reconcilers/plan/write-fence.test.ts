@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** The first probe after the standby of a write-fenced primary has died. */
 async function standbyLost() {
-  const group = new SimGroup(['a', 'b'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b'], 15);
   group.leaveCrashedRedisDown();
   endProcess(group.world.get('b'), 'crashed', group.world.now);
   group.world.advance(4_000);

@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import { withNodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 async function look(group: SimGroup, passes: number): Promise<void> {
   for (let pass = 0; pass < passes; pass += 1) {
@@ -15,9 +16,8 @@ async function look(group: SimGroup, passes: number): Promise<void> {
 
 /** ct100 fails over to ct101 and is spec.primary still; it follows when ct101 dies, too. */
 async function secondFailure(failover: Partial<SimGroup['spec']['failover']>): Promise<SimGroup> {
-  const group = new SimGroup(['ct100', 'ct101']);
+  const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;
-  assert.ok(await group.settle());
   endProcess(world.get('ct100'), 'crashed', world.now);
   await look(group, 20);
   startProcess(world.get('ct100'), world.now);
@@ -42,8 +42,7 @@ test('in mode Manual, a failover to the node that spec.primary names already is 
 });
 
 test('a primary that loads its data is given up sooner only for the node that is asked for (seed 10188)', async () => {
-  const group = new SimGroup(['ct100', 'ct101', 'ct102']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101', 'ct102']);
   group.edit({ primary: 'ct101' });
   const seen = await group.situation();
   const spec = { ...seen.spec, failover: { ...seen.spec.failover, cooldownSeconds: 0 } };

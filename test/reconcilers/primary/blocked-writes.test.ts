@@ -5,31 +5,24 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
 import { takesWrites } from '../../support/world/sim-redis.ts';
+import { runPasses, settledGroup } from '../../support/world/sim-steps.ts';
 import { blockWrites } from '../../support/world/write-faults.ts';
 
 async function withPause(edit: Partial<FailoverGroupSpec> = {}): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.edit(edit);
   blockWrites(group.world.get('a'), 'forgetPause', group.world.now);
   return group;
-}
-
-async function run(group: SimGroup, seconds: number): Promise<void> {
-  for (let second = 0; second < seconds; second += 1) {
-    await group.pass();
-    group.world.advance(1_000);
-  }
 }
 
 const accepts = ({ world }: SimGroup): boolean => takesWrites(world.get('a'), world.now);
 
 test('a forgotten pause is reported, and ended once it has outlasted any handover', async () => {
   const group = await withPause();
-  await run(group, 12);
+  await runPasses(group, 12);
   assert.equal(group.condition('Ready')?.reason, 'WritesPaused');
   assert.ok(!accepts(group));
-  await run(group, 8);
+  await runPasses(group, 8);
   assert.ok(accepts(group));
   assert.equal(group.condition('Ready')?.status, 'True');
   assert.deepEqual(
@@ -45,7 +38,7 @@ const stays: readonly (readonly [string, Partial<FailoverGroupSpec>])[] = [
 for (const [why, edit] of stays)
   test(`a pause is only reported if ${why}`, async () => {
     const group = await withPause(edit);
-    await run(group, 30);
+    await runPasses(group, 30);
     assert.ok(!accepts(group));
     assert.match(group.condition('Ready')?.message ?? '', new RegExp(`because ${why}.*CLIENT UNPAUSE$`));
   });
@@ -54,7 +47,7 @@ test('a pause stays while another node is a primary too', async () => {
   const group = await withPause();
   group.world.refuseRoles.add('b');
   group.world.promote(group.world.get('b'));
-  await run(group, 30);
+  await runPasses(group, 30);
   assert.ok(group.world.get('a').pausedUntil > group.world.now);
 });
 
@@ -67,7 +60,7 @@ async function healthy(edit: Partial<FailoverGroupSpec> = {}, names = ['a', 'b']
   return group;
 }
 
-async function runPasses(group: SimGroup, seconds: number): Promise<void> {
+async function runWriting(group: SimGroup, seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
     group.world.write();
     await group.pass();
@@ -82,15 +75,15 @@ function fill({ world }: SimGroup, ...names: string[]): void {
 
 test('a primary that cannot save hands over every write, and gets no automatic failback', async () => {
   const group = await healthy({ failback: { policy: 'Automatic', stableSeconds: 5 } });
-  await runPasses(group, 3);
+  await runWriting(group, 3);
   const { log } = group.world.get('a').data;
   fill(group, 'a');
-  await runPasses(group, 40);
+  await runWriting(group, 40);
   const { kind, cause, to } = group.status.lastTransition ?? {};
   assert.deepEqual([kind, cause, to], ['Switchover', 'PrimaryRefusesWrites', 'b']);
   assert.deepEqual(group.world.get('b').data.log.slice(0, log.length), log);
   fill(group);
-  await runPasses(group, 30);
+  await runWriting(group, 30);
   assert.equal(group.status.currentPrimary, 'b');
   assert.match(group.condition('PrimaryAsRequested')?.message ?? '', /run: understudy failback/);
 });
@@ -98,9 +91,9 @@ test('a primary that cannot save hands over every write, and gets no automatic f
 test('a refusal that ends within seconds moves nothing', async () => {
   const group = await healthy();
   fill(group, 'a');
-  await runPasses(group, 4);
+  await runWriting(group, 4);
   fill(group);
-  await runPasses(group, 10);
+  await runWriting(group, 10);
   assert.equal(group.status.currentPrimary, 'a');
 });
 
@@ -113,7 +106,7 @@ for (const [why, edit, full] of unmoved)
   test(`a primary that cannot save stays, and is reported, if ${why}`, async () => {
     const group = await healthy(edit);
     fill(group, ...full);
-    await runPasses(group, 20);
+    await runWriting(group, 20);
     assert.equal(group.status.currentPrimary, 'a');
     assert.equal(group.condition('Ready')?.reason, 'PrimaryDiskFailing');
   });
@@ -122,7 +115,7 @@ test('nodes that fail only as the primary exchange it twice in an hour, not more
   const group = await healthy();
   for (let round = 0; round < 4; round += 1) {
     fill(group, group.status.currentPrimary ?? '');
-    await runPasses(group, 35);
+    await runWriting(group, 35);
   }
   assert.equal(group.status.history?.filter(({ cause }) => cause === 'PrimaryRefusesWrites').length, 2);
 });
@@ -131,7 +124,7 @@ test('a request for a node that cannot take over does not keep the primary from 
   const group = await healthy({}, ['a', 'b', 'c']);
   fill(group, 'a', 'b');
   group.edit({ primary: 'b' });
-  await runPasses(group, 15);
+  await runWriting(group, 15);
   assert.equal(group.status.currentPrimary, 'c');
 });
 

@@ -18,7 +18,8 @@ import type { Finding } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
 import { serverView } from '../../support/world/server-view.ts';
-import { SimGroup, simSpec, units } from '../../support/world/sim-group.ts';
+import { simSpec, units } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { crashed, groupOf, now, openSwitchover, replicaOf, silentFor } from '../group-of.ts';
 import { withRedis } from '../with-redis.ts';
 
@@ -494,8 +495,7 @@ interface MemoryUse {
 
 /** A converged group whose primary is asked to move from a to b. */
 async function asked(a: MemoryUse, b: MemoryUse): Promise<Situation> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.edit({ primary: 'b' });
   const situation = await group.situation();
   return withRedis(situation, { a, b });

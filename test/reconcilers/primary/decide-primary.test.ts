@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { decidePrimary, type PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   crashed,
@@ -111,8 +112,7 @@ for (const [what, terms, expected] of cases)
   test(`${expected} when ${what}`, () => assert.equal(words(decidePrimary(groupOf(terms))), expected));
 
 test('a new primary that dies at once is replaced, though it had been primary before', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const { world } = group;
   for (const primary of ['b', 'a']) {
     group.edit({ primary });

@@ -4,14 +4,13 @@ import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const notBusy: Outcome = { kind: 'refused', reason: 'CommandRefused', message: 'UNKILLABLE' };
 
 /** Looks at a group whose primary, a, says BUSY for so long; gives what was done about it, second by second. */
 async function busyFor(seconds: number): Promise<{ at: number; kind: Action['kind'] }[]> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const before = await group.situation();
   const nodes = before.observation.nodes.map((node) =>
     node.name === 'a' ? { ...node, redis: { state: 'busy' as const } } : node,

@@ -5,7 +5,8 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView, RedisView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { expectedPrimary as expectedOf } from '../../../reconcilers/primary/expected-primary.ts';
-import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
+import { type SimGroup, simSpec } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const data = {
   state: 'answers' as const,
@@ -138,8 +139,7 @@ test('who gives up a server that still runs is told to stop its programs first',
 
 /** b was promoted by a newer controller than the record knows, or returned as a second primary. */
 async function olderRecord(meanwhile: (group: SimGroup) => void): Promise<string | undefined> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const backup = structuredClone(group.status);
   for (const primary of ['b', 'a', 'b']) {
     group.edit({ primary });

@@ -2,13 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
-
-async function run(group: SimGroup, seconds: number): Promise<void> {
-  for (let pass = 0; pass < seconds * 2; pass += 1) {
-    await group.pass();
-    group.world.advance(500);
-  }
-}
+import { runPasses } from '../../support/world/sim-steps.ts';
 
 const opening = '2027-01-04T21:30:00Z';
 
@@ -21,9 +15,9 @@ async function waiting(): Promise<SimGroup> {
   group.edit({ failback: { policy: 'Automatic', stableSeconds: 1, window } });
   assert.ok(await group.settle());
   endProcess(world.get('ct100'), 'stopped', world.now);
-  await run(group, 6);
+  await runPasses(group, 6, 500);
   startProcess(world.get('ct100'), world.now);
-  await run(group, 25);
+  await runPasses(group, 25, 500);
   assert.equal(group.status.currentPrimary, 'ct101');
   return group;
 }
@@ -35,19 +29,19 @@ test('an automatic failback waits for its window, says until when, and writes no
     `ct101 is primary after a failover. The failback to ct100 waits until ${opening}, when failback.window opens. To fail back now, run: understudy failback`,
   );
   const writes = group.statusWrites;
-  await run(group, Math.floor((Date.parse(opening) - group.world.now) / 1000));
+  await runPasses(group, Math.floor((Date.parse(opening) - group.world.now) / 1000), 500);
   assert.deepEqual([group.status.currentPrimary, group.statusWrites], ['ct101', writes]);
-  await run(group, 5);
+  await runPasses(group, 5, 500);
   assert.equal(group.status.currentPrimary, 'ct100');
 });
 
 test('a failback and a switchover that a person requests do not wait for the window', async () => {
   const group = await waiting();
   group.annotations = { 'understudy.dev/failback': String(group.status.epoch) };
-  await run(group, 25);
+  await runPasses(group, 25, 500);
   assert.equal(group.status.currentPrimary, 'ct100');
   group.edit({ primary: 'ct101' });
-  await run(group, 25);
+  await runPasses(group, 25, 500);
   assert.equal(group.status.currentPrimary, 'ct101');
   assert.ok(group.world.now < Date.parse(opening));
 });
@@ -55,6 +49,6 @@ test('a failback and a switchover that a person requests do not wait for the win
 test('a failover does not wait for the window', async () => {
   const group = await waiting();
   endProcess(group.world.get('ct101'), 'crashed', group.world.now);
-  await run(group, 3);
+  await runPasses(group, 3, 500);
   assert.equal(group.status.currentPrimary, 'ct100');
 });

@@ -10,7 +10,8 @@ import {
   whyNotFailOver,
   whyNotSwitchOver,
 } from '../../../reconcilers/primary/guards.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   crashed,
@@ -245,8 +246,7 @@ test('the remaining replica may still take over after a long wait', () => {
 
 /** ct100's program takes 90 s to stop, and one look at its host gets no answer for so long (ms). */
 async function switchover(silentMs: number): Promise<SimGroup> {
-  const group = new SimGroup(['ct100', 'ct101']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101']);
   const { world } = group;
   const unit = [...world.host('ct100').units.values()][0];
   assert.ok(unit !== undefined);

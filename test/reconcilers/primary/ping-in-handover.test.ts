@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pingBytes } from '../../../reconcilers/lineage/history.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { seconds } from '../alone.ts';
 
 test('a PING that the old primary sends just before its demotion does not undo the switchover', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   await seconds(group, 3, 10);
   const a = group.world.get('a');
   group.meddling.between = (what) => {

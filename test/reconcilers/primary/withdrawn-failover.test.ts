@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** The primary dies and is back at once with its last snapshot; what follows the promotion is up to the test. */
 async function failover(
   names: readonly string[],
   afterPromotion: (group: SimGroup) => void,
 ): Promise<SimGroup> {
-  const group = new SimGroup(names);
+  const group = await settledGroup(names);
   const { world, meddling } = group;
-  assert.ok(await group.settle());
   for (let write = 0; write < 3; write += 1) world.write();
   world.advance(1);
   endProcess(world.get('ct100'), 'crashed', world.now);

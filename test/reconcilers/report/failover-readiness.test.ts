@@ -6,15 +6,12 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { happen } from '../../support/world/events.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** A converged group of two machines with leases, as the last pass saw it. */
 async function converged(): Promise<Situation> {
-  const group = new SimGroup(['ct100', 'ct101'], 15);
-  assert.ok(await group.settle());
-  await group.pass();
-  const decided = group.events.find((event) => event.kind === 'decided');
-  assert.ok(decided?.kind === 'decided');
-  return decided.situation;
+  const group = await settledGroup(['ct100', 'ct101'], 15);
+  return group.situation();
 }
 
 type Change = (node: NodeObservation) => NodeObservation;
@@ -205,8 +202,7 @@ test('a group without hosts is not FailoverReady, is told every way out, and sti
 });
 
 test('when the primary is lost and an operator has already promoted a third node, the failover goes there', async () => {
-  const group = new SimGroup(['a', 'b', 'c']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b', 'c']);
   await happen(group, { kind: 'crash', node: 0 });
   await happen(group, { kind: 'swapByHand', node: 2 });
   group.world.advance(3_000);

@@ -3,12 +3,11 @@ import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { withRedis } from '../with-redis.ts';
 
 async function converged(): Promise<Situation> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   return group.situation();
 }
 

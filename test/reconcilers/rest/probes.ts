@@ -8,7 +8,7 @@ import type {
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile, takeOver } from '../../../reconcilers/reconcile.ts';
 import { type Decided, decideOrSkip, type Rest } from '../../../reconcilers/rest/skip-pass.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** Decides as the controller does, and asserts that a full pass gives the same actions, status and memory. */
 export function checkedPass(situation: Situation, rest: Rest | undefined): Decided {
@@ -19,8 +19,7 @@ export function checkedPass(situation: Situation, rest: Rest | undefined): Decid
 
 /** The situation of a healthy group whose primary is `a`, with the figures that the simulated world leaves out. */
 export async function converged(names: readonly string[] = ['a', 'b']): Promise<Situation> {
-  const group = new SimGroup(names, 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(names, 15);
   group.world.write();
   group.world.advance(1_000);
   const figures = { persistentKeys: 1, aofBytes: 100, clients: 1, usedMemoryBytes: 50, maxMemoryBytes: 100 };

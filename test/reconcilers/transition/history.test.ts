@@ -5,7 +5,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { historyLength, withRecord } from '../../../reconcilers/transition/history.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { ago } from '../group-of.ts';
 
 const change = (epoch: number): TransitionRecord => ({
@@ -26,8 +26,7 @@ test('the latest change comes first, and the oldest of more than 20 is dropped',
 
 /** A converged group; the watch on ct100 stopped its programs so long ago. */
 async function stoppedAgo(seconds: number): Promise<Situation> {
-  const group = new SimGroup(['ct100', 'ct101'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101'], 15);
   return seenAfter(await group.situation(), seconds);
 }
 

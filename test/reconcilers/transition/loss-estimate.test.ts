@@ -15,8 +15,9 @@ import {
 } from '../../../reconcilers/transition/loss-estimate.ts';
 import { countedLosses } from '../../../reconcilers/transition/lost-writes.ts';
 import { openTransition } from '../../../reconcilers/transition/open-transition.ts';
-import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
+import { type SimGroup, simSpec } from '../../support/world/sim-group.ts';
 import { becomePrimary, endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { groupOf, replicaOf } from '../group-of.ts';
 
 const died = '2026-11-23T08:10:00.000Z';
@@ -98,8 +99,7 @@ test('a clean stop waits for the replicas, and of a primary never seen nothing i
 });
 
 test('of a primary that had just taken over, the pace of the one before counts', async () => {
-  const group = new SimGroup(['ct100', 'ct101'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101'], 15);
   const situation = await group.situation();
   const before = { replicationId: 'before', offset: 0, at: 0, bytesPerSecond: 700 };
   const lastSeen = { replicationId: 'new', offset: 5, time: died };
@@ -117,8 +117,7 @@ test('of a primary that had just taken over, the pace of the one before counts',
 
 test('of a primary that came back unseen, the record of the change under way tells what it was', async () => {
   // Chaos, seed 24: the controller died in a switchover, the primary died and came back, the next controller saw that.
-  const group = new SimGroup(['ct100', 'ct101']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101']);
   const situation = await group.situation();
   const former = { replicationId: 'former', offset: 900, bytesPerSecond: 70, time: died };
   const switchover = change('Requested', 0, 0);
@@ -152,8 +151,7 @@ test('of a primary that came back unseen, the record of the change under way tel
 
 /** ct100 was written to for three seconds, and has handed over to ct101 then. */
 async function writtenToAndMoved(): Promise<SimGroup> {
-  const group = new SimGroup(['ct100', 'ct101'], 15);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['ct100', 'ct101'], 15);
   for (let second = 0; second < 3; second += 1) {
     group.world.write();
     group.world.advance(1_000);
@@ -290,10 +288,9 @@ test('an old primary that came back as a replica may be another process, however
 });
 
 test('what an old primary lost is not counted anew by a promotion of later days, where a backup of the record is put back (seed 10193)', async () => {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world } = group;
   const [a, b] = [world.get('a'), world.get('b')];
-  assert.ok(await group.settle());
   a.snapshot = a.data;
   for (let write = 0; write < 5; write += 1) world.write();
   world.advance(10);

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { Transition } from '../../../crd/status.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
 import { isUnderWay, openTransition } from '../../../reconcilers/transition/open-transition.ts';
-import { SimGroup } from '../../support/world/sim-group.ts';
 import { endProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   crashed,
@@ -97,8 +97,7 @@ test('a controller that never saw the old primary counts what its record has and
 });
 
 test('a controller that finds a change which it did not begin announces a newer epoch, and looks again before it acts', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.edit({ primary: 'b' });
   // The record of the switchover is written, and the controller dies.
   group.meddling.killAfter = 1;
@@ -115,8 +114,7 @@ test('a controller that finds a change which it did not begin announces a newer 
 });
 
 test('a change that is open while the epoch rises is closed', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.edit({ primary: 'b' });
   assert.ok(await group.settle());
   const { epoch = 0 } = group.status;
@@ -138,8 +136,7 @@ test('a change that is open while the epoch rises is closed', async () => {
 });
 
 test('a switchover that Redis refuses for the epoch of a controller that is gone is carried out under a newer one', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const newer = (group.status.epoch ?? 0) + 5;
   for (const redis of group.world.redis.values()) redis.claimed = newer;
   group.edit({ primary: 'b' });
@@ -149,8 +146,7 @@ test('a switchover that Redis refuses for the epoch of a controller that is gone
 });
 
 test('a failover that Redis refuses for the epoch of a controller that is gone goes on under a newer one', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const { epoch = 0 } = group.status;
   group.world.get('b').claimed = epoch + 5;
   endProcess(group.world.get('a'), 'crashed', group.world.now);

@@ -8,6 +8,7 @@ import { lossByRestart, lossFound } from '../../../reconcilers/transition/restar
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { removeGuards } from '../../support/world/sim-guard.ts';
 import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import { alone, seconds } from '../alone.ts';
 import { ago, groupOf, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 
@@ -84,10 +85,9 @@ test('a primary that comes back with all that it had, or with another history, i
 
 /** The primary a has written since its last snapshot, crashes, and is back before anybody reacts. */
 async function quickStaleRestart(prepare: (group: SimGroup) => void = () => undefined): Promise<SimGroup> {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world } = group;
   const a = world.get('a');
-  assert.ok(await group.settle());
   a.snapshot = a.data;
   await seconds(group, 20, 10);
   prepare(group);
@@ -162,8 +162,7 @@ test('a primary that comes back with less while the change that made it one is s
 });
 
 test('a controller without a record tells what the replicas of its first primary still hold of it', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const [a, b] = [group.world.get('a'), group.world.get('b')];
   a.snapshot = a.data;
   for (let write = 0; write < 5; write += 1) group.world.write();
@@ -184,9 +183,8 @@ function restartStale({ world }: SimGroup): void {
 }
 
 test('a record that is older than the history of a primary tells what its replicas hold and it has lost (seed 1025)', async () => {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world } = group;
-  assert.ok(await group.settle());
   const backup = { ...group.status, primaryReplicationId: 'long-ago', primaryLastSeen: undefined };
   world.get('a').snapshot = world.get('a').data;
   for (let write = 0; write < 5; write += 1) world.write();
@@ -254,19 +252,25 @@ test('what a controller saw only replicas hold, and their primary came back with
   assert.equal(group.status.lastTransition?.lostBytes, 50);
 });
 
-test('what a primary lost by a restart while its replica was down is told when that is back with it (seed 3171)', async () => {
-  const group = new SimGroup(['a', 'b']);
+/** The primary restarts without five writes that no controller saw. Only its replica has them, and stays down. */
+async function loseWritesUnseen(group: SimGroup, roles: { primary: string; replica: string }): Promise<void> {
   const { world } = group;
-  const [a, b] = [world.get('a'), world.get('b')];
-  assert.ok(await group.settle());
-  a.snapshot = a.data;
+  const primary = world.get(roles.primary);
+  primary.snapshot = primary.data;
   for (let write = 0; write < 5; write += 1) world.write();
   world.advance(10);
-  endProcess(b, 'stopped', world.now);
-  endProcess(a, 'crashed', world.now);
+  endProcess(world.get(roles.replica), 'stopped', world.now);
+  endProcess(primary, 'crashed', world.now);
   group.restart();
-  startProcess(a, world.now);
+  startProcess(primary, world.now);
   await seconds(group, 5, 1);
+}
+
+test('what a primary lost by a restart while its replica was down is told when that is back with it (seed 3171)', async () => {
+  const group = await settledGroup(['a', 'b']);
+  const { world } = group;
+  const b = world.get('b');
+  await loseWritesUnseen(group, { primary: 'a', replica: 'b' });
   assert.equal(group.status.lastTransition?.lostBytes, undefined);
   startProcess(b, world.now);
   await seconds(group, 5);
@@ -276,23 +280,15 @@ test('what a primary lost by a restart while its replica was down is told when t
 });
 
 test('also after a failover, whose own loss has been counted (seed 80028)', async () => {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world } = group;
-  const [a, b] = [world.get('a'), world.get('b')];
-  assert.ok(await group.settle());
+  const a = world.get('a');
   endProcess(a, 'crashed', world.now);
   await seconds(group, 5);
   startProcess(a, world.now);
   await seconds(group, 10);
   assert.deepEqual([group.status.currentPrimary, a.of, group.status.transition], ['b', 'b', undefined]);
-  b.snapshot = b.data;
-  for (let write = 0; write < 5; write += 1) world.write();
-  world.advance(10);
-  endProcess(a, 'stopped', world.now);
-  endProcess(b, 'crashed', world.now);
-  group.restart();
-  startProcess(b, world.now);
-  await seconds(group, 5, 1);
+  await loseWritesUnseen(group, { primary: 'b', replica: 'a' });
   startProcess(a, world.now);
   await seconds(group, 5);
   const { lastTransition: last } = group.status;
@@ -300,18 +296,10 @@ test('also after a failover, whose own loss has been counted (seed 80028)', asyn
 });
 
 test('what a primary lost while nobody looked is told when its replica is back, also after another restart (seed 30006)', async () => {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world } = group;
   const [a, b] = [world.get('a'), world.get('b')];
-  assert.ok(await group.settle());
-  a.snapshot = a.data;
-  for (let write = 0; write < 5; write += 1) world.write();
-  world.advance(10);
-  endProcess(b, 'stopped', world.now);
-  endProcess(a, 'crashed', world.now);
-  group.restart();
-  startProcess(a, world.now);
-  await seconds(group, 5, 1);
+  await loseWritesUnseen(group, { primary: 'a', replica: 'b' });
   endProcess(a, 'stopped', world.now);
   startProcess(a, world.now);
   await seconds(group, 5, 1);
@@ -322,10 +310,9 @@ test('what a primary lost while nobody looked is told when its replica is back, 
 });
 
 test('what a new primary took before it died and the old one led again is told when it is back as its replica', async () => {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world, meddling } = group;
   const [a, b] = [world.get('a'), world.get('b')];
-  assert.ok(await group.settle());
   world.write();
   world.advance(10);
   endProcess(a, 'crashed', world.now);
@@ -453,8 +440,7 @@ test('a primary that comes back empty while its replica is off has lost what was
 });
 
 test('keys that expired while a primary was restarted cleanly are no loss', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   await seconds(group, 60, 10);
   const { world } = group;
   const a = world.get('a');
@@ -467,10 +453,9 @@ test('keys that expired while a primary was restarted cleanly are no loss', asyn
 });
 
 test('a primary that came back empty after its failover had begun has lost its data, also where the group was paused by then (seed 350385)', async () => {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world, meddling } = group;
   const a = world.get('a');
-  assert.ok(await group.settle());
   await seconds(group, 20, 10);
   endProcess(a, 'crashed', world.now);
   a.snapshot = freshData('a-empty');
@@ -494,10 +479,9 @@ test('a primary that came back empty after its failover had begun has lost its d
 });
 
 test('what a primary came back without is told by what its replica held, where the record has no sight of it (seed 350620)', async () => {
-  const group = new SimGroup(['a', 'b']);
+  const group = await settledGroup(['a', 'b']);
   const { world, meddling } = group;
   const a = world.get('a');
-  assert.ok(await group.settle());
   // Nothing was worth a record since then.
   const recorded = group.status;
   assert.equal(recorded.primaryLastSeen?.offset, 0);

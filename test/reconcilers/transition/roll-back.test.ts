@@ -8,7 +8,8 @@ import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.t
 import { isOnTrial, withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
 import { simAddressUnit } from '../../support/world/held-address.ts';
 import { plainUnit } from '../../support/world/plain-unit.ts';
-import { SimGroup, units } from '../../support/world/sim-group.ts';
+import { units } from '../../support/world/sim-group.ts';
+import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   type GroupTerms,
@@ -136,8 +137,7 @@ const ended: UnitView = {
 
 /** Whether a switchover still waits an hour after the last change where the host also has this unit, and the spec wants it. */
 async function waitsWith(unit: UnitView): Promise<boolean> {
-  const sim = new SimGroup(['a', 'b']);
-  assert.ok(await sim.settle());
+  const sim = await settledGroup(['a', 'b']);
   const seen = await sim.situation();
   const nodes = seen.observation.nodes.map((node) =>
     node.host.state === 'answers'

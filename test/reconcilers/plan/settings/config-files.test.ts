@@ -14,11 +14,11 @@ import type { Decision } from '../../../../reconcilers/reconcile.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { swapByHand } from '../../../support/world/events.ts';
 import { SimGroup } from '../../../support/world/sim-group.ts';
+import { settledGroup } from '../../../support/world/sim-steps.ts';
 
 /** A converged group whose spec asks for one setting more. */
 async function oneSettingMore(): Promise<Situation> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const situation = await group.situation();
   const { spec } = situation;
   return { ...situation, spec: { ...spec, redis: { ...spec.redis, config: { maxmemory: '1mb' } } } };
@@ -176,8 +176,7 @@ function withFiles(situation: Situation): Situation {
 }
 
 test('a controller without a record has the roles written of the nodes that it takes up, once (seed 2053)', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const a = group.world.get('a');
   // The controller before it died between the promotion and the config file.
   a.savedRole = { role: 'replica', of: 'b' };
@@ -201,8 +200,7 @@ test('after a switchover by hand without CONFIG REWRITE, the controller has the 
 });
 
 test('a role that was changed by hand and back is written, too: its file may have the one in between (seed 240115)', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const b = group.world.get('b');
   group.world.promote(b);
   b.savedRole = { role: 'primary', of: undefined };
@@ -213,8 +211,7 @@ test('a role that was changed by hand and back is written, too: its file may hav
 });
 
 test('a primary that was a replica for a while when nobody looked has its role written, too (seed 390119)', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const { world } = group;
   const a = world.get('a');
   for (const to of ['b', 'a']) {
@@ -228,8 +225,7 @@ test('a primary that was a replica for a while when nobody looked has its role w
 });
 
 test('a config file that was put back with an older role is written again, but not each time that it is read', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const situation = await group.situation();
   const nodes = situation.observation.nodes.map((node) => ({ ...node, startsAs: 'no one' }));
   const after = (memory: Memory, minutes: number) => {
@@ -248,8 +244,7 @@ test('a config file that was put back with an older role is written again, but n
 });
 
 test('a record that is older than the epoch of the hosts has the roles written once more (seed 70097)', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const a = group.world.get('a');
   // A backup of the record was put back just after a was promoted, before its config file was written.
   a.savedRole = { role: 'replica', of: 'b' };
@@ -261,8 +256,7 @@ test('a record that is older than the epoch of the hosts has the roles written o
 });
 
 test('before programs are started that report when they are ready, the old primary has its new role in its config file (seed 3144)', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const situation = await group.situation();
   const asked = { ...situation, spec: { ...situation.spec, primary: 'b' } };
   const order = (kind: string) => kinds(reconcile(asked)).indexOf(kind);

@@ -4,14 +4,13 @@ import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
-import { SimGroup } from '../../../support/world/sim-group.ts';
+import { settledGroup } from '../../../support/world/sim-steps.ts';
 import { withRedis } from '../../with-redis.ts';
 
 const writable = (config: object) => ({ config: { ...config, 'replica-read-only': 'no' } });
 
 test('a switchover waits until the old primary shows that it will refuse writes as a replica', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.edit({ primary: 'b' });
   const { config } = group.world.get('a');
   const seen = withRedis(await group.situation(), { a: writable(config) });
@@ -34,8 +33,7 @@ test('a switchover waits until the old primary shows that it will refuse writes 
 });
 
 test('a handover that is tried again waits for that as well (seed 10113)', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const { world, meddling } = group;
   const { config } = world.get('a');
   const shown: (string | undefined)[] = [];
@@ -55,8 +53,7 @@ test('a handover that is tried again waits for that as well (seed 10113)', async
 });
 
 test('what spec.redis.config says of a setting that is the controller’s own is not followed', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const situation = withRedis(await group.situation(), { b: writable(group.world.get('b').config) });
   const redis = { unit: 'redis-server.service', config: { 'replica-read-only': 'no' } };
   const decision = reconcile({ ...situation, spec: { ...situation.spec, redis } });
@@ -66,8 +63,7 @@ test('what spec.redis.config says of a setting that is the controller’s own is
 
 test('a primary lets its replicas wait before a full sync, unless the group asks for something else', async () => {
   // Killed, and back at once without its data, a primary that syncs immediately wipes the only copy within a second.
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const config = { ...group.world.get('a').config, 'repl-diskless-sync-delay': '0' };
   const situation = withRedis(await group.situation(), { a: { config } });
   const set = (seen: typeof situation) =>
@@ -82,8 +78,7 @@ async function setOver(
   settings: Readonly<Record<string, string>>,
   redis: Partial<FailoverGroupSpec['redis']> = {},
 ): Promise<unknown> {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   const shown = (node: 'a' | 'b') => ({ config: { ...group.world.get(node).config, ...settings } });
   const seen = withRedis(await group.situation(), { a: shown('a'), b: shown('b') });
   const spec = { ...seen.spec, redis: { ...seen.spec.redis, ...redis } };
@@ -127,8 +122,7 @@ test('where the ports speak TLS, the replicas do, too', async () => {
 });
 
 test('a refused setting is reported by who has not tried it, too, until the spec is edited', async () => {
-  const group = new SimGroup(['a', 'b']);
-  assert.ok(await group.settle());
+  const group = await settledGroup(['a', 'b']);
   group.edit({ redis: { ...group.spec.redis, config: { maxmemory: '1gb' } } });
   const seen = await group.situation();
   const lacks = { config: { ...group.world.get('a').config, maxmemory: '0' } };

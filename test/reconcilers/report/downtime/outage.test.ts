@@ -9,6 +9,7 @@ import { SimBots } from '../../../support/world/sim-bots.ts';
 import { addCheck } from '../../../support/world/sim-checks.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
 import { endProcess, startProcess } from '../../../support/world/sim-redis.ts';
+import { runLoop } from '../../../support/world/sim-steps.ts';
 import { blockWrites } from '../../../support/world/write-faults.ts';
 
 const notify = [{ slack: { urlFrom: { env: 'URL' } } }];
@@ -18,7 +19,7 @@ async function healthy(leaseSeconds = 0): Promise<SimGroup> {
   const group = new SimGroup(['a', 'b'], leaseSeconds);
   group.edit({ notify });
   assert.ok(await group.settle());
-  await run(group, 30);
+  await runLoop(group, 30);
   return group;
 }
 
@@ -27,11 +28,6 @@ async function withHeartbeats(): Promise<SimBots> {
   bots.group.edit({ notify });
   await bots.minutes(1);
   return bots;
-}
-
-async function run(group: SimGroup, seconds: number): Promise<void> {
-  for (const end = group.world.now + seconds * 1000; group.world.now < end; )
-    group.world.advance((await group.pass()) === 'acted' ? 1 : 1000);
 }
 
 /** Nobody delivers them, so they stay in the outbox. */
@@ -111,10 +107,10 @@ test('a failover that waited for a person counts from the failure, across a rest
   group.leaveCrashedRedisDown();
   group.edit({ failover: { ...group.spec.failover, mode: 'Manual' } });
   crash(group);
-  await run(group, 213);
+  await runLoop(group, 213);
   group.restart();
   group.edit({ failover: { ...group.spec.failover, mode: 'Automatic' } });
-  await run(group, 30);
+  await runLoop(group, 30);
   assertLasted(group, 213, 216);
   assert.match(told(group), /Failover: b is primary.*No writes for 3 min 3\d s/);
   assert.doesNotMatch(told(group), /outage is over/);
@@ -126,7 +122,7 @@ test('a primary that died while no controller ran has been down since its replic
   group.restart();
   group.world.advance(1);
   group.world.advance(100_000);
-  await run(group, 30);
+  await runLoop(group, 30);
   assert.equal(group.status.currentPrimary, 'b');
   assertLasted(group, 99, 106);
 });
@@ -136,7 +132,7 @@ test('a primary that died while the controller was not probing has been down sin
   crash(group);
   group.world.advance(1);
   group.world.advance(24_000);
-  await run(group, 30);
+  await runLoop(group, 30);
   assert.equal(group.status.currentPrimary, 'b');
   assertLasted(group, 23, 30);
 });
@@ -144,7 +140,7 @@ test('a primary that died while the controller was not probing has been down sin
 test('programs that waited for a lease to expire are down until they start', async () => {
   const group = await healthy(15);
   group.world.power('a', false);
-  await run(group, 90);
+  await runLoop(group, 90);
   assertLasted(group, 15, 40);
   assert.match(told(group), /programs were started after \d\d s/);
 });
@@ -154,7 +150,7 @@ test('a rollback is one outage from the switchover on, and is not called request
   Object.assign(group.world.host('b').units.get(bot) ?? {}, { kind: 'crashes' });
   const since = group.world.now;
   group.edit({ primary: 'b' });
-  await run(group, 60);
+  await runLoop(group, 60);
   const last = group.status.lastTransition;
   assert.equal(last?.cause, 'PutBack');
   assert.equal(Date.parse(last.outage?.startTime ?? ''), Math.floor(since));
@@ -165,9 +161,9 @@ test('an outage that ends without a change of primary is reported', async () => 
   const group = await healthy();
   group.edit({ paused: true });
   endProcess(group.world.get('a'), 'stopped', group.world.now);
-  await run(group, 20);
+  await runLoop(group, 20);
   startProcess(group.world.get('a'), group.world.now);
-  await run(group, 10);
+  await runLoop(group, 10);
   assertLasted(group, 20, 23);
   assert.match(told(group), /outage is over after 2\d s.*was stopped.*No writes for 2\d s/);
 });
@@ -175,7 +171,7 @@ test('an outage that ends without a change of primary is reported', async () => 
 test('a pause of writes that the controller ends is reported with its length', async () => {
   const group = await healthy();
   blockWrites(group.world.get('a'), 'forgetPause', group.world.now);
-  await run(group, 60);
+  await runLoop(group, 60);
   assertLasted(group, 15, 18);
   assert.match(told(group), /outage is over.*writes were paused.*No writes for 1\d s/);
 });
@@ -185,7 +181,7 @@ test('a controller that was cut off from every node reports no outage', async ()
   for (const isCut of [true, false]) {
     for (const node of ['a', 'b']) isolate(group.world, node, isCut);
     group.world.cut('a', 'b', false);
-    await run(group, 60);
+    await runLoop(group, 60);
   }
   assert.doesNotMatch(told(group), /outage/);
 });
@@ -195,7 +191,7 @@ test('a program that is held and released has had no outage', async () => {
   const before = group.status.outage;
   for (const hold of [true, false]) {
     group.edit({ units: group.spec.units.map((unit) => ({ ...unit, hold })) });
-    await run(group, 30);
+    await runLoop(group, 30);
   }
   assert.deepEqual(group.status.outage, before);
 });
@@ -205,10 +201,10 @@ test('a program that keeps exiting has one outage, which is reported only once i
   group.edit({ repair: { failedPrograms: false } });
   const unit = group.world.host('a').units.get(bot) ?? {};
   Object.assign(unit, { kind: 'crashes', state: 'failed' });
-  await run(group, 120);
+  await runLoop(group, 120);
   assert.doesNotMatch(told(group), /outage is over/);
   Object.assign(unit, { kind: 'ready' });
-  await run(group, 90);
+  await runLoop(group, 90);
   assertLasted(group, 110, 135);
   assert.equal(told(group).match(/outage is over/g)?.length, 1);
 });
