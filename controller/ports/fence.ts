@@ -14,3 +14,6 @@ export interface FencePort {
   powerOn(): Promise<Outcome>;
   close(): void;
 }
+
+/** The methods that change nothing on the node. Only a leader may call the others. */
+export const fenceReads = ['isOff', 'close'] as const satisfies readonly (keyof FencePort)[];

@@ -81,6 +81,8 @@ export interface CopiedFile {
 /**
  * The machine that a node runs on: its supervisor and its disk. Every call that changes something carries the epoch. The
  * host stores the highest epoch that it has seen, and refuses a lower one with reason EpochTooOld.
+ *
+ * Test doubles may leave out an optional method. A real adapter implements it, or names it as unsupported.
  */
 export interface HostPort {
   /**
@@ -151,6 +153,21 @@ export interface HostPort {
   onChange(listener: () => void): void;
   close(): void;
 }
+
+/** The methods that change nothing on the host. Only a leader may call the others. */
+export const hostReads = [
+  'rehearsal',
+  'examine',
+  'reaches',
+  'clients',
+  'logOf',
+  'configLeftovers',
+  'readCopy',
+  'roleAtStart',
+  'signOfLife',
+  'onChange',
+  'close',
+] as const satisfies readonly (keyof HostPort)[];
 
 export interface PullOrder extends Pick<CopyOrder, 'epoch' | 'keep'> {
   readonly runId: string;

@@ -70,3 +70,14 @@ export interface RedisNodePort {
   onLost(listener: () => void): void;
   close(): void;
 }
+
+/** The methods that change nothing on the server. Only a leader may call the others. */
+export const redisReads = [
+  'observe',
+  'position',
+  'savedFile',
+  'signOfLife',
+  'allowanceMs',
+  'onLost',
+  'close',
+] as const satisfies readonly (keyof RedisNodePort)[];

@@ -50,8 +50,11 @@ interface CachedUnit {
   readonly parsed: ParsedUnit;
 }
 
+/** These need systemd or the node script. */
+type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
+
 /** The controller's own machine as the host of a node. The controller runs the units of a folder itself, without systemd. */
-export class LocalHost implements HostPort {
+export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #options: LocalHostOptions;
   readonly #watch = new RecordWatch();
   readonly #copies = new KeptCopies();

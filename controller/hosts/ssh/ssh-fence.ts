@@ -29,7 +29,7 @@ const pauseMs = 200;
 type Tried = Ran | Unreached;
 
 /** Switches a node off from another machine; it counts as off only when the confirming command says so. */
-export class SshFence implements FencePort {
+export class SshFence implements Required<FencePort> {
   readonly #options: SshFenceOptions;
   readonly #connection: SshConnection;
 

@@ -66,7 +66,7 @@ const orderSeconds = 3;
 const wayMs = 2_500;
 
 /** A machine with systemd, reached by SSH; everything there is done by deploy/understudy-node. */
-export class SshHost implements HostPort {
+export class SshHost implements Required<HostPort> {
   readonly #options: SshHostOptions;
   readonly #connection: SshConnection;
   readonly #commands: NodeCommands;

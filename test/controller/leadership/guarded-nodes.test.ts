@@ -35,7 +35,10 @@ async function nodeWith(leftMs: number): Promise<{ node: GroupNode; called: stri
   return { node, called };
 }
 
-/** Every call of every port that changes something, by the time (ms) that a lease must have left for it. */
+/** Calls a method that no list of reads has, as one that was just added to a port. */
+const callUndeclared = (port: unknown) => (port as { added(): Promise<unknown> }).added();
+
+/** Calls that change something, by the time (ms) that a lease must have left for it. */
 const changes: readonly [needMs: number, call: (node: GroupNode) => Promise<unknown> | undefined][] = [
   [1_900, ({ redis }) => redis.claim(1)],
   [1_900, ({ redis }) => redis.pauseWrites(1)],
@@ -56,7 +59,12 @@ const changes: readonly [needMs: number, call: (node: GroupNode) => Promise<unkn
   [3_000, ({ host }) => host?.order('startRedis', 1)],
   [3_000, ({ host }) => host?.order('stopRedis', 1)],
   [3_000, ({ host }) => host?.copyAside({ path: '/d', epoch: 1, replicationId: 'a', offset: 1, keep: 1 })],
+  [3_000, ({ host }) => host?.removeCopy?.('/d')],
   [3_000, ({ fence }) => fence?.powerOff()],
+  [3_000, ({ fence }) => fence?.powerOn()],
+  [1_900, ({ redis }) => callUndeclared(redis)],
+  [3_000, ({ host }) => callUndeclared(host)],
+  [3_000, ({ fence }) => callUndeclared(fence)],
 ];
 
 test('a call that changes something is passed on while the lease has enough time left', async () => {
@@ -94,4 +102,12 @@ test('a fence is told how long the lease still lasts: it tries on by itself, and
   const { node, called } = await nodeWith(4_000);
   await node.fence?.powerOff();
   assert.deepEqual(called, ['fence.powerOff [4000]']);
+});
+
+test('a controller that no longer leads can still query a host', async () => {
+  const { node, called } = await nodeWith(0);
+  await node.host?.examine?.([]);
+  await node.host?.clients?.([6379]);
+  await node.host?.logOf?.('bot.service');
+  assert.deepEqual(called, ['host.examine [[]]', 'host.clients [[6379]]', 'host.logOf ["bot.service"]']);
 });
