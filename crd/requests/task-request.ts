@@ -6,8 +6,17 @@ export const taskAnnotationPrefix = 'task.understudy.dev/';
 /** A request is started within this time (ms) or never, so one that a killed command left behind does not run later. */
 export const taskRequestMs = 300_000;
 
+/** The kinds of task, by the command that asks for each. */
+const kinds = {
+  backup: 'backup',
+  dismiss: 'dismiss',
+  doctor: 'doctor',
+  'notify test': 'notifyTest',
+  sync: 'sync',
+} as const;
+
 const requestSchema = z.object({
-  kind: z.enum(['backup', 'doctor', 'notifyTest', 'dismiss', 'sync']),
+  kind: z.enum(kinds),
   /** The node to back up. */
   from: z.string().optional(),
   /** The only sink to test. */
@@ -45,10 +54,12 @@ export function taskRequestsIn(
 export const isExpired = ({ time }: TaskRequest, now: number): boolean =>
   Math.abs(now - Date.parse(time)) >= taskRequestMs;
 
+const anyOf = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} or ${names.at(-1)}`;
+
 const taskStatus = z
   .strictObject({
     id: z.string().describe('ID of the request in the annotation task.understudy.dev/ID'),
-    kind: z.string().describe('backup, dismiss, doctor, notifyTest or sync'),
+    kind: z.string().describe(anyOf(Object.values(kinds))),
     progress: z.string().optional().describe('The current step'),
     endTime: z.string().optional().describe('When it ended; absent while it runs'),
     result: z.string().optional().describe('The result, encrypted for the command that asked'),
@@ -59,6 +70,4 @@ export type TaskStatus = z.infer<typeof taskStatus>;
 
 export const tasksStatus = z
   .array(taskStatus)
-  .describe(
-    'Work that the controller does for a waiting backup, dismiss, doctor, notify test or sync command',
-  );
+  .describe(`Work that the controller does for a waiting ${anyOf(Object.keys(kinds))} command`);

@@ -1,23 +1,10 @@
 import type { Task } from '../../../crd/requests/task-request.ts';
-import type { Examination } from '../../../reconcilers/doctor/examine.ts';
-import type { Dismissal } from '../../backup/dismiss-snapshots.ts';
-import type { BackupResult } from '../../backup/manual-backup.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
-import type { SinkTest } from '../../notify/test-sinks.ts';
 import type { ControllerAdvice, GroupAccess } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { TaskContext } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { closeNodes, connectNodes } from '../connect-nodes.ts';
-
-export interface TaskResults {
-  readonly backup: BackupResult;
-  readonly dismiss: Dismissal;
-  readonly doctor: Examination;
-  readonly notifyTest: readonly SinkTest[];
-  /** A controller that follows a repository hands this one to its `SpecSource`. */
-  readonly sync: never;
-}
 
 /** What a request cannot choose. */
 export interface LocalOptions extends Pick<GroupAccess, 'stateDir'> {
@@ -29,6 +16,39 @@ export interface LocalOptions extends Pick<GroupAccess, 'stateDir'> {
   /** Restricts the hosts that may be connected to. */
   readonly over?: (connect: ConnectGroup) => ConnectGroup;
 }
+
+type Performer = (task: Task, context: TaskContext, options: LocalOptions) => Promise<unknown>;
+
+/** Each kind is loaded on demand, to keep the controller small. */
+const performers = {
+  async backup({ from }, context, { to }) {
+    const { manualBackup } = await import('../../backup/manual-backup.ts');
+    return manualBackup(context, { from, to });
+  },
+  async dismiss({ snapshots = [] }, context) {
+    const { dismissSnapshots } = await import('../../backup/dismiss-snapshots.ts');
+    return dismissSnapshots(context, snapshots);
+  },
+  async doctor(_task, context, { isControllerRunning, controllerAdvice }) {
+    const { examineGroup } = await import('../doctor/examine-group.ts');
+    return examineGroup(context, isControllerRunning, controllerAdvice);
+  },
+  async notifyTest({ sink }, context) {
+    const { testSinks } = await import('../../notify/test-sinks.ts');
+    return testSinks(context, sink);
+  },
+  /** A controller that follows a repository hands this one to its `SpecSource`. */
+  async sync(): Promise<never> {
+    throw new UnderstudyError(
+      'NotSupported',
+      'The controller follows no Git repository, so there is nothing to fetch. Start it with --git; in a cluster, use Flux or Argo CD.',
+    );
+  },
+} satisfies Record<Task['kind'], Performer>;
+
+export type TaskResults = {
+  readonly [Kind in keyof typeof performers]: Awaited<ReturnType<(typeof performers)[Kind]>>;
+};
 
 /** Does a task in this process, whether that is the controller or a command. Throws UnderstudyError. */
 export async function performTask(
@@ -47,35 +67,8 @@ export async function performTask(
   const context = { ...base, connect };
   signal.throwIfAborted();
   try {
-    return await dispatch(task, context, options);
+    return await performers[task.kind](task, context, options);
   } finally {
     await nodes?.then(closeNodes, () => undefined);
-  }
-}
-
-/** Each kind is loaded on demand, to keep the controller small. */
-async function dispatch(
-  { kind, from, sink, snapshots = [] }: Task,
-  context: TaskContext,
-  { to, isControllerRunning, controllerAdvice }: LocalOptions,
-): Promise<TaskResults[Task['kind']]> {
-  switch (kind) {
-    case 'backup':
-      return (await import('../../backup/manual-backup.ts')).manualBackup(context, { from, to });
-    case 'dismiss':
-      return (await import('../../backup/dismiss-snapshots.ts')).dismissSnapshots(context, snapshots);
-    case 'doctor':
-      return (await import('../doctor/examine-group.ts')).examineGroup(
-        context,
-        isControllerRunning,
-        controllerAdvice,
-      );
-    case 'sync':
-      throw new UnderstudyError(
-        'NotSupported',
-        'The controller follows no Git repository, so there is nothing to fetch. Start it with --git; in a cluster, use Flux or Argo CD.',
-      );
-    case 'notifyTest':
-      return (await import('../../notify/test-sinks.ts')).testSinks(context, sink);
   }
 }
