@@ -52,6 +52,11 @@ ask_by_bash() { # USER COMMAND...
     done' bash "$redis_host" "$redis_port" "$@"
 }
 
+setting() { # NAME: $value
+  value=$(ask_redis config get "$1") || return 1
+  case $value in "$1") value='' ;; "$1$newline"*) value=${value#*"$newline"} ;; *) return 1 ;; esac
+}
+
 own_addresses() { $limiter 1 hostname -I 2>/dev/null; }
 # Keeps the address that is known unless Redis is found at another one.
 find_redis() { # $redis_host

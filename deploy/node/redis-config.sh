@@ -16,6 +16,7 @@ END
   ) && printf '%s\n' "$directives"
 )
 decoded() { printf %b "$1"; }
+quoted() { printf '"%s"' "$(printf '%s\n' "$1" | sed 's/["\\]/\\&/g')"; } # VALUE: as one argument in a config file
 config_parser() {
   cat "$parts/redis-config.awk"
 }
@@ -64,6 +65,26 @@ config_file_of() ( # UNIT
     previous=$word
   done
 )
+
+# Prints the config file of the INFO reply on stdin, without the start hook's link (start/config.sh).
+config_file_in() { sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p'; }
+
+# An awk function that applies the rules of the current `user` directive in order. It fills `user` with enabled, unrestricted,
+# nopass and passwords: the >PASSWORD and #HASH rules since the last reset, each after a space.
+# shellcheck disable=SC2016 # awk expands it.
+user_reader='
+  function read_user(user,   at, rule) {
+    split("", user)
+    for (at = 6; at <= NF; at++) {
+      rule = tolower($at)
+      if (rule ~ /^(on|off|reset)$/) user["enabled"] = rule == "on"
+      if (rule ~ /^([+]@all|allcommands)$/) user["unrestricted"] = 1
+      if (rule ~ /^(nopass$|reset$|resetpass$|[>#])/) user["nopass"] = rule == "nopass"
+      if (rule ~ /^(nopass|reset|resetpass)$/) user["passwords"] = ""
+      if (rule ~ /^[>#]/) user["passwords"] = user["passwords"] " " $at
+    }
+  }
+'
 
 # Prints the last requirepass of the directives on stdin. systemd shows a variable on the command line unexpanded.
 requirepass_in() {

@@ -7,16 +7,15 @@
 # passwords are never printed.
 print_declarations() ( # CONFIG_FILE
   directives=$(read_config "$1") || exit 0
-  printf '%s\n' "$directives" | FILE=$1 awk '
+  printf '%s\n' "$directives" | FILE=$1 awk "$user_reader"'
     BEGIN { print "declarations"; role = ENVIRON["FILE"] " no one" }
     $4 ~ /^(replicaof|slaveof)$/ && $1 != "-" { role = $1 " " $5 " " $6 }
     { gsub(/\\0040/, " ", $1) }
     $4 == "#unread" { print "declares unread -", $5 }
     $4 ~ /^(user|loadmodule|aclfile|include)$/ && NF > 4 { print "declares", $4, $5, $1 }
     $4 == "user" && $5 ~ /^understudy-replica-/ {
-      state = "disabled"
-      for (at = 6; at <= NF; at++) if (tolower($at) ~ /^(on|off|reset)$/) state = tolower($at) == "on" ? "enabled" : "disabled"
-      print "declares", state, $5, $1
+      read_user(user)
+      print "declares", (user["enabled"] ? "enabled" : "disabled"), $5, $1
     }
     END { print "role", role }'
   echo "keepalive $(own_keepalive "$directives")"
@@ -46,7 +45,7 @@ with_config_unit() ( # FUNCTION CONFIG_FILE
 rewrite_hazard() (
   server=$(ask_redis info server | tr -d '\r')
   case $server in *redis_version:6.*) exit ;; *redis_version:*) ;; *) echo 'Redis did not answer INFO'; exit ;; esac
-  config=$(printf '%s\n' "$server" | sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p')
+  config=$(printf '%s\n' "$server" | config_file_in)
   [ -n "$config" ] || exit 0
   declared=$(with_config_unit print_declarations "$config")
   [ -n "$declared" ] || { echo "$config cannot be read"; exit; }

@@ -14,21 +14,14 @@ print_leftovers() ( # CONFIG_FILE
 
 # Redis applies user lines after all settings, wherever they stand.
 default_user_leftover() { # SHA256_OF_REQUIREPASS
-  HASH="#${1%% *}" awk '
+  HASH="#${1%% *}" awk "$user_reader"'
     $4 == "requirepass" { password = $5; overridden = $5 == "\\c" || ($1 == "-" && index($5, "$")) ? "" : " " $1 " " $2 }
-    $4 == "user" && $5 == "default" { user = $0 }
+    $4 == "user" && $5 == "default" { read_user(user); place = $1 " " $2; origin = $3 }
     END {
-      count = split(user, words, " ")
-      for (at = 6; at <= count; at++) {
-        rule = tolower(words[at])
-        if (rule ~ /^(on|off|reset)$/) enabled = rule == "on"
-        if (rule ~ /^([+]@all|allcommands)$/) unrestricted = 1
-        if (rule ~ /^(nopass$|reset$|resetpass$|[>#])/) nopass = rule == "nopass"
-        if (rule ~ /^(nopass|reset|resetpass)$/) accepted = 0
-        if (words[at] == ">" password || rule == ENVIRON["HASH"]) accepted = 1
-      }
-      kind = overridden == "" || accepted ? "pinned" : nopass && unrestricted ? "open" : "password"
-      if (enabled && (kind != "pinned" || words[3] == "generated")) print "leftover", kind, "user", words[1], words[2] overridden
+      passwords = user["passwords"] " "
+      accepted = index(passwords, " >" password " ") || index(tolower(passwords), " " ENVIRON["HASH"] " ")
+      kind = overridden == "" || accepted ? "pinned" : user["nopass"] && user["unrestricted"] ? "open" : "password"
+      if (user["enabled"] && (kind != "pinned" || origin == "generated")) print "leftover", kind, "user", place overridden
     }'
 }
 

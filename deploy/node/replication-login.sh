@@ -4,6 +4,9 @@ guard_prefix=understudy-replica-
 # As masterauth in a group without a password.
 placeholder=understudy-no-password
 
+# Prints the names of the guard users in the ACL LIST reply on stdin.
+guard_users_in() { sed -n "s/^user \\(${guard_prefix}[^ ]*\\) .*/\\1/p"; }
+
 # Deletes the start record.
 forget_start() {
   local folder="$root/var/lib/understudy/$group"
@@ -27,7 +30,7 @@ release_resync_guard() {
   esac
   # A peer that is away still has its guard user, and must be able to attach.
   users=$(ask_redis acl list) || return 1
-  for name in $(printf '%s\n' "$users" | sed -n "s/^user \\(${guard_prefix}[^ ]*\\) .*/\\1/p"); do
+  for name in $(printf '%s\n' "$users" | guard_users_in); do
     [ "$name" = "$own" ] || [ "$(ask_redis acl setuser "$name" on)" = OK ] || return 1
   done
   [ ! -r "$run/login" ] || IFS= read -r login <"$run/login"

@@ -1,11 +1,9 @@
 # Without the start hook, Redis's config files alone decide how it starts. They are the administrator's, so only lines with
 # which Redis would start wrongly are changed. CONFIG REWRITE would also change the mode, replace a link and copy includes.
 
-live_setting() { ask_redis config get "$1" | sed -n 2p; }
 # NAMES is a regular expression. The command line is left out, because it cannot be edited.
 configured() { printf '%s\n' "$parsed" | awk -v names="^($1)\$" '$1 != "-" && $4 ~ names'; } # NAMES
 last_value() { decoded "$(configured "$1" | tail -n 1 | cut -d' ' -f5-)"; } # NAMES
-quoted() { printf '"%s"' "$(printf '%s\n' "$1" | sed 's/["\\]/\\&/g')"; }
 
 drop() { [ -z "$1" ] || dropped=$dropped$1$newline; } # DIRECTIVES
 add() { added=$added$1$newline; } # LINE
@@ -110,7 +108,8 @@ find_role() {
 
 correct_config() {
   local main_file parsed role login password name value file reply dropped='' added=''
-  main_file=$(ask_redis info server | tr -d '\r' | sed -n 's|^config_file:\(/run/understudy-redis/[^/]*/root\)\{0,1\}||p')
+  main_file=$(ask_redis info server | tr -d '\r' | config_file_in)
+  # Not config_file_of: behind a wrapper it guesses, and this file gets edited.
   [ -n "$main_file" ] || main_file=$(redis_command | sed -n 's/.*-server \(\/[^ ]*\).*/\1/p')
   [ -n "$main_file" ] || return 1
   parsed=$(find_config_unit "$main_file" "$redis" && read_config "$main_file") || {
@@ -124,7 +123,7 @@ correct_config() {
   # Credentials that Redis rejects are wrong, and a missing password may only have been unavailable.
   case $reply:$password in PONG:* | :?*) need_login "$login" "$password" ;; esac
   for name in appendonly tls-replication; do
-    value=$(live_setting $name)
+    setting $name || value=''
     [ -n "$value" ] || value=$(sed -n "s/^$name //p" "$run/last-start/directives" 2>/dev/null | tr -d '"')
     [ -z "$value" ] || [ "$(last_value $name | tr YESNO yesno)" = "$value" ] || need_setting $name "$value" no
   done

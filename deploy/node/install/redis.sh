@@ -18,7 +18,7 @@ reset_redis() {
   for setting in $resets; do
     [ "$(ask_redis config set "${setting%%:*}" "${setting#*:}")" = OK ] || return 1
   done
-  for name in $(ask_redis acl list | sed -n "s/^user \\(${guard_prefix}[^ ]*\\) .*/\\1/p"); do
+  for name in $(ask_redis acl list | guard_users_in); do
     [ "$(ask_redis acl deluser "$name")" = 1 ] || say "kept: the Redis user $name"
   done
   ask_redis acl save >/dev/null

@@ -1,4 +1,4 @@
-# Reads the output of read_config, and prints the PART that config.sh asks for.
+# Reads the output of read_config, and prints the PART that config.sh asks for. read_user is in redis-config.sh.
 BEGIN {
   login = ENVIRON["LOGIN"]
   outdated = ENVIRON["PASSWORDS"] == "outdated"
@@ -31,11 +31,8 @@ $4 == "aclfile" { has_acl_file = $5 != "\\c" }
 $4 ~ /^(master|primary)auth$/ { out["masterauth"] = $5 == "\\c" ? "" : "yes" }
 $4 == "requirepass" && login == "default" && !(login in declared) { out["passwords"] = $5 == "\\c" ? "" : ">" $5 }
 $4 == "user" && $5 == login {
-  out["passwords"] = ""
-  for (at = 6; at <= NF; at++) {
-    if ($at ~ /^[>#]/) out["passwords"] = out["passwords"] " " $at
-    if (tolower($at) ~ /^(nopass|reset|resetpass)$/) out["passwords"] = ""
-  }
+  read_user(user)
+  out["passwords"] = user["passwords"]
 }
 $1 != "-" && $4 ~ /^(replicaof|slaveof)$/ && ENVIRON["PRIMARY"] == "-" { differs = 1; next }
 $1 != "-" && $4 == "user" && $5 ~ /^understudy-replica-/ {

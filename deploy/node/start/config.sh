@@ -33,14 +33,13 @@ own_lines() {
   keepalive=$(own_keepalive "$directives")
   case $keepalive in *' overridden') echo "tcp-keepalive ${keepalive% *}" ;; esac
   merge_config own || return 1
-  [ "$own_user" != - ] || quoted_line masteruser "$login"
-  [ "$passwords" != outdated ] || [ -n "$login" ] || quoted_line requirepass "$password"
+  [ "$own_user" != - ] || printf 'masteruser %s\n' "$(quoted "$login")"
+  [ "$passwords" != outdated ] || [ -n "$login" ] || printf 'requirepass %s\n' "$(quoted "$password")"
   [ "$passwords" != new ] || [ -z "$(merge_config masterauth)" ] || return 0
   # Redis logs in as its masteruser only if it has a password.
   [ "$own_user" = - ] || : "${password:=$placeholder}"
-  quoted_line masterauth "$password"
+  printf 'masterauth %s\n' "$(quoted "$password")"
 }
-quoted_line() { printf '%s "%s"\n' "$1" "$(printf '%s\n' "$2" | sed 's/["\\]/\\&/g')"; } # NAME VALUE
 
 # Compares the passwords that the files give the group's user with the record, and prints:
 #   current   they agree, or an ACL file holds them
@@ -66,7 +65,7 @@ state_of_passwords() {
 
 merge_config() { # PART
   printf '%s\n' "$directives" | PART=$1 FOLDER=$lib/start LOGIN=${login:-default} PASSWORDS=${passwords-} \
-    PRIMARY=$primary GUARD=$own_user awk "$(config_merger)"
+    PRIMARY=$primary GUARD=$own_user awk "$user_reader$(config_merger)"
 }
 config_merger() {
   cat "$parts/start/config.awk"

@@ -42,6 +42,7 @@ print_start() { # FILE
   local own_user primary fence redis_port named_peers file='' role='no one'
   { has_start_hook && read_record && read -r _ file <"$lib/start/directives"; } 2>/dev/null
   [ "$file" = "$1" ] || { with_config_unit print_declarations "$1"; return; }
+  # This reads the config without the unit's options and directory, as was done for the stored state that it compares.
   adopt_file_state
   [ "$primary" = - ] || role="${primary%:*} ${primary##*:}"
   with_config_unit print_declarations "$1" | sed '/^role /d; / -$/!s/^declares enabled/declares disabled/'

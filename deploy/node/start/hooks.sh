@@ -28,7 +28,7 @@ before_redis_start() { # CONFIG_FILE OPTION...
 options_as_lines() { # OPTION...
   local word
   for word; do
-    case $word in --*) printf '\n%s' "${word#--}" ;; *) printf %s "$(quoted_line '' "$word")" ;; esac
+    case $word in --*) printf '\n%s' "${word#--}" ;; *) printf ' %s' "$(quoted "$word")" ;; esac
   done
 }
 

@@ -6,10 +6,6 @@ field() { # NAME: $value, from the INFO reply in $info
   case $info in *"$newline$1:"*) value=${info#*"$newline$1:"} ;; *) value='' && return 1 ;; esac
   value=${value%%"$cr"*}
 }
-setting() { # NAME: $value
-  value=$(ask_redis config get "$1") || return 1
-  case $value in "$1") value='' ;; "$1$newline"*) value=${value#*"$newline"} ;; *) return 1 ;; esac
-}
 
 # Only a primary adds to its replication ID, so a replica with that ID has nothing that the primary lacks.
 is_behind() { # HOST:PORT ID...
