@@ -9,8 +9,20 @@ export const Reason = Object.fromEntries(Object.keys(catalogue).map((name) => [n
 };
 
 interface Traits {
+  /** The reason in plain words, for notifications and the web UI. */
   readonly title?: string;
+  /** Of its findings, unless the check sets one. */
   readonly severity?: Severity;
+  /** It follows from a node's configuration alone, parts of which the controller reads only now and then. */
+  readonly configFault?: true;
+  /** `doctor` lists it as a problem even with severity info, which is otherwise a note. */
+  readonly failsDoctor?: true;
+  /** Released values of `doctor --json` that differ from its name and severity. */
+  readonly inDoctor?: { readonly subject?: string; readonly reason?: string; readonly urgency?: 1 | 2 | 3 };
+  /** This check of `doctor` knows more about that fault. It replaces the group's finding, and takes its reason. */
+  readonly sameFault?: Reason;
+  /** What `setup` does about this obstacle. Default: it stops. */
+  readonly setup?: 'fixes' | 'warns';
 }
 
 /** What the catalogue says about a reason. A record from another version may have one that it does not know. */

@@ -1,6 +1,6 @@
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../crd/spec/secret-source.ts';
-import type { DoctorFinding } from '../../reconcilers/doctor/patient.ts';
+import type { Finding, Reason } from '../../reconcilers/reasons.ts';
 import { skipsVerification } from '../heartbeats/postgres/connect.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -12,13 +12,13 @@ const connectMs = 5_000;
 export async function checkSecrets(
   { spec, metadata: { namespace } }: FailoverGroup,
   secrets: Pick<SecretsPort, 'read'>,
-): Promise<readonly DoctorFinding[]> {
-  const checks = secretSourcesIn(spec).map(async ([field, source]): Promise<readonly DoctorFinding[]> => {
+): Promise<readonly Finding[]> {
+  const checks = secretSourcesIn(spec).map(async ([field, source]): Promise<readonly Finding[]> => {
     const isPassword = field.startsWith('spec.redis.auth.');
-    const found = (reason: string, text: string | undefined): readonly DoctorFinding[] => {
+    const found = (reason: Reason, text: string | undefined): readonly Finding[] => {
       if (text === undefined) return [];
       const message = text.startsWith(field) ? text : `${field}: ${text}`;
-      return [{ reason, subject: field, severity: 'warning', message }];
+      return [{ reason, subject: field, message }];
     };
     try {
       const value = await secrets.read(source, { field, isPassword, namespace });

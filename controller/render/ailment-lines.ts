@@ -1,4 +1,4 @@
-import type { Ailment } from '../../reconcilers/doctor/patient.ts';
+import type { Ailment } from '../../reconcilers/doctor/ailment.ts';
 import type { Page } from './status-text.ts';
 import { partsOf, widthFor, wrap } from './wrap.ts';
 

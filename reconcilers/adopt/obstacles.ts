@@ -1,10 +1,9 @@
+import { type Ailment, asAilment, asObstacle, type WithFix, withDefaults } from '../doctor/ailment.ts';
 import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
-import { asAilment } from '../doctor/examine.ts';
-import type { Ailment } from '../doctor/patient.ts';
 import { theController } from '../facts/advice.ts';
 import { commandLine, shellWord } from '../facts/shell-word.ts';
-import { wholeGroup } from '../findings/reported.ts';
-import { Reason } from '../reasons.ts';
+import { severityOf } from '../findings/reported.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { programObstacles } from './program-obstacles.ts';
 import {
   isLocal,
@@ -17,7 +16,11 @@ import {
 
 /** The same command again, with more words at its end. */
 type Again = (...more: string[]) => string;
-type Obstacle = (host: SurveyedHost, hosts: readonly SurveyedHost[], again: Again) => Ailment | undefined;
+type Obstacle = (
+  host: SurveyedHost,
+  hosts: readonly SurveyedHost[],
+  again: Again,
+) => WithFix<Finding> | undefined;
 
 const oldest = [6, 2] as const;
 
@@ -25,8 +28,7 @@ const noRedis: Obstacle = ({ name, redis, ports }) =>
   redis !== undefined || ports.length > 1
     ? undefined
     : {
-        subject: 'no-redis',
-        urgency: 1,
+        reason: 'no-redis',
         message: `No Redis listens on ${name}.`,
         on: name,
         command: 'apt-get install -y redis-server && systemctl start redis-server',
@@ -36,8 +38,7 @@ const severalServers: Obstacle = ({ name, ports }, _hosts, again) =>
   ports.length < 2
     ? undefined
     : {
-        subject: 'several-redis',
-        urgency: 1,
+        reason: 'several-redis',
         message: `${name} has several Redis servers (ports ${ports.join(', ')}), and a group is about one. Say which port.`,
         on: theController,
         command: again('--port', String(ports[0])),
@@ -48,12 +49,11 @@ const isKnown = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
 /** Redis is open, or rejects the password of its own config file. */
 const overriddenPassword: Obstacle = ({ name, redis }) => {
   if (redis === undefined) return undefined;
-  const cause = leftoverFindings(name, redis).find(
-    ({ reason, severity }) =>
-      reason === Reason.PasswordOverridden &&
-      (severity === 'critical' || (severity === 'warning' && !isKnown(redis))),
+  return leftoverFindings(name, redis).find(
+    (one) =>
+      one.reason === Reason.PasswordOverridden &&
+      (severityOf(one) === 'critical' || (severityOf(one) === 'warning' && !isKnown(redis))),
   );
-  return cause && asAilment({ ...cause, subject: name });
 };
 
 const noAnswer: Obstacle = (host, hosts, again) => {
@@ -62,15 +62,13 @@ const noAnswer: Obstacle = (host, hosts, again) => {
   const { answer, unit } = redis;
   if (answer === '')
     return {
-      subject: 'redis-hangs',
-      urgency: 1,
+      reason: 'redis-hangs',
       message: `Redis on ${name} does not answer its own machine.`,
       on: name,
       command: commandLine(['systemctl', 'status', unit]),
     };
   return {
-    subject: 'redis-refuses',
-    urgency: 1,
+    reason: 'redis-refuses',
     message: `Redis on ${name} does not tell anything about itself: ${answer.replace(/\.$/, '')}. Put its password into a file.`,
     on: theController,
     command: again('--password-from', '/etc/understudy/redis-password'),
@@ -81,7 +79,7 @@ const otherMode: Obstacle = ({ name, redis }) => {
   const mode = redis?.info?.mode ?? 'standalone';
   if (mode === 'standalone') return undefined;
   const message = `Redis on ${name} runs as ${mode}. Understudy looks after a single primary with its replicas.`;
-  return { subject: 'redis-mode', urgency: 1, message };
+  return { reason: 'redis-mode', message };
 };
 
 const tooOld: Obstacle = ({ name, redis }) => {
@@ -90,8 +88,7 @@ const tooOld: Obstacle = ({ name, redis }) => {
   if (major > oldest[0] || (major === oldest[0] && minor >= oldest[1])) return undefined;
   const message = `${name} runs ${version}. Understudy needs ${oldest.join('.')} or newer.`;
   return {
-    subject: 'old-redis',
-    urgency: 1,
+    reason: 'old-redis',
     message,
     on: name,
     command: 'apt-get install --only-upgrade -y redis-server',
@@ -103,8 +100,7 @@ const followsStranger: Obstacle = (host, hosts, again) => {
   if (source === undefined || hosts.some(({ name, address }) => source === name || source === address))
     return undefined;
   return {
-    subject: 'other-primary',
-    urgency: 1,
+    reason: 'other-primary',
     message: `${host.name} is a replica of ${source}, which you did not name.`,
     on: theController,
     command: again(source),
@@ -115,7 +111,7 @@ const twoPrimaries: Obstacle = (host, hosts) => {
   const primary = primaryAmong(hosts);
   if (primary === undefined || host === primary || isReplica(host) || keysOf(host) === 0) return undefined;
   const message = `${host.name} is a primary with data of its own (${keysOf(host)} keys; ${primary.name} has ${keysOf(primary)}). Only one of them can stay: the controller will ask you whose data to keep. The other's is copied aside.`;
-  return { subject: 'two-primaries', urgency: 1, message };
+  return { reason: 'two-primaries', message };
 };
 
 const hidden: Obstacle = ({ name, address, redis }) => {
@@ -123,8 +119,7 @@ const hidden: Obstacle = ({ name, address, redis }) => {
   const cli = redis.info?.version?.startsWith('Valkey') === true ? 'valkey-cli' : 'redis-cli';
   const ask = `${cli} -p ${redis.port}${redis.password === undefined ? '' : ' --askpass'}`;
   return {
-    subject: 'listens',
-    urgency: 1,
+    reason: 'listens',
     message: `Redis on ${name} listens for programs on its own machine only: no replica and no controller can reach it. The command needs no restart. Also add ${address} to the bind line of its config file.`,
     on: name,
     command: `${ask} CONFIG SET bind "127.0.0.1 ${address}"`,
@@ -135,8 +130,7 @@ const openDoor: Obstacle = ({ name, redis }) =>
   redis === undefined || !isKnown(redis) || redis.password !== undefined
     ? undefined
     : {
-        subject: 'no-password',
-        urgency: 1,
+        reason: 'no-password',
         message: `Redis on ${name} has no password, so it answers nobody from outside (protected-mode). Give every node the same one, as in docs/two-hosts.md, and your programs too.`,
       };
 
@@ -146,8 +140,7 @@ const otherPassword: Obstacle = ({ name, redis }, [first]) =>
   first.redis.password === redis.password
     ? undefined
     : {
-        subject: 'passwords-differ',
-        urgency: 1,
+        reason: 'passwords-differ',
         message: `Redis on ${name} has another password than on ${first.name}. Give both the same one, as requirepass and as masterauth.`,
       };
 
@@ -158,8 +151,7 @@ const restartsItself: Obstacle = ({ name, redis }) => {
   const lines =
     '[Unit]\\nWants=network-online.target\\nAfter=network-online.target\\n[Service]\\nRestart=no\\n';
   return {
-    subject: 'restarts-itself',
-    urgency: 3,
+    reason: 'restarts-itself',
     message: `systemd starts Redis on ${name} again after a crash (Restart=${restart}): the resync guard protects the standby's data, but programs may read an old snapshot until the failover. Restart=no is optional, and avoids that. The command restarts nothing.`,
     on: name,
     command: `mkdir -p ${folder} && printf '${lines}' >${folder}/restart.conf && systemctl daemon-reload`,
@@ -170,8 +162,7 @@ const byHand: Obstacle = ({ name, redis }) =>
   redis === undefined || redis.unit !== ''
     ? undefined
     : {
-        subject: 'redis-without-unit',
-        urgency: 2,
+        reason: 'redis-without-unit',
         message: `Redis on ${name} is no service of systemd: after a reboot nobody starts it, and Understudy cannot tell a crash from a cut network.`,
       };
 
@@ -179,8 +170,7 @@ const otherUnit: Obstacle = ({ name, redis }, [first]) =>
   !redis?.unit || !first?.redis?.unit || first.redis.unit === redis.unit
     ? undefined
     : {
-        subject: 'units-differ',
-        urgency: 2,
+        reason: 'units-differ',
         message: `Redis runs as ${redis.unit} on ${name}, but as ${first.redis.unit} on ${first.name}. A group needs the same unit name on every node.`,
       };
 
@@ -188,8 +178,7 @@ const otherAgents: Obstacle = ({ name, agents: [agent] }) =>
   agent === undefined
     ? undefined
     : {
-        subject: 'other-agent',
-        urgency: 1,
+        reason: 'other-agent',
         message: `${agent} runs on ${name}. If it moves Redis or its address, the two of them would fight.`,
         on: name,
         command: commandLine(['systemctl', 'disable', '--now', agent]),
@@ -199,7 +188,7 @@ const cutOff: Obstacle = ({ name, cutOffFrom }, hosts) => {
   const other = hosts.find((host) => cutOffFrom.includes(host.name));
   if (other?.redis === undefined || other.redis.listens.every(isLocal)) return undefined;
   const message = `${name} cannot connect to Redis on ${other.name} (${other.address}:${other.redis.port}). Check the firewalls, the route, and bind on ${other.name}.`;
-  return { subject: 'reach', urgency: 1, message };
+  return { reason: 'reach', message };
 };
 
 const obstacles: readonly Obstacle[] = [
@@ -226,7 +215,7 @@ const blocking: readonly Obstacle[] = [
 ];
 
 const found = (checks: readonly Obstacle[], hosts: readonly SurveyedHost[], again: Again): Ailment[] =>
-  hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, again) ?? []));
+  hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, again) ?? [])).map(asObstacle);
 
 export const blockingObstacles = (hosts: readonly SurveyedHost[], again: Again): readonly Ailment[] =>
   found(blocking, hosts, again);
@@ -234,7 +223,9 @@ export const blockingObstacles = (hosts: readonly SurveyedHost[], again: Again):
 /** What stands between these machines and a group that can fail over, the most urgent first. */
 export function obstaclesOf(hosts: readonly SurveyedHost[], again: Again): readonly Ailment[] {
   const all = found([...blocking, ...obstacles], hosts, again);
-  return [...all, ...programObstacles(hosts)].sort((one, other) => one.urgency - other.urgency);
+  return [...all, ...programObstacles(hosts).map(asObstacle)].sort(
+    (one, other) => one.urgency - other.urgency,
+  );
 }
 
 /** What CONFIG REWRITE has done to the config files of these machines, or will do. None of it prevents a failover. */
@@ -243,5 +234,5 @@ export function configNotes(hosts: readonly SurveyedHost[]): readonly Ailment[] 
   return [
     ...hosts.flatMap(({ name, redis }) => leftoverFindings(name, redis ?? {})),
     ...rewriteNotes(unhooked),
-  ].map((one) => asAilment({ subject: wholeGroup, ...one }));
+  ].map((one) => asAilment(withDefaults(one)));
 }

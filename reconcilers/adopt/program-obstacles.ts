@@ -1,10 +1,11 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
-import type { Ailment } from '../doctor/patient.ts';
+import type { WithFix } from '../doctor/ailment.ts';
 import { commandLine } from '../facts/shell-word.ts';
+import type { Finding } from '../reasons.ts';
 import { type FoundProgram, foundPrograms, isSingle, serviceOf } from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
-type Obstacle = (program: FoundProgram, hosts: readonly SurveyedHost[]) => readonly Ailment[];
+type Obstacle = (program: FoundProgram, hosts: readonly SurveyedHost[]) => readonly WithFix<Finding>[];
 
 const names = (hosts: readonly SurveyedHost[]): string => hosts.map(({ name }) => name).join(' and ');
 
@@ -14,8 +15,7 @@ const runsTwice: Obstacle = ({ unit, on, peers }, hosts) => {
   if (peers === undefined || on.length < 2 || spare === undefined) return [];
   return [
     {
-      subject: 'runs-twice',
-      urgency: 1,
+      reason: 'runs-twice',
       message: `${unit} runs on ${names(on)} at once. If each machine needs its own, leave it as it is. If it must run exactly once, stop it here, and take it into the group's file, where it stands as a comment.`,
       on: spare.name,
       command: commandLine(['systemctl', 'disable', '--now', unit]),
@@ -27,8 +27,7 @@ const missing: Obstacle = (program) =>
   !isSingle(program)
     ? []
     : program.missingOn.map(({ name }) => ({
-        subject: 'not-installed',
-        urgency: 2,
+        reason: 'not-installed',
         message: `${program.unit} is not installed on ${name}, so it could not run there. Install it as on ${names(program.on)}; do not start it.`,
       }));
 
@@ -38,8 +37,7 @@ const atBoot: Obstacle = (program, hosts) =>
     : hosts
         .filter(({ units }) => units[program.unit]?.startsAtBoot === true)
         .map(({ name }) => ({
-          subject: 'starts-at-boot',
-          urgency: 2,
+          reason: 'starts-at-boot',
           message: `${program.unit} starts by itself when ${name} boots, also when it runs elsewhere by then. The command does not stop it.`,
           on: name,
           command: commandLine(['systemctl', 'disable', program.unit]),
@@ -50,26 +48,26 @@ const fixedAddress: Obstacle = (program, hosts) => {
   if (peer === undefined || !isSingle(program)) return [];
   const there = hosts.find(({ address }) => peer.startsWith(`${address}:`));
   const message = `${program.unit} connects to ${peer}${there === undefined ? '' : `, which stays ${there.name} when another node takes over`}. Let it use 127.0.0.1: it runs beside the primary.`;
-  return [{ subject: 'fixed-address', urgency: 2, message }];
+  return [{ reason: 'fixed-address', message }];
 };
 
 const onStandby: Obstacle = (program, hosts) => {
   const primary = primaryAmong(hosts);
   if (!isSingle(program) || primary === undefined || program.on.every((host) => host === primary)) return [];
   const message = `${program.unit} runs on ${names(program.on)}, but ${primary.name} is the primary. The controller would stop it and start it there.`;
-  return [{ subject: 'on-standby', urgency: 2, message }];
+  return [{ reason: 'on-standby', message }];
 };
 
 const notConnected: Obstacle = ({ unit, on, peers }) => {
   if (peers !== undefined || on.length !== 1 || isTimer(unit)) return [];
   const message = `${unit} runs on ${names(on)} but is not connected to Redis, perhaps because it is still loading. It is not protected until you add it to spec.units.`;
-  return [{ subject: 'not-connected', urgency: 2, message }];
+  return [{ reason: 'not-connected', message }];
 };
 
 const idleTimer: Obstacle = ({ unit, on, peers }) => {
   if (peers !== undefined || on.length === 0 || !isTimer(unit)) return [];
   const message = `${unit} is active on ${names(on)}, and its job starts after Redis. If the job must run on one node only, add the timer to spec.units and disable it on every node.`;
-  return [{ subject: 'not-connected', urgency: 2, message }];
+  return [{ reason: 'not-connected', message }];
 };
 
 const obstacles: readonly Obstacle[] = [
@@ -83,19 +81,18 @@ const obstacles: readonly Obstacle[] = [
 ];
 
 /** Programs that no unit of the system has: somebody's session, a container. */
-const strays = (hosts: readonly SurveyedHost[]): Ailment[] =>
+const strays = (hosts: readonly SurveyedHost[]): Finding[] =>
   hosts.flatMap(({ name, programs }) =>
     [
       ...new Set(programs.filter((program) => serviceOf(program) === undefined).map(({ place }) => place)),
     ].map((place) => ({
-      subject: 'no-service',
-      urgency: 2,
+      reason: 'no-service',
       message: `A program on ${name} uses Redis and is no service of the system (${place}). Nobody can move it with the primary. Make it a service, if it must run exactly once.`,
     })),
   );
 
 /** Clients on other machines. */
-function outsiders(hosts: readonly SurveyedHost[]): Ailment[] {
+function outsiders(hosts: readonly SurveyedHost[]): Finding[] {
   const inside = new Set(hosts.map(({ address }) => address));
   const all = hosts.flatMap(({ redis }) => redis?.clients ?? []);
   const outside = [...new Set(all)]
@@ -103,10 +100,10 @@ function outsiders(hosts: readonly SurveyedHost[]): Ailment[] {
     .sort();
   if (outside.length === 0) return [];
   const message = `Programs on other machines use this Redis: ${outside.join(', ')}. They must learn where the primary is after a change.`;
-  return [{ subject: 'outside-clients', urgency: 2, message }];
+  return [{ reason: 'outside-clients', message }];
 }
 
-export const programObstacles = (hosts: readonly SurveyedHost[]): readonly Ailment[] => [
+export const programObstacles = (hosts: readonly SurveyedHost[]): readonly WithFix<Finding>[] => [
   ...foundPrograms(hosts).flatMap((program) => obstacles.flatMap((check) => check(program, hosts))),
   ...strays(hosts),
   ...outsiders(hosts),

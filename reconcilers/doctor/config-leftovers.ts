@@ -1,8 +1,9 @@
 import { runOn } from '../facts/advice.ts';
 import { commandLine, rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { implicitSettings } from '../plan/settings/redis-config.ts';
-import { Reason } from '../reasons.ts';
-import type { ConfigLine, ConfigState, DoctorFinding, ExaminedNode, Leftover, Patient } from './patient.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import type { WithFix } from './ailment.ts';
+import type { ConfigLine, ConfigState, ExaminedNode, Leftover, Patient } from './patient.ts';
 
 /** The controller sets these, so a copy that differs from an included file is intended. */
 const managedAlways = [
@@ -17,9 +18,7 @@ const managedAlways = [
 const placeOf = (place: ConfigLine | undefined): string =>
   place === undefined || place.file === commandLine ? "Redis's command line" : `${place.file}:${place.line}`;
 
-type Text = Omit<DoctorFinding, 'subject' | 'on'>;
-
-function described(node: string, { kind, name, at, overrides }: Leftover): Text {
+function described(node: string, { kind, name, at, overrides }: Leftover): Finding {
   const [here, there] = [placeOf(at), placeOf(overrides)];
   const remedy =
     'Delete that line, or give it the new password if its other rules are yours. Then restart Redis.';
@@ -33,45 +32,40 @@ function described(node: string, { kind, name, at, overrides }: Leftover): Text 
     case 'password':
       return {
         reason: Reason.PasswordOverridden,
-        severity: 'warning',
         message: `Redis on ${node} ignores requirepass in ${there}, because 'user default' in ${here} overrides it. CONFIG REWRITE adds such a line. ${remedy}`,
       };
     case 'pinned':
       return {
         reason: Reason.PasswordOverridden,
-        ...note,
+        severity: 'info',
         message: `CONFIG REWRITE has added 'user default' in ${here} on ${node}, so Redis would ignore a new requirepass. Delete that line when you set one.`,
       };
     case 'overriding':
       return {
         reason: Reason.IncludeOverridden,
-        severity: 'warning',
         message: `Redis on ${node} ignores ${name} in ${there}, because CONFIG REWRITE has put another value in ${here}. Delete the line in ${here}; the included value applies from the next restart.`,
       };
     case 'copied':
       return {
         reason: Reason.IncludeOverridden,
-        ...note,
+        severity: 'info',
         message: `CONFIG REWRITE has repeated ${name} in ${here} on ${node}, below ${there}. Delete the copy when you edit the included file.`,
       };
     case 'readable':
       return {
         reason: Reason.ConfigFileReadable,
-        severity: 'warning',
         message: `Every user of ${node} can read the password in ${here} (${name}). CONFIG REWRITE resets a file's mode, so run Redis with umask 007. Check that Redis's user or group owns the file, and make it private.`,
         remedies: [runOn(node, 'chmod', 'o-rwx', at.file)],
       };
   }
 }
 
-const note = { severity: 'info', isNote: true } as const;
-
 /** What CONFIG REWRITE has done to a node. `managed`: the settings that the spec makes the controller change. */
 export function leftoverFindings(
   node: string,
   { leftovers = [], ignoresRequirepass }: ConfigState,
   managed: readonly string[] = [],
-): DoctorFinding[] {
+): WithFix<Finding>[] {
   const isIntended = ({ kind, name }: Leftover): boolean =>
     kind === 'overriding' && [...managedAlways, ...managed].includes(name);
   const found = leftovers.map((one) => described(node, isIntended(one) ? { ...one, kind: 'copied' } : one));
@@ -83,19 +77,18 @@ export function leftoverFindings(
   }));
 }
 
-const openRedis = (node: string): Text => ({
+const openRedis = (node: string): Finding => ({
   reason: Reason.PasswordOverridden,
   severity: 'critical',
   message: `Redis on ${node} accepts commands without a password although requirepass is set, because 'user default on nopass' overrides it. CONFIG REWRITE adds that line to redis.conf: delete it, or give the default user the password in the aclfile if there is one. Then restart Redis.`,
 });
 
-export const rewriteNotes = (nodes: readonly string[]): DoctorFinding[] =>
+export const rewriteNotes = (nodes: readonly string[]): Finding[] =>
   nodes.length === 0
     ? []
     : [
         {
           reason: Reason.ConfigFileRewritten,
-          ...note,
           message: [
             `The controller saves roles on ${nodes.join(', ')} with CONFIG REWRITE, because there is no start hook, which needs host access and a unit that runs Redis directly.`,
             "A rewrite adds a 'user default' line to redis.conf, which overrides any later requirepass: delete it when you set one.",
@@ -107,16 +100,16 @@ export const rewriteNotes = (nodes: readonly string[]): DoctorFinding[] =>
       ];
 
 /** A Redis that rejects the controller does not name its config file. */
-function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): DoctorFinding[] {
+function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): Finding[] {
   if (facts.redis.state !== 'unauthorised' || leftovers !== undefined || ignoresRequirepass) return [];
   const message = `The config file of Redis on ${facts.name} could not be checked. If its requirepass is right, look for a 'user default' line from CONFIG REWRITE, which overrides it. Delete that line and restart Redis.`;
-  return [{ reason: Reason.PasswordOverridden, ...note, subject: facts.name, message }];
+  return [{ reason: Reason.PasswordOverridden, severity: 'info', subject: facts.name, message }];
 }
 
 const isRewritten = ({ lacksStartHook, config }: ExaminedNode): boolean =>
   lacksStartHook === true && config?.loaded.file !== undefined && !rewriteHazard(config);
 
-export function rewriteFindings({ group, nodes }: Patient): DoctorFinding[] {
+export function rewriteFindings({ group, nodes }: Patient): WithFix<Finding>[] {
   const managed = Object.keys(group.spec.redis.config);
   const rewritten = nodes.filter(isRewritten).map(({ facts }) => facts.name);
   return [

@@ -1,13 +1,13 @@
-import type { ReportedFinding, Severity } from '../../crd/finding-status.ts';
-import { printed } from '../facts/advice.ts';
+import type { ReportedFinding } from '../../crd/finding-status.ts';
 import { noPersistence } from '../findings/redis-limits.ts';
-import { isAcknowledged, wholeGroup } from '../findings/reported.ts';
+import { type Found, isAcknowledged } from '../findings/reported.ts';
 import { rewriteHazard } from '../plan/settings/config-rewrite.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason, traitsOf } from '../reasons.ts';
+import { type Ailment, asAilment, faultOf, type WithFix, withDefaults } from './ailment.ts';
 import { rewriteFindings } from './config-leftovers.ts';
 import { groupFindings } from './group-checks.ts';
 import { machineFindings } from './machine-checks.ts';
-import type { Ailment, DoctorFinding, Patient } from './patient.ts';
+import type { Patient } from './patient.ts';
 import { redisFindings } from './redis-checks.ts';
 
 /** Each finding, doctor's own included, is in one of the first three lists. */
@@ -20,54 +20,20 @@ export interface Examination {
   readonly findings: readonly ReportedFinding[];
 }
 
-type Listed = ReportedFinding & Pick<DoctorFinding, 'on' | 'isNote'>;
-
-const noController = { subject: 'no-controller', reason: 'no-controller' };
-
-/** Names and urgencies that programs know from `doctor --json`. */
-const released: Readonly<Record<string, Partial<Ailment>>> = {
-  [Reason.UnitHeld]: { subject: 'held', urgency: 3 },
-  [Reason.NodeDrained]: { subject: 'drained', urgency: 2 },
-  [Reason.NoPersistence]: { subject: 'save', urgency: 2 },
-  [Reason.OtherController]: { urgency: 1 },
-  [Reason.NoController]: noController,
-  [Reason.ControllerStuck]: noController,
-};
-
-/** Own checks that see the same fault as a finding about that node, but know its remedy. They are shown instead. */
-const sameFault: Readonly<Record<string, Reason>> = {
-  program: Reason.UnitsNotRunning,
-  'replica-priority': Reason.CandidatePriorityZero,
-  'config-rewrite': Reason.ConfigFileNotWritten,
-};
-
-const urgencies: Readonly<Record<Severity, Ailment['urgency']>> = { critical: 1, warning: 2, info: 3 };
-const reasonOf = ({ reason }: Listed): string => sameFault[reason] ?? reason;
-
-export function asAilment(finding: Listed): Ailment {
-  const { reason, severity, subject, condition, message, remedies, on } = finding;
-  const urgency = condition === 'FailoverReady' ? 1 : urgencies[severity];
-  const [first] = remedies ?? [];
-  const fix = first ? { on: first.on, command: printed(first), remedies } : on && { on };
-  const names = { subject: reason, reason: reasonOf(finding), about: subject };
-  return { ...names, urgency, ...released[reason], message, ...fix };
-}
+/** Expected states need no fixing, unless they prevent a failover or the catalogue says so. */
+const isNote = ({ severity, reason, condition }: ReportedFinding): boolean =>
+  severity === 'info' && condition !== 'FailoverReady' && traitsOf(reason).failsDoctor !== true;
 
 /** Sorts the findings of the group, and doctor's own, into the lists. */
-export function examination(findings: readonly ReportedFinding[], own: readonly Listed[] = []): Examination {
+export function examination(
+  findings: readonly ReportedFinding[],
+  own: readonly WithFix<ReportedFinding>[] = [],
+): Examination {
   const others = findings.filter(
-    ({ reason, subject }) => !own.some((one) => reasonOf(one) === reason && one.subject === subject),
+    ({ reason, subject }) => !own.some((one) => faultOf(one.reason) === reason && one.subject === subject),
   );
-  // Expected states need no fixing, unless they keep a program stopped or prevent a failover.
-  const notes = others.filter(
-    ({ severity, reason, condition }) =>
-      severity === 'info' &&
-      condition !== 'FailoverReady' &&
-      reason !== Reason.RestoreInProgress &&
-      released[reason] === undefined,
-  );
-  const lists = Object.groupBy([...others, ...own], (one: Listed) =>
-    one.acknowledged === true ? 'acknowledged' : one.isNote || notes.includes(one) ? 'notes' : 'ailments',
+  const lists = Object.groupBy([...others, ...own], (one) =>
+    one.acknowledged === true ? 'acknowledged' : isNote(one) ? 'notes' : 'ailments',
   );
   return {
     ailments: (lists.ailments ?? []).map(asAilment).sort((one, other) => one.urgency - other.urgency),
@@ -86,7 +52,7 @@ function withSafeRemedy(finding: ReportedFinding, { group, nodes }: Patient): Re
 }
 
 /** Adds the end of each stopped program's log to the finding that names them. */
-const withLogs = (findings: readonly ReportedFinding[], { nodes }: Patient): DoctorFinding[] =>
+const withLogs = (findings: readonly ReportedFinding[], { nodes }: Patient): Found[] =>
   nodes.flatMap(({ facts: { name }, logs }) => {
     const found = findings.find(
       ({ reason, subject }) => reason === Reason.UnitsNotRunning && subject === name,
@@ -102,13 +68,13 @@ const withLogs = (findings: readonly ReportedFinding[], { nodes }: Patient): Doc
 export function examine(
   patient: Patient,
   findings: readonly ReportedFinding[],
-  more: readonly DoctorFinding[] = [],
+  more: readonly Finding[] = [],
 ): Examination {
   const checks = [groupFindings, machineFindings, redisFindings, rewriteFindings];
   const own = [...withLogs(findings, patient), ...checks.flatMap((check) => check(patient)), ...more].map(
     (one) => {
-      const finding = { subject: wholeGroup, ...one };
-      const acknowledged = isAcknowledged(patient.group.spec, { ...finding, reason: reasonOf(finding) });
+      const finding = withDefaults(one);
+      const acknowledged = isAcknowledged(patient.group.spec, { ...finding, reason: faultOf(one.reason) });
       return { ...finding, acknowledged };
     },
   );

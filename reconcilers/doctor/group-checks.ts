@@ -1,30 +1,29 @@
 import { runOn, theController } from '../facts/advice.ts';
 import type { UnitView } from '../facts/observation.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import type { DoctorFinding, Patient } from './patient.ts';
+import type { Finding } from '../reasons.ts';
+import type { Patient } from './patient.ts';
 
-export const groupFindings = (patient: Patient): DoctorFinding[] => [
+export const groupFindings = (patient: Patient): Finding[] => [
   ...timerFindings(patient),
   ...refusedFindings(patient),
   ...patient.openSecrets.map(
-    (file): DoctorFinding => ({
+    (file): Finding => ({
       reason: 'open-secret',
       subject: file,
-      severity: 'warning',
       message: `Every user of the controller's machine can read the secret in ${file}.`,
       remedies: [runOn(theController, 'chmod', '600', file)],
     }),
   ),
 ];
 
-const refusedFindings = ({ group, refusedLogins }: Patient): DoctorFinding[] =>
+const refusedFindings = ({ group, refusedLogins }: Patient): Finding[] =>
   group.nodes.flatMap((node) => {
     const who = new Set(refusedLogins.filter((login) => login.node === node.name).map((login) => login.who));
     if (who.size === 0) return [];
     return {
       reason: 'refused-login',
       subject: node.name,
-      severity: 'warning',
       message: `Redis on ${node.name} refused the password of ${[...who].join(', ')}: it may be a previous one. Give these programs the current one. The command clears the log of refusals.`,
       remedies: [redisCommand(group.spec, node, ['ACL', 'LOG', 'RESET'])],
     };
@@ -36,13 +35,12 @@ interface Job extends NonNullable<UnitView['job']> {
   readonly node: string;
 }
 
-type JobCheck = (job: Job) => DoctorFinding | false | undefined;
+type JobCheck = (job: Job) => Finding | false | undefined;
 
 const failed: JobCheck = ({ name, failedWith, timer, node }) =>
   failedWith !== undefined &&
   timer.state === 'running' && {
     reason: 'job-failed',
-    severity: 'warning',
     message: `The last run of ${name} on ${node} failed (${failedWith}). ${timer.name} starts it again when it is next due. The command shows its log.`,
     remedies: [runOn(node, 'journalctl', '-u', name)],
   };
@@ -50,12 +48,11 @@ const failed: JobCheck = ({ name, failedWith, timer, node }) =>
 const atBoot: JobCheck = ({ name, enabledAtBoot, timer, node }) =>
   enabledAtBoot && {
     reason: 'job-at-boot',
-    severity: 'warning',
     message: `${name} is enabled at boot on ${node}, but only ${timer.name} on the primary's node should start it.`,
     remedies: [runOn(node, 'systemctl', 'disable', name)],
   };
 
-export const timerFindings = ({ group }: Pick<Patient, 'group'>): DoctorFinding[] =>
+export const timerFindings = ({ group }: Pick<Patient, 'group'>): Finding[] =>
   group.nodes.flatMap(({ name: node, host }) =>
     (host.state === 'answers' ? host.units : []).flatMap((timer) => {
       const { job } = timer;

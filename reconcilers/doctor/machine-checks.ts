@@ -2,9 +2,10 @@ import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
-import type { DoctorFinding, ExaminedNode, Patient } from './patient.ts';
+import type { Finding } from '../reasons.ts';
+import type { ExaminedNode, Patient } from './patient.ts';
 
-type MachineCheck = (node: ExaminedNode, patient: Patient) => DoctorFinding | false | undefined;
+type MachineCheck = (node: ExaminedNode, patient: Patient) => Finding | false | undefined;
 
 /** How far (s) two clocks may differ: the logs of both are read side by side. */
 const clockSeconds = 5;
@@ -13,7 +14,6 @@ const fullDisk = 0.1;
 const overcommit: MachineCheck = ({ facts: { name }, machine }) =>
   machine?.overcommitMemory === '0' && {
     reason: 'overcommit-memory',
-    severity: 'warning',
     message: `The kernel of ${name} may refuse Redis the memory for a snapshot (vm.overcommit_memory 0): then nothing is saved, and no replica gets a copy. If ${name} is a container, run the command on the host below it.`,
     remedies: [
       runOn(
@@ -28,7 +28,6 @@ const overcommit: MachineCheck = ({ facts: { name }, machine }) =>
 const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
   machine?.hugePages?.includes('[always]') && {
     reason: 'huge-pages',
-    severity: 'info',
     message: `The kernel of ${name} uses huge pages for everything: Redis takes more memory, and stands still at times while it saves. If ${name} is a container, run the command on the host below it.`,
     remedies: [runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')],
   };
@@ -38,7 +37,6 @@ const clock: MachineCheck = ({ facts: { name }, machine }) => {
   if (Math.abs(ahead) <= clockSeconds) return undefined;
   return {
     reason: 'clock',
-    severity: 'info',
     message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong.`,
     remedies: [runOn(name, 'timedatectl', 'set-ntp', 'true')],
   };
@@ -47,7 +45,6 @@ const clock: MachineCheck = ({ facts: { name }, machine }) => {
 const disk: MachineCheck = ({ facts: { name }, machine }) =>
   (machine?.freeDisk ?? 1) < fullDisk && {
     reason: 'disk',
-    severity: 'warning',
     message: `The disk under Redis's data on ${name} is almost full: soon Redis cannot save, and then refuses writes. The command shows what takes the room.`,
     remedies: [runOn(name, 'sh', '-c', 'du -xhd2 / 2>/dev/null | sort -h | tail -n 20')],
   };
@@ -57,7 +54,6 @@ const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   machine.handover !== 'active' &&
   group.spec.switchover.shutdownHoldSeconds > 0 && {
     reason: 'handover-unit',
-    severity: 'warning',
     message: `Redis on ${name} does not wait for another primary before it stops: a reboot of ${name} could cost writes.`,
     remedies: [installNode(group, name)],
   };
@@ -65,7 +61,6 @@ const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
 const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   machine?.isScriptCurrent === false && {
     reason: 'script',
-    severity: 'info',
     message: `The script of Understudy on ${name} is of another version than the controller. An old script lacks the checks and fixes made since.`,
     remedies: [installNode(group, name)],
   };
@@ -78,7 +73,6 @@ const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { grou
   if (examFailure.reason !== 'InvalidArgument')
     return {
       reason: 'not-examined',
-      severity: 'info',
       message: `${name} could not be examined, so ${skipped}: ${examFailure.message}`,
     };
   return {
@@ -94,7 +88,6 @@ const outdated: MachineCheck = ({ facts: { name }, machine }) => {
   if (installed === undefined || installed === candidate || candidate === '(none)') return undefined;
   return {
     reason: 'update',
-    severity: 'info',
     message: `An update of Redis waits for ${name} (${candidate}), maybe one that closes a hole. Upgrade the standby first.`,
     remedies: [runOn(name, 'apt-get', 'install', '--only-upgrade', '-y', 'redis-server')],
   };
@@ -105,13 +98,12 @@ const reach: MachineCheck = ({ facts: { name }, machine }, { nodes, group }) => 
   if (other === undefined) return undefined;
   const { name: peer, spec, redis, host } = other.facts;
   const fact = `${name} cannot connect to Redis on ${peer}: it could not replicate from there.`;
-  const about = { reason: 'reach', severity: 'critical' } as const;
   const address = spec?.redis.host ?? peer;
   const isRunning = host.state === 'answers' && host.redisUnit?.state === 'running';
   const isLoopbackOnly = other.settings.bind?.split(' ').every((word) => /^-?(127\.|::1$)/.test(word));
   if (isLoopbackOnly ?? (isRunning && redis.state === 'refused'))
     return {
-      ...about,
+      reason: 'reach',
       message: `${fact} Redis runs there, but does not seem to listen on ${address}. If bind and port are right, check the firewall of ${peer}.`,
       remedies: [redisCommand(group.spec, other.facts, ['CONFIG', 'SET', 'bind', `127.0.0.1 ${address}`])],
     };
@@ -119,7 +111,7 @@ const reach: MachineCheck = ({ facts: { name }, machine }, { nodes, group }) => 
     redis.state === 'silent' || redis.state === 'refused'
       ? `Nor can the controller: ${peer} ${redisTrouble(redis)}.`
       : `The controller can, so check the firewalls and the route from ${name} to ${address}.`;
-  return { ...about, message: `${fact} ${cause}` };
+  return { reason: 'reach', message: `${fact} ${cause}` };
 };
 
 const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
@@ -128,7 +120,6 @@ const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
   if (unit === undefined || unit.enabledAtBoot || spec?.local !== undefined) return undefined;
   return {
     reason: 'redis-at-boot',
-    severity: 'warning',
     message: `Redis does not start when ${name} boots: after a reboot there is no standby.`,
     remedies: [runOn(name, 'systemctl', 'enable', unit.name)],
   };
@@ -137,7 +128,6 @@ const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
 const fence: MachineCheck = ({ facts: { name }, fenceProblem }) =>
   fenceProblem !== undefined && {
     reason: 'fence',
-    severity: 'warning',
     message: `The fence of ${name} does not work, so a dead ${name} could not be proved off: ${fenceProblem}`,
   };
 
@@ -155,7 +145,7 @@ const checks: readonly MachineCheck[] = [
   outdated,
 ];
 
-export const machineFindings = (patient: Patient): DoctorFinding[] =>
+export const machineFindings = (patient: Patient): Finding[] =>
   patient.nodes.flatMap((node) =>
     checks
       .flatMap((check) => check(node, patient) || [])

@@ -1,4 +1,3 @@
-import type { Remedy, ReportedFinding } from '../../crd/finding-status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { StartupConfig } from '../plan/settings/config-rewrite.ts';
 
@@ -72,30 +71,4 @@ export interface Patient {
   readonly refusedLogins: readonly { readonly node: string; readonly who: string }[];
   /** Files with secrets that others may read. */
   readonly openSecrets: readonly string[];
-}
-
-/** The result of a check that is too costly for every pass. It needs fixing, whatever its severity, unless it is a note. */
-export interface DoctorFinding extends Pick<ReportedFinding, 'reason' | 'severity' | 'message' | 'remedies'> {
-  readonly subject?: string;
-  readonly isNote?: boolean;
-  /** Where to fix it, if no command does. */
-  readonly on?: string;
-}
-
-/** A finding as `doctor` and `adopt` print it. */
-export interface Ailment {
-  /** One word, the same for the same fault. */
-  readonly subject: string;
-  /** 1: data or money may be lost now. 2: on the day of a failure. 3: it costs time or is out of order. */
-  readonly urgency: 1 | 2 | 3;
-  /** What is wrong, and why that matters. */
-  readonly message: string;
-  /** Where the command is run: a node, or the controller. */
-  readonly on?: string;
-  readonly command?: string;
-  /** The commands as data. `on` and `command` show the first. */
-  readonly remedies?: readonly Remedy[] | undefined;
-  /** Reason and subject as spec.acknowledge takes them. The default reason is `subject`. */
-  readonly reason?: string;
-  readonly about?: string;
 }

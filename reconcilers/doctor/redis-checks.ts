@@ -6,12 +6,14 @@ import {
   rewriteHazard,
   type StartupConfig,
 } from '../plan/settings/config-rewrite.ts';
-import type { DoctorFinding, ExaminedNode, Patient } from './patient.ts';
+import type { Finding, Reason } from '../reasons.ts';
+import type { WithFix } from './ailment.ts';
+import type { ExaminedNode, Patient } from './patient.ts';
 
 /** A setting of Redis that is a trap: what it does, and a value that is well. */
 interface Trap {
-  readonly setting: string;
-  readonly severity: DoctorFinding['severity'];
+  /** Also the reason of its finding. */
+  readonly setting: Reason;
   readonly isTrap: (value: string, node: ExaminedNode, patient: Patient) => boolean;
   readonly why: string;
   readonly better: string | ((node: ExaminedNode, patient: Patient) => string);
@@ -33,70 +35,60 @@ const replicaBuffer = (value: string): number => Number(value.split(/\s+/)[5] ??
 const traps: readonly Trap[] = [
   {
     setting: 'appendfsync',
-    severity: 'warning',
     isTrap: (value, { settings }) => value === 'no' && settings.appendonly === 'yes',
     why: 'leaves it to the kernel when its append-only file reaches the disk: a power cut costs up to 30 s of writes',
     better: 'everysec',
   },
   {
     setting: 'maxmemory',
-    severity: 'warning',
     isTrap: (value, { machine }) => Number(value) > (machine?.memoryBytes ?? Number.POSITIVE_INFINITY) * 0.9,
     why: 'may use more memory than its machine has: the kernel kills it one day',
     better: ({ machine }) => String(Math.floor(((machine?.memoryBytes ?? 0) * 0.6) / mega) * mega),
   },
   {
     setting: 'repl-backlog-size',
-    severity: 'warning',
     isTrap: (value, _node, patient) => Number(value) < backlogFor(patient),
     why: 'remembers less than a minute of writes for its replicas (repl-backlog-size): after a short cut of the network they copy everything again, and none can take over meanwhile',
     better: (_node, patient) => String(backlogFor(patient)),
   },
   {
     setting: 'client-output-buffer-limit',
-    severity: 'warning',
     isTrap: (value) => replicaBuffer(value) > 0 && replicaBuffer(value) < 64 * mega,
     why: 'drops a replica that is a few megabytes behind (client-output-buffer-limit): it may never get in sync',
     better: 'replica 268435456 67108864 60',
   },
   {
     setting: 'repl-timeout',
-    severity: 'warning',
     isTrap: (value) => Number(value) < 20,
     why: 'gives its replication link up after a short silence (repl-timeout): a busy moment costs a whole copy',
     better: '60',
   },
   {
     setting: 'stop-writes-on-bgsave-error',
-    severity: 'warning',
     isTrap: (value) => value === 'no',
     why: 'goes on when it cannot write to its disk (stop-writes-on-bgsave-error no): nobody notices that nothing is saved',
     better: 'yes',
   },
   {
     setting: 'replica-priority',
-    severity: 'warning',
     isTrap: (value) => value === '0',
     why: 'is never to be promoted (replica-priority 0)',
     better: '100',
   },
   {
     setting: 'timeout',
-    severity: 'info',
     isTrap: (value) => Number(value) > 0 && Number(value) < 300,
     why: 'closes the connections of programs that say nothing for a while (timeout): some do not come back',
     better: '0',
   },
   {
     setting: 'maxclients',
-    severity: 'warning',
     isTrap: (value) => Number(value) < 100,
     why: 'takes so few connections (maxclients) that the controller may find no place when it matters',
     better: '10000',
   },
   {
     setting: 'auto-aof-rewrite-percentage',
-    severity: 'info',
     isTrap: (value, { settings }) => value === '0' && settings.appendonly === 'yes',
     why: 'lets its append-only file grow without end (auto-aof-rewrite-percentage 0)',
     better: '100',
@@ -110,13 +102,13 @@ export const examinedSettings: readonly string[] = [
   'bind',
 ];
 
-export const redisFindings = (patient: Patient): DoctorFinding[] => [
+export const redisFindings = (patient: Patient): WithFix<Finding>[] => [
   ...configFindings(patient),
   ...patient.nodes.flatMap((node) => traps.flatMap((trap) => trapFinding(trap, node, patient) ?? [])),
 ];
 
-function trapFinding(trap: Trap, node: ExaminedNode, patient: Patient): DoctorFinding | undefined {
-  const { setting, severity, why, better } = trap;
+function trapFinding(trap: Trap, node: ExaminedNode, patient: Patient): Finding | undefined {
+  const { setting, why, better } = trap;
   const { facts, config, settings } = node;
   const value = settings[setting];
   if (value === undefined || !trap.isTrap(value, node, patient)) return undefined;
@@ -127,47 +119,52 @@ function trapFinding(trap: Trap, node: ExaminedNode, patient: Patient): DoctorFi
     remedies[0]?.andThen === undefined ? ` The command changes the setting. ${keepInConfig}` : '';
   return {
     reason: setting,
-    severity,
     subject: facts.name,
     message: `Redis on ${facts.name} ${why}.${unsaved}`,
-    remedies: [...remedies],
+    remedies,
   };
 }
 
 /** Config files that Redis cannot start from, or that cannot be checked for that. */
-const configFindings = ({ nodes }: Patient): DoctorFinding[] =>
+const configFindings = ({ nodes }: Patient): WithFix<Finding>[] =>
   nodes.flatMap(({ facts: { name }, config, lacksStartHook }) => {
     if (config === undefined) return [];
     const damage = [...duplicates(name, config), ...usersBesideAclFile(name, config)];
     return damage.length > 0 || lacksStartHook === false ? damage : unsafeRewrite(name, config);
   });
 
-function duplicates(node: string, { loaded, declared = [] }: StartupConfig): DoctorFinding[] {
-  return declared.filter(mustBeUnique).flatMap((second): DoctorFinding[] => {
+function duplicates(node: string, { loaded, declared = [] }: StartupConfig): WithFix<Finding>[] {
+  return declared.filter(mustBeUnique).flatMap((second): WithFix<Finding>[] => {
     const first = declared.find(({ kind, name }) => kind === second.kind && name === second.name);
     if (first === undefined || first === second) return [];
     const isFatal = loaded.rejectsDuplicates || second.kind === 'loadmodule';
     const extra = second.place === loaded.file ? first : second;
     const message = `Redis on ${node} will not start ${isFatal ? 'again' : 'after an upgrade to Redis 7'}: '${second.kind} ${second.name}' is declared twice, in ${placeName(first)} and in ${placeName(second)}. Remove the duplicate from ${placeName(extra)}.`;
     return [
-      { reason: 'config-damaged', severity: isFatal ? 'critical' : 'info', message, on: node, subject: node },
+      {
+        reason: 'config-damaged',
+        ...(isFatal ? {} : { severity: 'info' }),
+        message,
+        on: node,
+        subject: node,
+      },
     ];
   });
 }
 
-function usersBesideAclFile(node: string, { declared = [] }: StartupConfig): DoctorFinding[] {
+function usersBesideAclFile(node: string, { declared = [] }: StartupConfig): WithFix<Finding>[] {
   const find = (kind: Declaration['kind']) => declared.find((one) => one.kind === kind);
   const [user, aclFile] = [find('user'), find('aclfile')];
   if (user === undefined || aclFile === undefined) return [];
   const message = `Redis on ${node} will not start again: it has an aclfile, and ${placeName(user)} declares 'user ${user.name}'. Move every user line to ${aclFile.name}.`;
-  return [{ reason: 'config-damaged', severity: 'critical', message, on: node, subject: node }];
+  return [{ reason: 'config-damaged', message, on: node, subject: node }];
 }
 
-function unsafeRewrite(node: string, { loaded, declared }: StartupConfig): DoctorFinding[] {
+function unsafeRewrite(node: string, { loaded, declared }: StartupConfig): WithFix<Finding>[] {
   // Without the files, an earlier rewrite is no reassurance: it may have done the damage.
   const wasRewritten = loaded.wasRewritten && declared !== undefined;
   const hazard = rewriteHazard({ loaded: { ...loaded, wasRewritten }, declared });
   if (hazard === undefined) return [];
   const message = `CONFIG REWRITE is not known to be safe on ${node}: ${hazard}`;
-  return [{ reason: 'config-rewrite', severity: 'warning', message, on: node, subject: node }];
+  return [{ reason: 'config-rewrite', message, on: node, subject: node }];
 }

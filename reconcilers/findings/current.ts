@@ -1,7 +1,7 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { isSame } from '../facts/is-same.ts';
-import { Reason } from '../reasons.ts';
+import { traitsOf } from '../reasons.ts';
 import { inOrder, isSameFinding } from './reported.ts';
 
 /** The expiry of a past event is not worth a status write, so readers of the record filter. */
@@ -38,20 +38,12 @@ function isBehind(recorded: Status, probed: Status): boolean {
     (probed.observedGeneration ?? 0) > (recorded.observedGeneration ?? 0) ||
     !isSame(requests(recorded), requests(probed)) ||
     (probed.nodes ?? []).some((node) => hasChanged(recorded, node)) ||
-    (probed.findings ?? []).some((finding) => isNewSetupFault(recorded, finding))
+    (probed.findings ?? []).some((finding) => isNewConfigFault(recorded, finding))
   );
 }
 
-/** These follow from a node's configuration alone, parts of which the controller reads only now and then. */
-const setupFaults: readonly string[] = [
-  Reason.CommandDenied,
-  Reason.SettingsDiffer,
-  Reason.UnitEnabledAtBoot,
-  Reason.UnitUnguarded,
-];
-
-const isNewSetupFault = ({ findings = [] }: Status, seen: ReportedFinding): boolean =>
-  setupFaults.includes(seen.reason) && !findings.some((known) => isSameFinding(known, seen));
+const isNewConfigFault = ({ findings = [] }: Status, seen: ReportedFinding): boolean =>
+  traitsOf(seen.reason).configFault === true && !findings.some((known) => isSameFinding(known, seen));
 
 function hasChanged({ nodes = [] }: Status, seen: NodeStatus): boolean {
   const known = nodes.find(({ name }) => name === seen.name);

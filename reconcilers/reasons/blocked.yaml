@@ -12,6 +12,7 @@ reasons:
       ground: choice
       detail: only one of the two may manage the group
   OtherController:
+    inDoctor: { urgency: 1 }
     meaning: Another controller or group already manages these Redis servers, so this one changes nothing.
     remedy: Stop one controller or delete one group; the other then takes over.
     repaired:

@@ -30,6 +30,7 @@ reasons:
   RestoreInProgress:
     title: A restore has not finished
     severity: info
+    failsDoctor: true
     meaning: A full restore keeps the programs stopped and Redis closed to writes. Other requests wait or are refused.
     remedy: Wait until it ends. `status.restores.open` shows the step.
     repaired: notAFault

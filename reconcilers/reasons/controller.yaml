@@ -22,11 +22,13 @@ reasons:
       ground: reach
   NoController:
     severity: critical
+    inDoctor: { subject: no-controller, reason: no-controller }
     meaning: No controller manages the group, so there is no failover. Commands report this; it is never in `status.findings`.
     remedy: Start `understudy run`, or use the running controller's `--file` or `--namespace`.
     repaired: { ground: reach }
   ControllerStuck:
     severity: critical
+    inDoctor: { subject: no-controller, reason: no-controller }
     meaning: The controller is frozen, so there is no failover and its record is stale. It has not answered a command for 5 s, or not contacted Redis for 10 s.
     remedy: Restart it with the command in the message. If it recurs, check its disk and memory.
     repaired:

@@ -33,6 +33,7 @@ reasons:
     repaired: { ground: reach }
   NoPersistence:
     title: Redis has no persistence
+    inDoctor: { subject: save, urgency: 2 }
     meaning: A Redis has neither snapshots nor an AOF.
     remedy: Set `save` or `appendonly`. For a cache, add the reason to `spec.acknowledge`.
     repaired:
@@ -87,6 +88,8 @@ reasons:
       fully: preserves the second primary's data, and demotes it
   UnitHeld:
     severity: info
+    failsDoctor: true
+    inDoctor: { subject: held, urgency: 3 }
     meaning: An operator keeps a program stopped.
     remedy: Run `understudy release UNIT`.
     repaired: { ground: deliberate }

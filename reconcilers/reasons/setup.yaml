@@ -22,6 +22,7 @@ reasons:
     remedy: Give the node host access and the start hook, or take the precautions in the message.
     repaired: { ground: reach }
   UnitEnabledAtBoot:
+    configFault: true
     meaning: systemd would try to start a program at boot even on a standby. Only its guard prevents that.
     remedy: Run `systemctl disable UNIT` on every node.
     repaired:
@@ -30,6 +31,7 @@ reasons:
       ground: notBuilt
   UnitUnguarded:
     title: A program has lost its guard
+    configFault: true
     meaning: The drop-in that guards a program, a timer or its job is gone, or a later one cancels it. The unit can then be started on a standby.
     remedy: Run `understudy node install`, and delete any empty `Assert` line from the unit's other drop-ins.
     repaired:
@@ -60,6 +62,7 @@ reasons:
       left: a rejected password
       ground: reach
   CommandDenied:
+    configFault: true
     meaning: A command that a failover needs is renamed, or denied to the controller's Redis user.
     remedy: Run the `ACL SETUSER` command in the message, or remove the `rename-command` lines.
     repaired:
@@ -116,6 +119,7 @@ reasons:
     repaired: { ground: reach }
   SettingsDiffer:
     title: The nodes are configured differently
+    configFault: true
     meaning: The nodes differ in a way that matters after a failover, such as settings or ACL users.
     remedy: Align what the message lists. `spec.redis.config` applies a setting to every node.
     repaired:

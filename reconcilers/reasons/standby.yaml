@@ -97,6 +97,8 @@ reasons:
     repaired: { ground: reach }
   NodeDrained:
     severity: info
+    failsDoctor: true
+    inDoctor: { subject: drained, urgency: 2 }
     meaning: "The node is drained: the primary moves off it, and it does not take over."
     remedy: "After maintenance, run `understudy undrain NODE`, or remove `drain: true` from the spec."
     repaired: { ground: deliberate }

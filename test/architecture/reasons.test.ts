@@ -4,7 +4,12 @@ import { Reason } from '../../reconcilers/reasons.ts';
 import { sourcesOf } from './source-files.ts';
 
 test('every reason is given somewhere', () => {
-  const code = [...sourcesOf('reconcilers'), ...sourcesOf('controller')].map((file) => file.code).join('\n');
-  const unused = Object.keys(Reason).filter((name) => !new RegExp(`\\bReason\\.${name}\\b`).test(code));
+  const sources = [...sourcesOf('reconcilers'), ...sourcesOf('controller')];
+  const given = sources.flatMap(({ code, text }) => [
+    ...(code.match(/(?<=\bReason\.)\w+/g) ?? []),
+    // The lower-case reasons of doctor and adopt are spelled out.
+    ...(text.match(/(?<=\b(?:reason: |setting: |found\(\s*)')[a-z-]+(?=')/g) ?? []),
+  ]);
+  const unused = Object.keys(Reason).filter((name) => !given.includes(name));
   assert.deepEqual(unused, []);
 });

@@ -5,6 +5,7 @@ import { blockingObstacles, obstaclesOf } from '../../../reconcilers/adopt/obsta
 import { timingsFor } from '../../../reconcilers/adopt/timings.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
+import { Reason, traitsOf } from '../../../reconcilers/reasons.ts';
 import {
   linksBetween,
   linksFromHere,
@@ -22,17 +23,6 @@ import type { AdminLogin, Session } from './admin-logins.ts';
 import type { SetupFlags } from './changes.ts';
 import { secretsFolder, textOf } from './local-files.ts';
 import { databaseOf, type ServiceGroup, serviceGroups } from './service-group.ts';
-
-const fixedBySetup = ['restarts-itself', 'starts-at-boot'];
-/** These may be intended. Every other obstacle stops the setup. */
-const warnings = [
-  'runs-twice',
-  'no-password',
-  'fixed-address',
-  'no-service',
-  'outside-clients',
-  'not-connected',
-];
 
 export async function surveyTerms(
   logins: readonly AdminLogin[],
@@ -64,10 +54,11 @@ export async function newGroup(
   const given = optionsOf({ name: flags.name, identity, port, 'password-from': passwordFrom });
   const again = (...more: string[]): string =>
     operatorCommand({}, 'setup', ...given, ...terms.places, ...more);
-  const found = obstaclesOf(hosts, again).filter(({ subject }) => !fixedBySetup.includes(subject));
+  const found = obstaclesOf(hosts, again).filter(({ subject }) => traitsOf(subject).setup !== 'fixes');
   // A paused controller does not compete with Sentinel.
-  const accepted = flags.paused === true ? [...warnings, 'other-agent'] : warnings;
-  const obstacles = found.filter(({ subject }) => !accepted.includes(subject));
+  const isAccepted = (reason: string): boolean =>
+    traitsOf(reason).setup === 'warns' || (flags.paused === true && reason === Reason['other-agent']);
+  const obstacles = found.filter(({ subject }) => !isAccepted(subject));
   if (obstacles.length > 0) {
     const wayOut =
       blockingObstacles(hosts, again).length > 0

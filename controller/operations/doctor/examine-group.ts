@@ -2,12 +2,7 @@ import { stat } from 'node:fs/promises';
 import type { FailoverGroup, SecretSource } from '../../../crd/failover-group.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { type Examination, examination, examine } from '../../../reconcilers/doctor/examine.ts';
-import type {
-  ConfigState,
-  DoctorFinding,
-  ExaminedNode,
-  Patient,
-} from '../../../reconcilers/doctor/patient.ts';
+import type { ConfigState, ExaminedNode, Patient } from '../../../reconcilers/doctor/patient.ts';
 import { examinedSettings } from '../../../reconcilers/doctor/redis-checks.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
@@ -15,7 +10,7 @@ import { unitsOn } from '../../../reconcilers/facts/observation.ts';
 import { isHeld } from '../../../reconcilers/facts/programs/held-units.ts';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
-import { Reason } from '../../../reconcilers/reasons.ts';
+import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { inStore } from '../../backup/in-store.ts';
 import { startupConfig } from '../../execute/persist.ts';
 import { NodeScript } from '../../hosts/ssh/node-script.ts';
@@ -85,7 +80,7 @@ export async function examineGroup(
 async function backupStoreFindings(
   group: FailoverGroup,
   secrets: Context['secrets'],
-): Promise<readonly DoctorFinding[]> {
+): Promise<readonly Finding[]> {
   if (group.spec.backup === undefined) return [];
   try {
     await inStore({ group, secrets, isProbe: true }, (store) => store.names());
@@ -93,7 +88,7 @@ async function backupStoreFindings(
   } catch (error) {
     if (!(error instanceof UnderstudyError)) throw error;
     const message = `The next backup will fail: ${error.message}`;
-    return [{ reason: 'backup-store', subject: 'spec.backup.to', severity: 'warning', message }];
+    return [{ reason: 'backup-store', subject: 'spec.backup.to', message }];
   }
 }
 

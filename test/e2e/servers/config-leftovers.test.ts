@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import type { Ailment } from '../../../reconcilers/doctor/ailment.ts';
 import type { Examination } from '../../../reconcilers/doctor/examine.ts';
-import type { Ailment } from '../../../reconcilers/doctor/patient.ts';
 import { RedisStage, type RedisStageOptions } from '../../support/redis/redis-stage.ts';
 
 async function staged(t: TestContext, options: RedisStageOptions): Promise<RedisStage> {

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { machineFindings } from '../../../reconcilers/doctor/machine-checks.ts';
-import type { DoctorFinding, ExaminedNode } from '../../../reconcilers/doctor/patient.ts';
+import type { ExaminedNode } from '../../../reconcilers/doctor/patient.ts';
 import { printed } from '../../../reconcilers/facts/advice.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
 import { groupOf, type NodeTerms, silentFor } from '../group-of.ts';
 
-function finding(reason: string, exam: Partial<ExaminedNode>): DoctorFinding | undefined {
+function finding(reason: string, exam: Partial<ExaminedNode>): Finding | undefined {
   const group = groupOf();
   const nodes = group.nodes.map((facts) => ({ facts, machine: undefined, settings: {}, logs: {}, ...exam }));
   const patient = { group, nodes, refusedLogins: [], openSecrets: [] };

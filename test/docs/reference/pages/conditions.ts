@@ -54,21 +54,34 @@ export function conditionsPage(root: string): string {
   );
 }
 
+const inSetup = { fixes: '`setup` fixes this.', warns: '`setup` only warns.' };
+
+const meaningOf = ({ meaning, inDoctor, sameFault, setup }: Section['reasons'][string]): string =>
+  [
+    meaning,
+    inDoctor?.subject && `Its \`subject\` in \`doctor --json\` is ${code(inDoctor.subject)}.`,
+    sameFault && `It is printed and acknowledged as ${code(sameFault)}.`,
+    setup && inSetup[setup],
+  ]
+    .filter(Boolean)
+    .join(' ');
+
 /** A statement that holds for a whole section is made once, above its table. */
-function sectionBlocks({ title, reasons }: Section): string[] {
+function sectionBlocks({ title, intro = '', reasons }: Section): string[] {
   const entries = Object.values(reasons);
   const [first, ...others] = new Set(entries.map(({ repaired }) => repairedText(repaired)));
   const isUniform = others.length === 0;
   return [
     `## ${title}`,
+    intro,
     isUniform && entries[0]?.repaired !== 'notAFault' ? `Repaired: ${first}` : '',
     table(
       ['Reason', 'Meaning', ...(isUniform ? [] : ['Repaired']), 'What to do'],
-      Object.entries(reasons).map(([name, { meaning, repaired, remedy }]) => [
+      Object.entries(reasons).map(([name, entry]) => [
         code(name),
-        meaning,
-        ...(isUniform ? [] : [repairedText(repaired)]),
-        remedy ?? 'Nothing.',
+        meaningOf(entry),
+        ...(isUniform ? [] : [repairedText(entry.repaired)]),
+        entry.remedy ?? 'Nothing.',
       ]),
     ),
   ];

@@ -4,14 +4,24 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { repairedSchema } from './repaired.ts';
 
+/** What the code reads. `Traits` in reconcilers/reasons.ts explains each. */
+const traitsSchema = z
+  .object({
+    title: z.string(),
+    severity: z.enum(['critical', 'warning', 'info']),
+    configFault: z.literal(true),
+    failsDoctor: z.literal(true),
+    inDoctor: z.strictObject({ subject: z.string(), reason: z.string(), urgency: z.int() }).partial(),
+    sameFault: z.string(),
+    setup: z.enum(['fixes', 'warns']),
+  })
+  .partial();
+
 const entrySchema = z
   .strictObject({
     /** A command, an adapter or the node script spells the name out, so `Reason` leaves it out. */
     literal: z.literal(true).optional(),
-    /** The reason in plain words, for notifications and the web UI. */
-    title: z.string().optional(),
-    /** Of its findings, unless the check sets one. */
-    severity: z.enum(['critical', 'warning', 'info']).optional(),
+    ...traitsSchema.shape,
     meaning: z.string(),
     /** Absent: there is nothing to do. */
     remedy: z.string().optional(),
@@ -22,7 +32,11 @@ const entrySchema = z
     'the remedy asks a person to act, so say whether the controller repairs it',
   );
 
-const sectionSchema = z.strictObject({ title: z.string(), reasons: z.record(z.string(), entrySchema) });
+const sectionSchema = z.strictObject({
+  title: z.string(),
+  intro: z.string().optional(),
+  reasons: z.record(z.string(), entrySchema),
+});
 
 /** One file of reconcilers/reasons, and one table of docs/reference/conditions.md. */
 export type Section = z.infer<typeof sectionSchema>;
@@ -45,6 +59,8 @@ const files = [
   'changes',
   'controller',
   'git',
+  'doctor',
+  'adopt',
   'commands',
   'actions',
   'healthy',
@@ -58,7 +74,7 @@ export function catalogueModule(root: string): string {
   const rows = sectionsOf(root)
     .flatMap(({ reasons }) => Object.entries(reasons))
     .filter(([, { literal }]) => literal === undefined)
-    .map(([name, { title, severity }]) => `  ${name}: ${JSON.stringify({ title, severity })},`);
+    .map(([name, entry]) => `  "${name}": ${JSON.stringify(traitsSchema.parse(entry))},`);
   return [
     '// Generated from the YAML files in this folder by `npm run generate`. Do not edit.',
     'export const catalogue = {',

@@ -1,0 +1,53 @@
+import type { Remedy, ReportedFinding, Severity } from '../../crd/finding-status.ts';
+import { printed } from '../facts/advice.ts';
+import { reported, severityOf } from '../findings/reported.ts';
+import { type Finding, traitsOf } from '../reasons.ts';
+
+/** A finding as `doctor` and `adopt` print it: their released JSON. */
+export interface Ailment {
+  /** One word, the same for the same fault. */
+  readonly subject: string;
+  /** 1: data or money may be lost now. 2: on the day of a failure. 3: it costs time or is out of order. */
+  readonly urgency: 1 | 2 | 3;
+  /** What is wrong, and why that matters. */
+  readonly message: string;
+  /** Where the command is run: a node, or the controller. */
+  readonly on?: string;
+  readonly command?: string;
+  /** The commands as data. `on` and `command` show the first. */
+  readonly remedies?: readonly Remedy[] | undefined;
+  /** Reason and subject as spec.acknowledge takes them. The default reason is `subject`. */
+  readonly reason?: string;
+  readonly about?: string;
+}
+
+/** For a finding without `remedies`: where to fix it and, for `adopt`, the shell command that does. */
+export type WithFix<T> = T & Pick<Ailment, 'on' | 'command'>;
+
+const urgencies: Readonly<Record<Severity, Ailment['urgency']>> = { critical: 1, warning: 2, info: 3 };
+
+/** The reason under which a finding is printed and acknowledged. */
+export const faultOf = (reason: string): string => traitsOf(reason).sameFault ?? reason;
+
+export function asAilment(finding: WithFix<ReportedFinding>): Ailment {
+  const { reason, severity, subject, condition, message, remedies, on } = finding;
+  const urgency = condition === 'FailoverReady' ? 1 : urgencies[severity];
+  const [first] = remedies ?? [];
+  const fix = first ? { on: first.on, command: printed(first), remedies } : on && { on };
+  const names = { subject: reason, reason: faultOf(reason), about: subject };
+  return { ...names, urgency, ...traitsOf(reason).inDoctor, message, ...fix };
+}
+
+/** Fills in the default severity and subject. */
+export function withDefaults(finding: WithFix<Finding>): WithFix<ReportedFinding> {
+  const { on } = finding;
+  return { ...reported({}, finding), ...(on && { on }) };
+}
+
+/** The checks that only `adopt` runs name no subject, and are printed without `reason` and `about`. */
+export function asObstacle(finding: WithFix<Finding>): Ailment {
+  const { reason, subject, message, on, command } = finding;
+  if (subject !== undefined) return asAilment(withDefaults(finding));
+  const urgency = urgencies[severityOf(finding)];
+  return { subject: reason, urgency, message, ...(on && { on }), ...(command && { command }) };
+}
