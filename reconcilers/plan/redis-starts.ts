@@ -1,20 +1,13 @@
 import type { Effect, Repairing } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { endedUnit } from '../facts/process-evidence.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
-import { isNeverStarted, isRestarted } from '../primary/remedy.ts';
+import { isOursToStart, isRestarted } from '../primary/remedy.ts';
 
 const start = (node: string): Effect => ({ kind: 'startRedis', node });
 
 /** It may come back with less than it had: whoever still follows it would copy that over its own data. */
 const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
-
-/** A fence of ours stopped it, or its first start is up to the controller. */
-function isOursToStart({ status }: GroupFacts, node: NodeFacts): boolean {
-  const isFenced = endedUnit(node) !== undefined && status.stoppedRedis?.includes(node.name) === true;
-  return isFenced || isNeverStarted(node);
-}
 
 /** Starts each Redis that has crashed. That waits for the end of a change of primary, which its record would delay. */
 export function crashedRedisStarts(group: GroupFacts): Repairing {

@@ -29,9 +29,7 @@ export function redisToStart(
   primary: NodeFacts,
 ): Remedy | undefined {
   const others = othersThan(nodes, primary);
-  const down = [primary, ...others].filter(
-    (node) => isDown(node, status.stoppedRedis) || isNeverStarted(node),
-  );
+  const down = [primary, ...others].filter((node) => hasFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
     name === primary.name ? !mayWipe(primary, others) : !wouldBeCopied(name, primary),
   );
@@ -49,7 +47,7 @@ const wouldBeCopied = (name: string, { data, follows }: NodeFacts): boolean =>
 
 /** Whether its Redis has crashed, and nothing is starting it. */
 function hasCrashed(group: Pick<GroupFacts, 'status' | 'now'>, node: NodeFacts): boolean {
-  if (!isDown(node, undefined)) return false;
+  if (!hasFailed(node)) return false;
   // A stop that took too long ends in a timeout too. Only after a start of ours is it known to be no person's stop.
   const isTimeout = node.host.state === 'answers' && node.host.redisUnit?.result === 'timeout';
   return !isTimeout || recentRepair(group, { kind: 'crashedRedis', node: node.name }) !== undefined;
@@ -74,17 +72,23 @@ function leftStopped({ spec, status }: GroupFacts, node: NodeFacts): Advice | un
   if (node.redis.state === 'refused' && node.host.state === 'answers' && node.host.redisUnit === undefined)
     return say`The controller cannot start it, because ${node.spec.local.directory} has no ${spec.redis.unit}. Start it yourself.`;
   const start = howToStart(node);
-  if (start === undefined || isDown(node, undefined)) return start;
+  if (start === undefined || hasFailed(node)) return start;
   return say`It was stopped cleanly (SHUTDOWN or SIGTERM), so the controller leaves it stopped. ${start}`;
 }
 
-function isDown({ name, redis, host }: NodeFacts, stoppedByUs: readonly string[] | undefined): boolean {
+/** Whether its Redis is down, and its unit did not stop cleanly. */
+function hasFailed({ redis, host }: NodeFacts): boolean {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   // Its port may be out of reach, and its host still tells that it has crashed.
   const isEnded = redis.state === 'refused' || (redis.state === 'silent' && unit?.state === 'failed');
   if (!isEnded || unit === undefined) return false;
-  const isOurs = stoppedByUs?.includes(name) === true;
-  return unit.state === 'failed' || (unit.state === 'stopped' && (isOurs || unit.result !== 'success'));
+  return unit.state === 'failed' || (unit.state === 'stopped' && unit.result !== 'success');
+}
+
+/** A fence of ours stopped it, or its first start is up to the controller. */
+export function isOursToStart({ status }: Pick<GroupFacts, 'status'>, node: NodeFacts): boolean {
+  const isFenced = endedUnit(node) !== undefined && status.stoppedRedis?.includes(node.name) === true;
+  return isFenced || isNeverStarted(node);
 }
 
 /** A Redis that was never started, while no primary is known. */
@@ -147,7 +151,7 @@ export function howToWake({ name, redis, host, spec }: NodeFacts): Advice | unde
  * Whether Redis is a unit on the controller's own machine that was never started since that booted. No systemd does that
  * there: the controller does (spec.nodes[].local).
  */
-export function isNeverStarted(node: NodeFacts): boolean {
+function isNeverStarted(node: NodeFacts): boolean {
   const unit = node.spec?.local === undefined ? undefined : endedUnit(node);
   return unit?.state === 'stopped' && unit.result === 'success' && unit.endedSeconds === undefined;
 }
