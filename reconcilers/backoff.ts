@@ -8,6 +8,9 @@ export interface Attempts {
   readonly at: number;
 }
 
-/** How long (ms) the next attempt must still wait. The backoff grows from a second to a minute. */
+/** When (ms) the next attempt is due. The backoff grows from a second to a minute. */
+export const backoffEnd = ({ at, count }: Attempts): number => at + backoffMs(count, 1000, 60_000);
+
+/** How long (ms) the next attempt must still wait. */
 export const backoffLeftMs = (last: Attempts | undefined, now: number): number =>
-  last === undefined ? 0 : Math.max(0, last.at + backoffMs(last.count, 1000, 60_000) - now);
+  last === undefined ? 0 : Math.max(0, backoffEnd(last) - now);

@@ -182,7 +182,10 @@ export interface NodeMemory extends WitnessMemory {
   readonly unitStarts?: (Attempts & { readonly refusal?: string }) | undefined;
   /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
   readonly aliveThereAt?: number | undefined;
-  /** Starts of its Redis by us, and when the last one was (ms). */
+  /**
+   * Starts of its Redis by us, and when the last one was (ms). They pace the starts that end an outage. Those are not in
+   * status.repairs, because they should not wait for a write of their own.
+   */
   readonly redisStarts?: Attempts | undefined;
   /** When another machine was last asked to switch it on again (ms). */
   readonly switchedOnAt?: number | undefined;

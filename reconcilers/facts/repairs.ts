@@ -1,7 +1,7 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { RepairKind, RepairRecord } from '../../crd/spec/repair-spec.ts';
 import type { Status } from '../../crd/status.ts';
-import { backoffMs } from '../backoff.ts';
+import { backoffEnd } from '../backoff.ts';
 import type { GroupFacts } from './group-facts.ts';
 import { isoTime } from './iso-time.ts';
 
@@ -13,8 +13,6 @@ export interface Repair {
   readonly name?: string;
 }
 
-const firstBackoffMs = 1_000;
-const longestBackoffMs = 60_000;
 /** A repair has lasted when it is not needed for this long (ms) after its backoff. */
 const lastingMs = 20_000;
 /** Attempts that are less than this (ms) apart are announced as one repair. */
@@ -34,7 +32,7 @@ const recent = ({ status, now }: Known): RepairRecord[] =>
   (status.repairs ?? []).filter(({ time }) => Date.parse(time) <= now && now - Date.parse(time) < episodeMs);
 
 const dueAt = ({ time, attempts }: RepairRecord): number =>
-  Date.parse(time) + backoffMs(attempts, firstBackoffMs, longestBackoffMs);
+  backoffEnd({ at: Date.parse(time), count: attempts });
 
 /** The record of the last attempt, if that was made a short while ago. */
 export const recentRepair = (known: Known, repair: Repair): RepairRecord | undefined =>
