@@ -44,8 +44,12 @@ export function failedRepairs(known: Known, repair: Repair): number {
   return last === undefined || known.now >= dueAt(last) + lastingMs ? 0 : last.attempts;
 }
 
-/** Whether the spec allows this repair, and the backoff after the last attempt is over. */
+/**
+ * Whether the spec allows this repair, and the backoff after the last attempt is over. A repair waits for the end of a change
+ * of primary, which its record would delay. Only paused writes do not, because clients are blocked meanwhile.
+ */
 export function mayRepair(group: Known & Pick<GroupFacts, 'spec'>, repair: Repair): boolean {
+  if (group.status.transition !== undefined && repair.kind !== 'pausedWrites') return false;
   const last = recentRepair(group, repair);
   return isRepairOn(group.spec, repair.kind) && (last === undefined || group.now >= dueAt(last));
 }

@@ -9,12 +9,12 @@ const start = (node: string): Effect => ({ kind: 'startRedis', node });
 const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
-/** Starts each Redis that has crashed. That waits for the end of a change of primary, which its record would delay. */
+/** Starts each Redis that has crashed. */
 export function crashedRedisStarts(group: GroupFacts): Repairing {
   const repairs = group.nodes
     .filter((node) => isRestarted(group, node) && !isOursToStart(group, node) && !isFollowed(group, node))
     .map(({ name }): Repair => ({ kind: 'crashedRedis', node: name }))
-    .filter((repair) => group.status.transition === undefined && mayRepair(group, repair));
+    .filter((repair) => mayRepair(group, repair));
   return { actions: repairs.map(({ node }) => start(node)), repairs };
 }
 

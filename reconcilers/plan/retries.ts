@@ -31,7 +31,7 @@ export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
   const { status, backupDue: due, now } = group;
   const last = status.backups?.last;
   if (due === undefined || last?.problem === undefined || last.id !== undefined) return [];
-  if (status.transition !== undefined || isBackupRetryOpen(status, last.time, now)) return [];
+  if (isBackupRetryOpen(status, last.time, now)) return [];
   const lastAt = Date.parse(last.time);
   const repair: Repair = { kind: 'failedBackups', node: primary.name };
   return lastAt >= due.at && isRetryDue(due.at, lastAt, now) && mayRepair(group, repair) ? [repair] : [];
@@ -45,7 +45,7 @@ export function saveRetries(group: GroupFacts, primary: NodeFacts): Repairing {
   const repairs = group.nodes
     .filter((node) => couldSaveNow(node) && !isDrained(group, node) && isSafeToSave(group, node, primary))
     .map(({ name }): Repair => ({ kind: 'failedSaves', node: name }))
-    .filter((repair) => group.status.transition === undefined && mayRepair(group, repair));
+    .filter((repair) => mayRepair(group, repair));
   return { actions: repairs.map(({ node }) => ({ kind: 'saveSnapshot', node })), repairs };
 }
 

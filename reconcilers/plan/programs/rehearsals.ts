@@ -34,11 +34,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): Repairing {
       const turn =
         rollout === undefined ? turnOf(node, unit, now, since) : rolloutChecks(group, node, rollout);
       const repair: Repair = { kind: 'failedChecks', node: node.name, name: check };
-      const isRetried =
-        turn === 'retry' &&
-        status.transition === undefined &&
-        !units.includes(check) &&
-        mayRepair(group, repair);
+      const isRetried = turn === 'retry' && !units.includes(check) && mayRepair(group, repair);
       if (isRetried) repairs.push(repair);
       if (isRetried || turn === 'due') units.push(check);
     }
