@@ -21,14 +21,15 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): Repairing {
   const { nodes, spec, status, now } = group;
   const actions: EffectOf<'rehearse'>[] = [];
   const repairs: Repair[] = [];
+  const checked = spec.units.flatMap((unit) => {
+    const { name, check } = unit;
+    return check === undefined ? [] : [{ unit, check, since: troubleSince(group, primary, name) }];
+  });
   for (const node of nodes) {
     if (node.host.state !== 'answers') continue;
     const rollout = rolloutAt(status, 'Check', node.name);
     const units: string[] = [];
-    for (const unit of spec.units) {
-      const { check } = unit;
-      if (check === undefined) continue;
-      const since = troubleSince(group, primary, unit.name);
+    for (const { unit, check, since } of checked) {
       const isIdle = since === undefined && !failedChecks(group, node).includes(check);
       if (node.name === primary.name && isIdle) continue;
       const turn =
