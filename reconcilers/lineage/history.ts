@@ -27,6 +27,9 @@ export interface Server extends History {
   readonly version?: string;
 }
 
+export const isRedis6 = ({ version }: Pick<Server, 'version'>): boolean =>
+  version?.startsWith('Redis 6.') === true;
+
 /** The history of a server, without the rest of its view. */
 export const historyOf = ({
   replicationId,

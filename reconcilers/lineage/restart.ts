@@ -1,5 +1,5 @@
 import type { LineageEntry } from '../../crd/lineage-status.ts';
-import type { History, Server } from './history.ts';
+import { type History, isRedis6, type Server } from './history.ts';
 
 /** The data of a node at the last probe before a restart. */
 export interface BeforeRestart extends History {
@@ -37,7 +37,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
     return Math.max(0, before.offset + 1 - server.previousEndOffset);
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
   // Redis 6.2 ignores the history in an RDB when it starts as a primary. Any other server has started without a file.
-  const mayHaveLoaded = server.role === 'primary' && server.version?.startsWith('Redis 6.') === true;
+  const mayHaveLoaded = server.role === 'primary' && isRedis6(server);
   return mayHaveLoaded ? lostByKeys(before, server) : before.offset;
 }
 

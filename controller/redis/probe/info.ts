@@ -5,6 +5,7 @@ import type {
   RedisView,
   ReplicaView,
 } from '../../../reconcilers/facts/observation.ts';
+import { isRedis6 } from '../../../reconcilers/lineage/history.ts';
 import type { ReplicationPosition } from '../../ports/redis-node.ts';
 
 /** The fields that this program reads. `slaveN` and `dbN` are read too. */
@@ -291,7 +292,7 @@ function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: n
   const size = info.get('aof_enabled') === '1' ? natural(info, 'aof_current_size') : undefined;
   if (size === undefined) return {};
   const aofBaseBytes = natural(info, 'aof_base_size') ?? 0;
-  const hasEmptyBase = aofBaseBytes <= emptyBaseBytes && info.get('redis_version')?.startsWith('6.') !== true;
+  const hasEmptyBase = aofBaseBytes <= emptyBaseBytes && !isRedis6(version(info));
   const aofBytes = size + (natural(info, 'aof_buffer_length') ?? 0) - (hasEmptyBase ? aofBaseBytes : 0);
   return { aofBytes: Math.max(0, aofBytes), aofBaseBytes };
 }

@@ -1,5 +1,5 @@
 import type { RedisView, ServerView } from '../../../reconcilers/facts/observation.ts';
-import { mayBeOverhead } from '../../../reconcilers/lineage/history.ts';
+import { isRedis6, mayBeOverhead } from '../../../reconcilers/lineage/history.ts';
 import type { InfoFields } from './info.ts';
 
 /**
@@ -12,7 +12,7 @@ export class UnappendedWrites {
   #bytes = 0;
 
   countedIn(view: RedisView, info: InfoFields): RedisView {
-    if (view.state !== 'answers' || view.version?.startsWith('Redis 6.') !== true) return view;
+    if (view.state !== 'answers' || !isRedis6(view)) return view;
     const before = this.#before;
     this.#before = view;
     const isSame = before?.runId === view.runId && before.replicationId === view.replicationId;
