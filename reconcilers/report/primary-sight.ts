@@ -5,6 +5,8 @@ import { isShortOf } from '../lineage/compare.ts';
 import { lastWriteOf } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
+type Sight = NonNullable<Status['primaryLastSeen']>;
+
 /**
  * The current primary's last position, for status. After a power cut the controller's memory is gone too. Without this
  * record, nobody would notice that the primary came back with less data, or that another node took over with less.
@@ -19,9 +21,14 @@ export function primarySight(
   const seen = isSettled ? memory.nodes[settled]?.lastSeen : undefined;
   if (seen === undefined) return before === undefined ? {} : { primaryLastSeen: before };
   const isSynced = nodes.some(({ inSyncWith }) => inSyncWith === settled);
+  return { primaryLastSeen: withSyncedOffset(seen, before, isSynced) };
+}
+
+/** Adds the last offset of this history at which a replica was in sync. */
+function withSyncedOffset(seen: LastSeen, before: Sight | undefined, isSynced: boolean): Sight {
   const known = before?.replicationId === seen.replicationId ? before.syncedOffset : undefined;
   const syncedOffset = isSynced ? seen.offset : known;
-  return { primaryLastSeen: { ...seen, ...(syncedOffset === undefined ? {} : { syncedOffset }) } };
+  return syncedOffset === undefined ? seen : { ...seen, syncedOffset };
 }
 
 /** The status that a controller leaves on exit: with the primary's last position, if there have been writes since it was recorded. */
@@ -33,8 +40,7 @@ export function statusAtExit(status: Status, memory: Memory): Status | undefined
   const hasGoneIdle = seen.idleFrom !== undefined && known.idleFrom === undefined && seen.keys !== 0;
   if (!hasWrites && !hasGoneIdle && seen.keys === known.keys) return undefined;
   const isSynced = Object.values(memory.nodes).some(({ inSyncSince }) => inSyncSince !== undefined);
-  const syncedOffset = isSynced ? seen.offset : known.syncedOffset;
-  return { ...status, primaryLastSeen: { ...seen, ...(syncedOffset === undefined ? {} : { syncedOffset }) } };
+  return { ...status, primaryLastSeen: withSyncedOffset(seen, known, isSynced) };
 }
 
 const shortestMs = 1_000;
