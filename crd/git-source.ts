@@ -54,9 +54,9 @@ export function gitOriginOf({ metadata }: Group): Origin | undefined {
 }
 
 /** The values that commands have set against Git. Of a group that Git has not taken over yet, only a pause counts. */
-export function commandEdits(live: Group): Partial<Editable> {
+export function commandEdits(live: Group, origin: Origin | undefined): Partial<Editable> {
   const { primary, paused } = live.spec;
-  const committed = gitOriginOf(live)?.committed ?? { primary, paused: false };
+  const committed = origin?.committed ?? { primary, paused: false };
   return {
     ...(primary !== committed.primary && { primary }),
     ...(paused !== committed.paused && { paused }),
@@ -65,8 +65,9 @@ export function commandEdits(live: Group): Partial<Editable> {
 
 /** The edits that outlive a commit: those of fields that it leaves alone. */
 export function keptEdits(live: Group, { spec: next }: Group): Partial<Editable> {
-  const { primary, paused } = commandEdits(live);
-  const keepsPrimary = primary !== undefined && next.primary === gitOriginOf(live)?.committed.primary;
+  const origin = gitOriginOf(live);
+  const { primary, paused } = commandEdits(live, origin);
+  const keepsPrimary = primary !== undefined && next.primary === origin?.committed.primary;
   return {
     ...(keepsPrimary && { primary }),
     ...(paused !== undefined && paused !== next.paused && { paused }),

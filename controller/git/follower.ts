@@ -13,8 +13,7 @@ import { Repository } from './repository.ts';
 import {
   type SourceState,
   type SyncResult,
-  sourceFindings,
-  sourceStatusOf,
+  sourceReport,
   syncFinding,
   type Verdict,
 } from './source-findings.ts';
@@ -78,8 +77,7 @@ export class GitFollower implements SpecSource {
   }
 
   report(stored: StoredGroup): ReturnType<SpecSource['report']> {
-    const { source } = this.#repository;
-    return { source: sourceStatusOf(stored, source), findings: sourceFindings(this.#state, stored, source) };
+    return sourceReport(this.#state, stored, this.#repository.source);
   }
 
   /** Rejects only if the branch lacks the requested commit. */

@@ -3,6 +3,7 @@ import {
   commandEdits,
   commitText,
   gitOriginOf,
+  type Origin,
   type SourceStatus,
   shortId,
 } from '../../crd/git-source.ts';
@@ -64,8 +65,23 @@ const verdictReasons: readonly Reason[] = [
   Reason.SourceMissing,
 ];
 
+/** What a group's status says about the repository. */
+export function sourceReport(
+  state: SourceState,
+  stored: StoredGroup,
+  source: GitSource,
+): { source: SourceStatus; findings: Finding[] } {
+  const findings = sourceFindings(state, stored, source);
+  const origin = gitOriginOf(stored.group);
+  if (origin === undefined) return { source: source.place, findings };
+  return {
+    source: sourceStatusOf(stored, origin, source),
+    findings: [...findings, ...differences(stored, origin)],
+  };
+}
+
 /** Until a fetch says otherwise, the recorded findings stand: a restart resolves none. */
-export function sourceFindings(
+function sourceFindings(
   { verdict, failure }: SourceState,
   stored: StoredGroup,
   source: GitSource,
@@ -80,7 +96,6 @@ export function sourceFindings(
     ...(verdict === undefined ? [] : verdictFindings(verdict, stored, source)),
     ...recorded,
     ...(isStale ? [syncFinding(failure, stored)] : []),
-    ...differences(stored),
   ];
 }
 
@@ -95,25 +110,22 @@ export const missingGroup = (name: string, path = 'the top level'): Finding => (
   message: `The repository has no group ${name} at ${path}, so the group keeps its last spec. Commit its file there, or correct --git-path. To remove the group, use teardown or, without a service, delete its stored copy.`,
 });
 
-function differences(stored: StoredGroup): Finding[] {
-  const committed = gitOriginOf(stored.group)?.committed;
-  if (committed === undefined) return [];
+function differences(stored: StoredGroup, origin: Origin): Finding[] {
+  const { committed } = origin;
   const undo = {
     primary: ['switchover', committed.primary],
     paused: [committed.paused ? 'pause' : 'resume'],
   };
-  return (Object.keys(commandEdits(stored.group)) as (keyof typeof undo)[]).map((field) => ({
+  return (Object.keys(commandEdits(stored.group, origin)) as (keyof typeof undo)[]).map((field) => ({
     reason: Reason.DiffersFromGit,
     subject: `git/${field}`,
     ...say`spec.${field} is ${String(stored.group.spec[field])} by a command, but ${String(committed[field])} in Git. That holds until a commit changes the field. To return to Git's value, run: ${understudy(stored, ...undo[field])}`,
   }));
 }
 
-export function sourceStatusOf({ group }: StoredGroup, { place }: GitSource): SourceStatus {
-  const origin = gitOriginOf(group);
-  if (origin === undefined) return place;
+function sourceStatusOf({ group }: StoredGroup, origin: Origin, { place }: GitSource): SourceStatus {
   const { commit, subject, author, file, blob } = origin;
-  const overrides = commandEdits(group);
+  const overrides = commandEdits(group, origin);
   return {
     ...place,
     commit,
