@@ -16,7 +16,6 @@ import type { Timers } from '../ports/timers.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { RestoreWork } from '../restore/restore-work.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
-import { processTimers } from '../time/process-timers.ts';
 import { ConfigFileRoles } from './config-file-roles.ts';
 import { FailingActions } from './failing-actions.ts';
 import { Observer } from './observe.ts';
@@ -49,13 +48,12 @@ export interface Connecting {
   /** What this process knows of a group before its first pass. Default: nothing. */
   readonly firstMemory?: (now: number) => Memory;
   readonly clock: Clock;
-  /** Absent: those of this process. */
-  readonly timers?: Timers;
   /** How often (ms) a group is checked when no event asks for it. */
   readonly probeMs: number;
 }
 
 interface ConnectedGroupsOptions extends Connecting {
+  readonly timers: Timers;
   /** Called when a node has something new to tell. */
   readonly onNews: (key: string) => void;
   /** Called before that when the connection to a node's Redis was lost. */
@@ -163,7 +161,7 @@ export class ConnectedGroups {
 
   async #hold(key: string, stored: StoredGroup): Promise<ConnectedGroup> {
     const { group } = stored;
-    const { secrets, clock, readHeartbeat, probeMs, timers = processTimers } = this.#options;
+    const { secrets, clock, readHeartbeat, probeMs, timers } = this.#options;
     const known = this.#held.get(key);
     const wiring = known?.group.spec === group.spec ? known.wiring : wiringOf(group);
     if (known?.wiring === wiring) await this.#readRefusedPassword(known);

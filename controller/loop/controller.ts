@@ -39,6 +39,8 @@ import type { SnapshotNews } from './watches/snapshot-watch.ts';
 import { WorkQueue } from './work-queue.ts';
 
 export interface ControllerOptions extends Connecting {
+  /** Absent: those of this process. */
+  readonly timers?: Timers;
   readonly masker?: Masker;
   /** Absent: task requests are ignored. */
   readonly performTask?: PerformTask | undefined;
@@ -108,6 +110,7 @@ export class Controller {
     this.#queue = new WorkQueue((key) => this.#work(key), this.#timers);
     this.#groups = new ConnectedGroups({
       ...options,
+      timers: this.#timers,
       onNews: (key) => this.#queue.add(key),
       onSnapshot: (key, news) => options.tell({ kind: 'snapshot', key, ...news }),
       onLost: (key, node) => {

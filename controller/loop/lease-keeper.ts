@@ -1,14 +1,13 @@
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { LeaseTerms } from '../ports/host.ts';
 import type { Timers } from '../ports/timers.ts';
-import { processTimers } from '../time/process-timers.ts';
 
 /** Renews leases while a pass does something that takes long, such as a copy or the start of a slow unit. */
 export class LeaseKeeper {
   readonly #everyMs: number;
   readonly #timing: Timers;
 
-  constructor(everyMs: number, timing: Timers = processTimers) {
+  constructor(everyMs: number, timing: Timers) {
     this.#everyMs = everyMs;
     this.#timing = timing;
   }

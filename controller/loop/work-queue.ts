@@ -1,5 +1,4 @@
 import type { Timers } from '../ports/timers.ts';
-import { processTimers } from '../time/process-timers.ts';
 
 /** A failure that lasts longer than this (ms) is waiting for something other than the processor. */
 const precedenceMs = 1_000;
@@ -22,7 +21,7 @@ export class WorkQueue {
   #closed = false;
 
   /** `work` must not reject. */
-  constructor(work: (key: string) => Promise<void>, timing: Timers = processTimers) {
+  constructor(work: (key: string) => Promise<void>, timing: Timers) {
     this.#work = work;
     this.#timing = timing;
     this.#admission = new AdmissionControl((key) => this.#running.set(key, this.#run(key)), timing);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WorkQueue } from '../../../controller/loop/work-queue.ts';
+import { processTimers } from '../../../controller/time/process-timers.ts';
 import { ManualTimers } from './manual-timers.ts';
 
 interface Bench {
@@ -20,7 +21,7 @@ function bench(): Bench {
     begun.push(key);
     for (const wait of waits) if (begun.length >= wait.count) wait.resolve();
     return new Promise((resolve) => ends.set(key, resolve));
-  });
+  }, processTimers);
   return {
     queue,
     begun,
