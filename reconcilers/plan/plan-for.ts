@@ -2,6 +2,7 @@ import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
+import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -22,20 +23,20 @@ import { endUnits } from './programs/unit-stop.ts';
 import { crashedRedisStarts } from './redis-starts.ts';
 import { withSafeResyncs } from './resync-gate.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
-import { liftWriteFence, openReplicas, openWhilePaused } from './settings/redis-config.ts';
+import { liftWriteFence, openReplicas, openToWrites } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
 import { switchover } from './switchover.ts';
 
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
-  const plan = withSafeResyncs(group, planned(group, verdict));
+  const lift = fenceLift(group, verdict);
+  const plan = withSafeResyncs(group, planned(group, verdict, lift));
   const last = [
     ...strike(group),
     ...switchOnAfterDrill(group, plan.actions),
     ...allowStop(group, verdict, plan.actions),
   ];
   const actions = [...withSharedRewrites(plan.actions), ...last];
-  const lift = fenceLift(group, verdict);
   return lift === undefined ? { ...plan, actions } : { ...plan, actions: [lift, ...actions], lift };
 }
 
@@ -45,14 +46,14 @@ function fenceLift(group: GroupFacts, { current, settled, blocked }: PrimaryVerd
   return isPrimary && current !== undefined ? liftWriteFence(group, nodeOf(group, current)) : undefined;
 }
 
-function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
+function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | undefined): Plan {
   const { spec, nodes } = group;
   const { current, change, settled, remedy, analysis, blocked } = verdict;
   if (verdict.blocked?.reason === Reason.OtherFailoverAgent) return { actions: [] };
   // safeguard: paused
-  if (spec.paused) return pausedPlan(group, current);
+  if (spec.paused) return pausedPlan(group, current, lift);
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
-  if (settled && current !== undefined) return arrangeAround(group, nodeOf(group, current));
+  if (settled && current !== undefined) return arrangeAround(group, nodeOf(group, current), lift);
   const held = group.held.map(({ name }) => name);
   const others = [
     ...stopDuplicates(nodes, current ?? spec.primary),
@@ -73,20 +74,22 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   return { actions: [...others, ...actions], ...(repairs.length === 0 ? {} : { repairs }) };
 }
 
-function pausedPlan(group: GroupFacts, current: string | undefined): Plan {
+function pausedPlan(group: GroupFacts, current: string | undefined, lift: Effect | undefined): Plan {
   const guard = guardWhilePaused(group);
+  if (lift !== undefined) return guard;
   return { ...guard, actions: [...guard.actions, ...whilePaused(group, current)] };
 }
 
 /**
- * The primary of a paused group accepts writes without a replica, also after a restart. Roles that a person
- * changes meanwhile are left alone.
+ * The primary of a paused group accepts writes without a replica, also after a restart: no failover can lose them.
+ * Roles that a person changes meanwhile are left alone.
  */
 function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   const primary = group.nodes.find(({ name }) => name === current);
-  if (primary?.primary === undefined || liftWriteFence(group, primary) !== undefined) return [];
-  const opened = openWhilePaused(primary);
-  if (opened.length > 0 || primary.memory.isRoleWritten === false) return opened;
+  if (primary?.primary === undefined) return [];
+  // The controller or the watchdog has closed it. Unlike the lift of a write fence, this waits for the record.
+  if (refusesAlone(primary.primary)) return [openToWrites(primary.name)];
+  if (primary.memory.isRoleWritten === false) return [];
   return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);
 }
 

@@ -27,8 +27,11 @@ import { askWhetherOff, switchOn } from './switched-off.ts';
 /** Why programs wait for a node that does not answer. */
 const unproved: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotProvedStopped];
 
-/** The plan while the right node is primary: replicas, units and settings are arranged around it. */
-export function arrangeAround(group: GroupFacts, primary: NodeFacts): Plan {
+/**
+ * The plan while the right node is primary: replicas, units and settings are arranged around it. `lift` is the lift of its
+ * write fence, if one precedes this plan.
+ */
+export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effect): Plan {
   const stops = stopElsewhere(group, primary);
   const start = startBeside(group, primary, stops);
   const replicas = makeReplicas(group, primary);
@@ -36,7 +39,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts): Plan {
   const revived = redisStarts(group);
   const resumed = resumedWrites(group, primary);
   const unfinished = unfinishedSteps(group, primary);
-  const settings = configActions(group, primary, replicas.actions);
+  const settings = configActions(group, primary, replicas.actions, lift);
   // A restore leaves the primary closed, and programs must be able to write when they start.
   const isClosed =
     group.status.restores !== undefined && primary.data !== undefined && isClosedToWrites(primary.data);

@@ -2,7 +2,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
-import { closedToWrites, isClosedToWrites, refusesAlone } from '../../facts/closed-to-writes.ts';
+import { closedToWrites, isClosedToWrites } from '../../facts/closed-to-writes.ts';
 import { conditionOf } from '../../facts/condition-of.ts';
 import { hasNoHeir } from '../../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -142,11 +142,16 @@ export function liftWriteFence(group: Group, primary: NodeFacts): Effect | undef
 }
 
 /** Sets the settings that differ. A setting that Redis accepted but shows in another form counts as set. */
-export function configActions(group: Group, primary: NodeFacts, moving: readonly Effect[]): Effect[] {
+export function configActions(
+  group: Group,
+  primary: NodeFacts,
+  moving: readonly Effect[],
+  lift: Effect | undefined,
+): Effect[] {
   const { nodes, spec, now } = group;
   const everywhere = Object.entries(wantedEverywhere(spec));
   const canRefuse = canBeReplaced(group, primary);
-  const isLifted = liftWriteFence(group, primary) !== undefined;
+  const isLifted = lift !== undefined;
   return nodes.flatMap((node): Effect[] => {
     const { name, data } = node;
     // A node that changes its role in this plan gets its settings in the next one, for its new role.
@@ -266,15 +271,6 @@ export function refuseConfig(before: Memory, node: string, refusal: Refusal, at:
 }
 
 /**
- * The primary of a paused group must accept writes when its replica is taken down for maintenance. There is no failover while
- * the group is paused, so those writes are not lost.
- */
-export function openWhilePaused(primary: NodeFacts): Effect[] {
-  if (primary.primary === undefined || !refusesAlone(primary.primary)) return [];
-  return [openToWrites(primary.name)];
-}
-
-/**
  * The controller closed this node as a second primary, and somebody made it a replica before the controller could. It has to
  * accept writes as soon as somebody promotes it, even while the primary is out of the controller's sight.
  */
@@ -284,7 +280,7 @@ export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
     .map(({ name }) => openToWrites(name));
 }
 
-const openToWrites = (node: string): EffectOf<'applyConfig'> => ({
+export const openToWrites = (node: string): EffectOf<'applyConfig'> => ({
   kind: 'applyConfig',
   node,
   settings: { [alone]: '0' },

@@ -54,6 +54,17 @@ for (const [what, terms, expected] of cases)
     assert.deepEqual(planFor(group, decidePrimary(group)).actions.map(words), expected);
   });
 
+test('a paused group opens a closed primary too, but only the lift of a write fence may precede the record', () => {
+  const planned = (replicas: string) => {
+    const redis = primaryView({ config: { 'min-replicas-to-write': replicas } });
+    const group = groupOf({ spec: paused, nodes: { ct100: { redis } } });
+    const { actions, lift } = planFor(group, decidePrimary(group));
+    return { actions: actions.map(words), isLift: lift !== undefined };
+  };
+  assert.deepEqual(planned('1'), { actions: ['applyConfig ct100'], isLift: true });
+  assert.deepEqual(planned('1000'), { actions: ['applyConfig ct100'], isLift: false });
+});
+
 const waiting = (state: 'running' | 'stopped') => machine(state, { leaving: 'waits' });
 /** The primary takes writes without a replica. */
 const alone = primaryView({ config: { 'min-replicas-to-write': '0' } });
