@@ -93,7 +93,7 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
       if (instead !== undefined)
         found.push({
           reason,
-          subject: `${name}/${change.name}`,
+          subject: subjectOf(name, change.name),
           until: wholeSecond(now + listedMs),
           ...instead,
         });
@@ -101,12 +101,15 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
   for (const earlier of status.findings ?? [])
     if (earlier.reason === reason && Date.parse(earlier.until ?? '') > now)
       found.push({ ...earlier, reason });
-  // The operator has got what they wanted after all.
-  const prefix = `${status.currentPrimary}/`;
-  const isFulfilled = ({ subject = '', remedies = [] }: Found): boolean =>
-    subject.startsWith(prefix) &&
-    (subject === `${prefix}role` ||
-      isHeld(group, subject.slice(prefix.length)) ||
-      remedies.some(({ args }) => args.includes('switchover')));
-  return found.filter((one) => !isFulfilled(one));
+  return found.filter((one) => !isAdviceObsolete(group, one));
+}
+
+const subjectOf = (node: string, changed: string): string => `${node}/${changed}`;
+
+/** The operator has got what they wanted after all: the node is primary, or the program is held. */
+function isAdviceObsolete({ status, held }: GroupFacts, { subject = '', remedies = [] }: Found): boolean {
+  const primary = status.currentPrimary;
+  if (primary === undefined || !subject.startsWith(subjectOf(primary, ''))) return false;
+  const advisesSwitchover = remedies.some(({ args }) => args.includes('switchover'));
+  return advisesSwitchover || held.some(({ name }) => subject === subjectOf(primary, name));
 }
