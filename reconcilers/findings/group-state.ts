@@ -4,7 +4,7 @@ import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
-import { isUnitDown } from '../facts/observation.ts';
+import { unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
@@ -14,6 +14,7 @@ import {
   hasNothingToRestore,
   isPending,
 } from '../facts/replication/snapshot-comparisons.ts';
+import { mayRun } from '../fencing/units-set-up.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type FailedProgram, failedPrograms } from '../primary/hung-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -29,10 +30,8 @@ const because = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? ''
 
 /** What the hosts report about a held unit. One that is unreachable may still run it. */
 function heldState(group: GroupFacts, unit: string): string {
-  const running = group.nodes.filter(
-    ({ host }) =>
-      host.state === 'answers' &&
-      host.units.some((one) => one.name === unit && one.state !== 'unknownUnit' && !isUnitDown(one)),
+  const running = group.nodes.filter(({ host }) =>
+    unitsOn(host).some((one) => one.name === unit && mayRun(one)),
   );
   if (running.length > 0)
     return `, but still runs on ${running.map(({ name }) => name).join(', ')}${because(group)}`;

@@ -1,17 +1,19 @@
 import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
-import type { UnitView } from '../facts/observation.ts';
+import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** Programs, timers and their jobs that systemd would start without a permit. */
 export const unguardedUnits = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap(({ name: node, host }) =>
-    (host.state === 'answers' ? host.units : []).flatMap(unguardedNames).map((name) => ({
-      reason: Reason.UnitUnguarded,
-      subject: `${node}/${name}`,
-      ...say`${name} has no guard on ${node}, so it can be started there while another node is primary. If one of its drop-ins has an empty Assert line, which cancels the guard, delete that line. To restore the drop-in understudy.conf, run: ${installNode(group, node)}`,
-    })),
+    unitsOn(host)
+      .flatMap(unguardedNames)
+      .map((name) => ({
+        reason: Reason.UnitUnguarded,
+        subject: `${node}/${name}`,
+        ...say`${name} has no guard on ${node}, so it can be started there while another node is primary. If one of its drop-ins has an empty Assert line, which cancels the guard, delete that line. To restore the drop-in understudy.conf, run: ${installNode(group, node)}`,
+      })),
   );
 
 /** A unit that is not set up has a finding of its own. */

@@ -1,5 +1,5 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { unitsOn } from '../facts/observation.ts';
+import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { retriedWithinMs } from '../facts/programs/unit-failures.ts';
 
 /** A program that hangs or fails on the primary's node. */
@@ -25,7 +25,7 @@ const specOf = ({ group, trouble }: Comparison) => group.spec.units.find(({ name
 
 /** The guards of a switchover require the unit on the other node. */
 const isMissingHere = ({ from, trouble }: Comparison): boolean =>
-  unitsOn(from.host).some(({ name, state }) => name === trouble.name && state === 'unknownUnit');
+  missingUnit([trouble.name], from) !== undefined;
 
 function checkFailsOnlyHere(comparison: Comparison): boolean {
   const { from, to, trouble } = comparison;

@@ -1,5 +1,6 @@
 import { say } from '../facts/advice.ts';
 import { othersThan } from '../facts/group-facts.ts';
+import { unitsOn } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
@@ -143,7 +144,7 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   const fault = plan.unitsBlocked ?? unitsFinding(group, primary) ?? missingUnit(unitsToRun(group), primary);
   if (fault === undefined) return [];
   const first = isSetUpOtherwise({ group }) ?? { ...fault, subject: name };
-  const others = (host.state === 'answers' ? host.units : []).flatMap((unit) => {
+  const others = unitsOn(host).flatMap((unit) => {
     if (unit.runsOnce !== true && unit.result !== 'watchdog' && !isCrashLooping(primary, unit.name))
       return [];
     const node = { ...primary, host: { ...host, units: [unit] }, activeUnits: [] };
