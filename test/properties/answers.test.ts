@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation } from '../../crd/annotations.ts';
+import { endProcess, startProcess } from '../support/node/server.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../support/world/sim-redis.ts';
 import { runWithWrites } from '../support/world/sim-steps.ts';
 
 /** The old primary ct100 is back with writes of its own, and its disk takes no copy of them: status asks what to do. */
-async function asking(savesForMs = 0): Promise<SimGroup> {
+async function asking(saveMs = 0): Promise<SimGroup> {
   const group = new SimGroup(['ct100', 'ct101']);
   group.leaveCrashedRedisDown();
   group.spec = { ...group.spec, failover: { ...group.spec.failover, cooldownSeconds: 0 } };
@@ -21,7 +21,7 @@ async function asking(savesForMs = 0): Promise<SimGroup> {
   await runWithWrites(group, 5_000);
   assert.equal(group.status.currentPrimary, 'ct101');
   old.savesFail = true;
-  old.savesForMs = savesForMs;
+  old.saveMs = saveMs;
   startProcess(old, world.now);
   await runWithWrites(group, 60_000);
   assert.equal(old.role, 'primary');

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { answersClients } from '../support/node/held-address.ts';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
-import { answersClients } from '../support/world/held-address.ts';
 import { isMovedBack } from '../support/world/moved-back.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { settleWithOperator } from '../support/world/sim-steps.ts';

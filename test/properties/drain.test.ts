@@ -54,7 +54,7 @@ test('a drained node loses the primary without a lost write, whatever is interru
       group.world.advance(3_600_000);
       await settle(group);
       assert.notEqual(group.status.currentPrimary, names[last % names.length], JSON.stringify(group.status));
-      const kept = new Set(group.world.get(group.status.currentPrimary ?? '').data.log);
+      const kept = new Set(group.world.writesOn(group.status.currentPrimary ?? ''));
       assert.deepEqual(
         [...group.world.acknowledged].filter((write) => !kept.has(write)),
         [],

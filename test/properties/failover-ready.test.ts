@@ -7,9 +7,9 @@ import { formatRolloutRequest } from '../../crd/requests/rollout-request.ts';
 import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { powerFence } from '../reconcilers/group-of.ts';
+import { endProcess, takesWrites } from '../support/node/server.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
-import { endProcess, takesWrites } from '../support/world/sim-redis.ts';
 import { propertyRuns } from './property-runs.ts';
 
 const mostly = <T>(usual: T, ...others: T[]) => fc.constantFrom(usual, usual, usual, usual, ...others);

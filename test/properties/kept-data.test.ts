@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../support/node/server.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../support/world/sim-redis.ts';
 
 /** `from` takes writes that its replica never gets, and dies; the other one takes over; `from` comes back. */
 async function diverge(group: SimGroup, from: string, to: string, killAfter?: number): Promise<boolean> {

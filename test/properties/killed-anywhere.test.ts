@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { endProcess, startProcess } from '../support/node/server.ts';
 import type { SimGroup } from '../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../support/world/sim-redis.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
 
@@ -52,7 +52,7 @@ async function tell(
 function ending(group: SimGroup): unknown {
   const primary = group.status.currentPrimary;
   // Two primaries take writes until one is demoted: what the other then had taken is kept in a copy (S3).
-  const held = new Set([...group.world.get(primary ?? '').data.log, ...group.preserved.flat()]);
+  const held = new Set([...group.world.writesOn(primary ?? ''), ...group.preserved.flat()]);
   return {
     primary,
     handled: group.status.lastRequestedPrimary,

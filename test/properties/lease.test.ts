@@ -52,7 +52,7 @@ test('however wires fail and heal, a unit starts elsewhere only when the lease h
       for (const event of events) {
         if (event === 'restart') group.restart();
         else if (event === 'write') group.world.write();
-        else if (event === 'hang') group.world.get('a').process = 'hung';
+        else if (event === 'hang') group.world.hang('a');
         else if ('passes' in event) await pass(group, event.passes, event.everyMs);
         else if ('cable' in event) pull(group, event.cable, event.on);
         else {

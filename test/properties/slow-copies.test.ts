@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../support/node/server.ts';
+import { changeGuard } from '../support/node/sim-guard.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
-import { changeGuard } from '../support/world/sim-guard.ts';
-import { becomeReplica, endProcess, startProcess } from '../support/world/sim-redis.ts';
 import { runWithWrites } from '../support/world/sim-steps.ts';
 
 const pingBytes = 14;
@@ -31,13 +31,13 @@ const count = (group: SimGroup, effect: string): number =>
   group.meddling.effects.filter((name) => name === effect).length;
 
 function lostWrites({ world, status, preserved }: SimGroup): number[] {
-  const kept = new Set([...world.get(status.currentPrimary ?? '').data.log, ...preserved.flat()]);
+  const kept = new Set([...world.writesOn(status.currentPrimary ?? ''), ...preserved.flat()]);
   return [...world.acknowledged].filter((write) => !kept.has(write));
 }
 
 test('a save that takes ten minutes is begun once, and the node is a replica soon after', async () => {
   const group = await returned(({ world }) => {
-    world.get('ct100').savesForMs = 600_000;
+    world.get('ct100').saveMs = 600_000;
     world.host('ct100').copiesForMs = 300_000;
   });
   await runWithWrites(group, 890_000);
@@ -52,7 +52,7 @@ test('a save that takes ten minutes is begun once, and the node is a replica soo
 
 test('while a save is being written, a failover takes no longer than without it', async () => {
   const group = await returned(({ world }) => {
-    world.get('ct100').savesForMs = 600_000;
+    world.get('ct100').saveMs = 600_000;
   });
   await runWithWrites(group, 10_000);
   const first = group.status.currentPrimary ?? '';
@@ -65,7 +65,7 @@ test('while a save is being written, a failover takes no longer than without it'
 
 test('the PINGs of a returned primary to a replica of its own are no new data', async () => {
   const group = await returned(({ world }) => {
-    world.get('ct100').savesForMs = 5_000;
+    world.get('ct100').saveMs = 5_000;
   });
   const { world } = group;
   const old = world.get('ct100');
@@ -73,7 +73,7 @@ test('the PINGs of a returned primary to a replica of its own are no new data', 
   endProcess(own, 'crashed', world.now);
   startProcess(own, world.now);
   own.data = { ...old.data };
-  becomeReplica(own, 'ct100', world.now);
+  world.follow(own, 'ct100');
   let pingedAt = world.now;
   await runWithWrites(group, 20_000, () => {
     if (old.role !== 'primary' || world.now - pingedAt < 1_000) return;
@@ -89,33 +89,33 @@ test('the PINGs of a returned primary to a replica of its own are no new data', 
 
 test('a second primary acknowledges nothing while it is copied, also when the save outlasts every pause', async () => {
   const group = await returned(({ world }) => {
-    world.get('ct100').savesForMs = 200_000;
+    world.get('ct100').saveMs = 200_000;
   });
   await group.pass();
-  const before = group.world.get('ct100').data.log.length;
+  const before = group.world.writesOn('ct100').length;
   await runWithWrites(group, 190_000, () => {
     assert.ok(group.world.get('ct100').pausedUntil > group.world.now, 'its writers are let go');
   });
-  assert.equal(group.world.get('ct100').data.log.length, before);
+  assert.equal(group.world.writesOn('ct100').length, before);
 });
 
 test('a second primary with a replica of its own acknowledges nothing, also when no controller is left', async () => {
   const group = await returned(({ world }) => {
-    world.get('ct100').savesForMs = 200_000;
+    world.get('ct100').saveMs = 200_000;
   });
   const { world } = group;
   await group.pass();
   const own = world.get(group.status.currentPrimary === 'ct101' ? 'ct102' : 'ct101');
   own.data = { ...world.get('ct100').data };
   changeGuard(world.get('ct100'), { admitted: [own.name] });
-  becomeReplica(own, 'ct100', world.now);
-  const before = world.get('ct100').data.log.length;
+  world.follow(own, 'ct100');
+  const before = world.writesOn('ct100').length;
   for (let second = 0; second < 120; second += 1) {
     world.advance(1_000);
     world.write();
   }
   assert.equal(own.link, 'up');
-  assert.equal(world.get('ct100').data.log.length, before);
+  assert.equal(world.writesOn('ct100').length, before);
 });
 
 test('a copy that outlives the controller that ordered it is on record with the next one, and not made again', async () => {
@@ -130,14 +130,14 @@ test('a copy that outlives the controller that ordered it is on record with the 
   const [copy] = group.world.host('ct100').copies;
   assert.deepEqual(
     group.status.preserved?.map(({ node, path }) => [node, path]),
-    [['ct100', copy?.path]],
+    [['ct100', copy?.file.path]],
   );
 });
 
 test('killing the controller after any step towards a slow copy loses no write and no copy', async () => {
   for (let killAfter = 1; ; killAfter += 1) {
     const group = await returned(({ world }) => {
-      world.get('ct100').savesForMs = 2_000;
+      world.get('ct100').saveMs = 2_000;
       world.host('ct100').copiesForMs = 2_000;
     });
     group.meddling.killAfter = killAfter;

@@ -21,7 +21,7 @@ test('a switchover never loses an acknowledged write, wherever it is interrupted
       healEverything(group);
       assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
       if (askAgain(group)) assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
-      const kept = new Set(group.world.get(group.status.currentPrimary ?? '').data.log);
+      const kept = new Set(group.world.writesOn(group.status.currentPrimary ?? ''));
       const lost = [...group.world.acknowledged].filter((write) => !kept.has(write));
       assert.deepEqual(lost, []);
       assert.deepEqual(group.world.violations, []);

@@ -41,7 +41,7 @@ const documentOf = ({ spec }: SimGroup): GroupDocument => ({
 /** A command's probe: it has the record, but none of the controller's memory. */
 async function probe(group: SimGroup, controllerRunning: boolean): Promise<Look> {
   const { world, spec, status, generation } = group;
-  const observation = await new Observer(simClock(world)).observe(simNodes(world, calm(), []).values());
+  const observation = await new Observer(simClock(world)).observe(simNodes(world, calm()).values());
   const { now } = world;
   const memory = recalled(status, { observation, now });
   const situation: Situation = { spec, generation, overrides: {}, status, observation, memory, now };

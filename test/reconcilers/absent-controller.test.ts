@@ -7,7 +7,7 @@ import { runLoop, settledGroup } from '../support/world/sim-steps.ts';
 /** The primary stops answering a second before the controller is suspended for 10 s. */
 async function suspendedWithPrimary(): Promise<SimGroup> {
   const group = await settledGroup(['a', 'b']);
-  group.world.get('a').process = 'hung';
+  group.world.hang('a');
   await runLoop(group, 1, { probeMs: 500 });
   group.suspend(10_000);
   return group;
@@ -17,7 +17,7 @@ test('a primary that was paused with the controller, and resumes after it, stays
   const group = await suspendedWithPrimary();
   const { epoch } = group.status;
   await runLoop(group, 1, { probeMs: 500 });
-  group.world.get('a').process = 'running';
+  group.world.wake('a');
   assert.ok(await group.settle());
   assert.deepEqual([group.status.currentPrimary, group.status.epoch], ['a', epoch]);
 });

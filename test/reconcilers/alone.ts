@@ -1,5 +1,5 @@
+import { endProcess } from '../support/node/server.ts';
 import type { SimGroup } from '../support/world/sim-group.ts';
-import { endProcess } from '../support/world/sim-redis.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
 
 /** Lets so many seconds pass, with one look and `writes` writes in each; gives how often status was written. */

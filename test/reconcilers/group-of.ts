@@ -16,7 +16,7 @@ import type { Overrides } from '../../reconcilers/facts/situation.ts';
 import type { ContentResult } from '../../reconcilers/lineage/content.ts';
 import type { Ledger } from '../../reconcilers/lineage/history.ts';
 import { ledgerAfter } from '../../reconcilers/lineage/update-ledger.ts';
-import { plainUnit } from '../support/world/plain-unit.ts';
+import { plainUnit } from '../support/node/plain-unit.ts';
 import { serverView } from '../support/world/server-view.ts';
 import { simSpec, units } from '../support/world/sim-group.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess } from '../support/node/server.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
-import { endProcess } from '../support/world/sim-redis.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
 
 test('a controller without a record leaves the primary where a failover left it, until spec.primary is edited', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeMemory } from '../../reconcilers/facts/memory.ts';
 import { noteLook } from '../../reconcilers/note-look.ts';
-import { plainUnit } from '../support/world/plain-unit.ts';
+import { plainUnit } from '../support/node/plain-unit.ts';
 import type { GroupTerms } from './group-of.ts';
 import { crashed, groupOf, machine, now, primaryView, replicaOf } from './group-of.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startProcess } from '../support/node/server.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
-import { startProcess } from '../support/world/sim-redis.ts';
 
 /** As systemd does it: the programs end at once, and Redis waits until another node is primary. */
 async function reboot(group: SimGroup, name: string): Promise<void> {

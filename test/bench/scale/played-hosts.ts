@@ -1,6 +1,6 @@
 import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
-import { FakeHost, FakeMachine } from '../../support/fakes/fake-host.ts';
+import { FakeHost, FakeMachine } from './fake-host.ts';
 import { botUnits, pairOf, redisUnit } from './scale-group.ts';
 
 /** The machines of all nodes, in memory; their Redis is played elsewhere and its death is told of here. */

@@ -36,7 +36,7 @@ const longestSettlingMs = 240_000;
 const quietLooks = { ready: 3, otherwise: 20 };
 
 /** What the machines have been told, and what was copied aside on them. */
-type Past = Pick<Machines, 'preserved' | 'told' | 'leases'>;
+type Past = Pick<Machines, 'told' | 'leases'>;
 
 /** The production pass over a simulated world, fed with documents as a person edits them. */
 export class FieldStage {
@@ -56,8 +56,8 @@ export class FieldStage {
   private constructor(world: World, force: GroupInForce, past: Past) {
     this.world = world;
     this.#force = force;
-    const { preserved, told, leases } = past;
-    const machines = { preserved: [...preserved], told: new Map(told), leases: new Map(leases) };
+    const { told, leases } = past;
+    const machines = { told: new Map(told), leases: new Map(leases) };
     this.#machines = { world, meddling: calm(), ...machines };
     this.#observer = new Observer(simClock(world));
   }
@@ -70,7 +70,7 @@ export class FieldStage {
       redis.savedConfig = { ...redis.config };
     }
     world.power('nowhere', false);
-    const nothing = { preserved: [], told: new Map(), leases: new Map() };
+    const nothing = { told: new Map(), leases: new Map() };
     return new FieldStage(world, new GroupInForce(known), nothing);
   }
 
@@ -91,7 +91,7 @@ export class FieldStage {
   }
 
   get preserved(): number {
-    return this.#machines.preserved.length;
+    return this.world.preserved.length;
   }
 
   get spec(): FailoverGroup['spec'] {

@@ -6,17 +6,16 @@ import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
-import { changeGuard } from '../../support/world/sim-guard.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
+import type { Server } from '../../support/node/server.ts';
+import { changeGuard } from '../../support/node/sim-guard.ts';
 import { type Meddling, simNodes } from '../../support/world/sim-ports.ts';
-import type { SimRedis } from '../../support/world/sim-redis.ts';
 import type { World } from '../../support/world/world.ts';
 
 /** The simulated machines, and under which addresses the replicas were told of their primaries. */
 export interface Machines {
   readonly world: World;
   readonly meddling: Meddling;
-  readonly preserved: (readonly number[])[];
   readonly told: Map<string, Endpoint>;
   /** How long the lease lasts that the watch on each machine was told of last (s). */
   readonly leases: Map<string, number>;
@@ -82,7 +81,7 @@ function redisAt(machine: string, inner: RedisNodePort, machines: Machines, show
 }
 
 /** The guard user has the node's name, so the adapter asks for a new login after a rename. */
-function asNode(user: string, inner: RedisNodePort, server: SimRedis): RedisNodePort {
+function asNode(user: string, inner: RedisNodePort, server: Server): RedisNodePort {
   return overriding<RedisNodePort>(inner, {
     observe: async () => {
       const view = await inner.observe();
@@ -151,8 +150,8 @@ function fenceAt(machine: string, fence: NonNullable<NodeSpec['fence']>, machine
 
 /** The ends of every node of the spec, as a controller holds them that has just connected. */
 export function reachedNodes({ spec }: FailoverGroup, machines: Machines): Map<string, GroupNode> {
-  const { world, meddling, preserved } = machines;
-  const ports = simNodes(world, meddling, preserved);
+  const { world, meddling } = machines;
+  const ports = simNodes(world, meddling);
   const units = spec.units.map(({ name }) => name);
   const shown = managedSettings(spec);
   const nodes = spec.nodes.map((node): GroupNode => {

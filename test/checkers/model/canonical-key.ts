@@ -4,12 +4,12 @@ import { endedHistories, heldByReplicas } from '../../../reconcilers/facts/last-
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { restartsBehind } from '../../../reconcilers/lineage/estimate.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
-import type { SimData } from '../../support/world/sim-redis.ts';
-import { bytesPerWrite } from '../../support/world/sim-redis.ts';
 import { isAsking } from './model-event.ts';
+import type { ModelRedis, SimData } from './model-redis.ts';
+import { bytesPerWrite } from './model-redis.ts';
 import type { ModelScope, ModelState } from './model-state.ts';
 import { maxLagBytes } from './model-state.ts';
-import type { ModelHost, ModelRedis } from './model-world.ts';
+import type { ModelHost } from './model-world.ts';
 import { tickMs } from './model-world.ts';
 
 /**

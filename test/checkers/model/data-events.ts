@@ -1,6 +1,6 @@
-import { changeIntegrity } from '../../support/world/sim-integrity.ts';
+import { changeIntegrity } from '../../support/node/sim-integrity.ts';
+import type { ModelRedis } from './model-redis.ts';
 import type { ModelState } from './model-state.ts';
-import type { ModelRedis } from './model-world.ts';
 import type { ModelEvent } from './possible-event.ts';
 
 /** Replicas that hold less than their offset claims. */

@@ -1,9 +1,10 @@
 import { acceptDataOfAnnotation, failbackAnnotation } from '../../../crd/annotations.ts';
 import type { Status, Transition } from '../../../crd/status.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
-import { bytesPerWrite } from '../../support/world/sim-redis.ts';
+import type { ModelRedis } from './model-redis.ts';
+import { bytesPerWrite } from './model-redis.ts';
 import type { ModelState } from './model-state.ts';
-import type { ModelRedis, ModelWorld } from './model-world.ts';
+import type { ModelWorld } from './model-world.ts';
 import { isAtWork } from './model-world.ts';
 
 /**

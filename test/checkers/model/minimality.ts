@@ -1,10 +1,10 @@
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Action } from '../../../reconcilers/action.ts';
-import { removeGuards } from '../../support/world/sim-guard.ts';
-import type { SimData } from '../../support/world/sim-redis.ts';
-import { canContinue } from '../../support/world/sim-redis.ts';
+import { removeGuards } from '../../support/node/sim-guard.ts';
+import type { ModelRedis, SimData } from './model-redis.ts';
+import { canContinue } from './model-redis.ts';
 import type { ModelState } from './model-state.ts';
-import type { ModelRedis, ModelWorld } from './model-world.ts';
+import type { ModelWorld } from './model-world.ts';
 import { isAtWork, tickMs } from './model-world.ts';
 
 /** What changes who leads, who follows or what runs where. Records, settings and config files are not counted. */

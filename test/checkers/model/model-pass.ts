@@ -116,7 +116,7 @@ class Pass {
       const passed = await reconcilePass(
         {
           nodes,
-          comparisons: (seen) => comparedContent(world, nodes, seen),
+          comparisons: (seen) => comparedContent((name) => world.get(name).data, nodes, seen),
           observer: new Observer(clock),
           clock,
           commandTimeoutMs: 500,

@@ -15,11 +15,12 @@ import type {
   UnitView,
 } from '../../../reconcilers/facts/observation.ts';
 import { HostDouble } from '../../support/fakes/host-double.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
-import { admit, guardView, saveGuard, setGuard } from '../../support/world/sim-guard.ts';
-import { integrityView } from '../../support/world/sim-integrity.ts';
-import { bytesPerWrite, takesWrites } from '../../support/world/sim-redis.ts';
-import type { ModelHost, ModelRedis, ModelUnit, ModelWorld } from './model-world.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
+import { admit, guardView, saveGuard, setGuard } from '../../support/node/sim-guard.ts';
+import { integrityView } from '../../support/node/sim-integrity.ts';
+import type { ModelRedis } from './model-redis.ts';
+import { bytesPerWrite, takesWrites } from './model-redis.ts';
+import type { ModelHost, ModelUnit, ModelWorld } from './model-world.ts';
 import { isAtWork } from './model-world.ts';
 
 /** What stands between one controller's process and the world. */

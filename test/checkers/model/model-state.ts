@@ -2,7 +2,7 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
-import { simAddress, simAddressUnit } from '../../support/world/held-address.ts';
+import { simAddress, simAddressUnit } from '../../support/node/held-address.ts';
 import { ModelWorld } from './model-world.ts';
 
 /** What is checked: how many nodes and units, and how much may happen on one path. */

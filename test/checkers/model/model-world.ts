@@ -1,15 +1,9 @@
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
-import type { AddressHold } from '../../support/world/held-address.ts';
-import { answersClients, freshHold, holdBeside, mayShare } from '../../support/world/held-address.ts';
-import { logIn } from '../../support/world/sim-guard.ts';
-import {
-  intact,
-  receivedWrites,
-  resetCounters,
-  resynced,
-  type SimIntegrity,
-} from '../../support/world/sim-integrity.ts';
-import type { SimData, SimRedis } from '../../support/world/sim-redis.ts';
+import type { AddressHold } from '../../support/node/held-address.ts';
+import { answersClients, freshHold, holdBeside, mayShare } from '../../support/node/held-address.ts';
+import { logIn } from '../../support/node/sim-guard.ts';
+import { receivedWrites, resetCounters, resynced } from '../../support/node/sim-integrity.ts';
+import type { ModelRedis, SimData } from './model-redis.ts';
 import {
   becomePrimary,
   becomeReplica,
@@ -20,21 +14,7 @@ import {
   freshRedis,
   startProcess,
   takesWrites,
-} from '../../support/world/sim-redis.ts';
-
-/** A Redis server of the small world. */
-export interface ModelRedis extends SimRedis {
-  /** Its link to its primary was up since it was set: until then Redis tells no time for it (-1). */
-  wasUp: boolean;
-  integrity: SimIntegrity;
-  /** Why it answers nobody, while its process is 'hung'; `endlessScript` cannot be ended, since it has written something. */
-  stall: 'stuck' | 'command' | 'script' | 'endlessScript' | 'loading';
-  stalledAt: number;
-  /** When a host first told a controller of the stalled process. */
-  foundAt: number | undefined;
-  /** Its host was looked at since it began to answer. */
-  isNoticed: boolean;
-}
+} from './model-redis.ts';
 
 export interface ModelUnit {
   state: 'running' | 'stopped' | 'failed';
@@ -84,14 +64,12 @@ export interface Loss {
   readonly seen: readonly number[];
 }
 
-const neverStalled = { stall: 'stuck', stalledAt: 0, foundAt: undefined, isNoticed: false } as const;
-
 export const tickMs = 3_000;
 const replTimeoutMs = 60_000;
 const fullSyncMs = 2_000;
 
 /**
- * The world of the checker: the semantics of test/support/world, on plain data that is cheap to copy. It knows no
+ * The world of the checker: the semantics of test/support/node, on plain data that is cheap to copy. It knows no
  * controller; time moves by ticks.
  */
 export class ModelWorld {
@@ -116,7 +94,7 @@ export class ModelWorld {
   static fresh({ nodes: names, units, appendOnly = false, warm = false }: Fresh): ModelWorld {
     const world = new ModelWorld();
     for (const name of names) {
-      world.redis.push({ ...freshRedis(name), appendOnly, integrity: intact, wasUp: false, ...neverStalled });
+      world.redis.push({ ...freshRedis(name), appendOnly });
       const own = units.map(
         (unit): ModelUnit => ({
           state: 'stopped',

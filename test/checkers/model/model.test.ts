@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simAddressUnit } from '../../support/world/held-address.ts';
+import { simAddressUnit } from '../../support/node/held-address.ts';
 import { checkWorld } from './check-world.ts';
 import type { ModelScope } from './model-state.ts';
 import { huntMutant } from './mutants/hunt-mutant.ts';

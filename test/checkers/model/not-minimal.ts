@@ -1,5 +1,5 @@
-import { canContinue } from '../../support/world/sim-redis.ts';
 import type { Stage } from './minimality.ts';
+import { canContinue } from './model-redis.ts';
 import type { ModelState } from './model-state.ts';
 
 /** A plan that is longer than the shortest one that the search finds, and why that is right. */

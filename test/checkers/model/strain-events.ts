@@ -1,6 +1,6 @@
 import { dataEvents } from './data-events.ts';
+import type { ModelRedis } from './model-redis.ts';
 import type { ModelState } from './model-state.ts';
-import type { ModelRedis } from './model-world.ts';
 import type { ModelEvent } from './possible-event.ts';
 
 type Apply = ModelEvent['apply'];

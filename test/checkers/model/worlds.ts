@@ -1,4 +1,4 @@
-import { simAddressUnit } from '../../support/world/held-address.ts';
+import { simAddressUnit } from '../../support/node/held-address.ts';
 import type { ModelScope } from './model-state.ts';
 
 const addressed = [simAddressUnit, 'bot-a.service'] as const;

@@ -1,8 +1,8 @@
+import type { Stage } from '../../support/node/stage.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { OperatorActs } from './operator-acts.ts';
 import type { Sights } from './sights.ts';
 import type { SimStore } from './sim-store.ts';
-import type { Stage } from './stage.ts';
 import type { Tally } from './tally.ts';
 
 /** A rule that is broken as stated. It fails the run unless a documented limit explains it. */

@@ -1,6 +1,6 @@
 import type { Status } from '../../../crd/status.ts';
+import type { Server } from '../../support/node/server.ts';
 import type { Bench } from './bench.ts';
-import type { Server } from './server.ts';
 
 const spanMs = 60_000;
 /** A change of primary, and all that is set up after it, takes five. */

@@ -2,9 +2,9 @@ import type { Answer, Answers, Command } from '../../../controller/redis/answers
 import { isHarmfulLate } from '../../../controller/redis/late-commands.ts';
 import type { NoAnswer } from '../../../controller/redis/transport/classify-fault.ts';
 import type { ClientIdentity, Wire } from '../../../controller/redis/transport/connection.ts';
+import type { Server, ServerConnection } from '../../support/node/server.ts';
+import { deadPeerMs, hears, isThere } from '../../support/node/server.ts';
 import type { Fate, Network } from './network.ts';
-import type { Server, ServerConnection } from './server.ts';
-import { deadPeerMs, hears, isThere } from './server.ts';
 import type { SimProcess } from './sim-process.ts';
 
 /** Carries out a command at a server. */

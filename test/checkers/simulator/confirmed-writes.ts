@@ -1,6 +1,6 @@
+import type { Data, Segment } from '../../support/node/history.ts';
+import { commonEnd } from '../../support/node/history.ts';
 import type { Bench } from './bench.ts';
-import type { Data, Segment } from './history.ts';
-import { commonEnd } from './history.ts';
 import { conditionOf } from './rest.ts';
 
 /** Faults of one process, machine or link. */

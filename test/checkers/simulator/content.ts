@@ -1,8 +1,8 @@
 import type { ComparisonOrder } from '../../../controller/ports/group-nodes.ts';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
-import { commonEnd, type Data } from './history.ts';
+import { commonEnd, type Data } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
 import type { Network } from './network.ts';
-import type { Server } from './server.ts';
 import type { SimProcess } from './sim-process.ts';
 
 /** Compares two servers key by key. That takes a third as long as a save, so large data sets outlast the controller's wait. */

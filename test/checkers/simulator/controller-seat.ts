@@ -6,11 +6,11 @@ import { Controller } from '../../../controller/loop/controller.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RestoreWork } from '../../../controller/restore/restore-work.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import type { RedisCommands } from '../../support/node/redis-commands.ts';
+import { redisPort } from '../../support/node/redis-commands.ts';
 import { compareContent } from './content.ts';
 import type { Term } from './election.ts';
 import type { Network } from './network.ts';
-import type { RedisCommands } from './redis-commands.ts';
-import { redisPort } from './redis-commands.ts';
 import type { MachineWatcher } from './sim-host-port.ts';
 import { SimFencePort, SimHostPort } from './sim-host-port.ts';
 import { SimProcess } from './sim-process.ts';
@@ -171,7 +171,7 @@ export class ControllerSeat {
       );
       this.#ports.push(redis);
       const asked = units.map((unit) => unit.name);
-      const terms = { process, network, node: name, watcher, nextCopy: nextId, units: asked };
+      const terms = { process, network, node: name, watcher, units: asked };
       return {
         name,
         endpoint: { host: name, port: redisPort },

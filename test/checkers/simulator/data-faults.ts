@@ -1,8 +1,8 @@
-import { changeIntegrity } from '../../support/world/sim-integrity.ts';
+import { continued } from '../../support/node/history.ts';
+import { endProcess } from '../../support/node/server.ts';
+import { changeIntegrity } from '../../support/node/sim-integrity.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
-import { continued } from './history.ts';
 import { leaveCrashed } from './node-faults.ts';
-import { endProcess } from './server.ts';
 
 export const dataFaultKinds = ['rejectWrites', 'failResync', 'loseTail'] as const;
 export type DataFaultKind = (typeof dataFaultKinds)[number];

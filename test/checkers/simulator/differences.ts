@@ -1,5 +1,5 @@
+import type { Server } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
-import type { Server } from './server.ts';
 
 export type DifferenceKind =
   | 'lessMemory'

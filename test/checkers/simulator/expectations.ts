@@ -1,10 +1,10 @@
+import { takesWrites } from '../../support/node/server.ts';
+import type { Stage } from '../../support/node/stage.ts';
+import { isPastGate } from '../../support/node/unit.ts';
 import type { ControllerSeat } from './controller-seat.ts';
 import type { Judge } from './judge.ts';
-import { isUp } from './machine.ts';
 import type { Expected } from './scenario.ts';
-import { takesWrites } from './server.ts';
 import type { SimTime } from './sim-time.ts';
-import type { Stage } from './stage.ts';
 
 const sampleMs = 100;
 
@@ -24,7 +24,7 @@ export function expect(expected: Expected, { time, stage, judge, seats }: Parts)
   let writesDownMs = 0;
   const sample = (): void => {
     const { tally } = judge;
-    const runs = [...stage.machines.values()].some(({ units }) => [...units.values()].every(isUp));
+    const runs = [...stage.machines.values()].some(({ units }) => [...units.values()].every(isPastGate));
     if (!runs) programsDownMs += sampleMs;
     if (![...stage.servers.values()].some((server) => takesWrites(server, time.now)))
       writesDownMs += sampleMs;

@@ -1,10 +1,10 @@
+import type { Stage } from '../../support/node/stage.ts';
 import type { Chance } from './chance.ts';
 import type { ControllerSeat } from './controller-seat.ts';
 import type { Judge } from './judge.ts';
 import type { Network } from './network.ts';
 import type { NodeControllers } from './node-controllers.ts';
 import type { SimStore } from './sim-store.ts';
-import type { Stage } from './stage.ts';
 
 export interface FaultTerms {
   readonly chance: Chance;

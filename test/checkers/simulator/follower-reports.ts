@@ -1,7 +1,7 @@
 import type { Peer, Reach } from '../../../controller/leadership/succession.ts';
+import { hears } from '../../support/node/server.ts';
 import type { ControllerSeat } from './controller-seat.ts';
 import type { Network } from './network.ts';
-import { hears } from './server.ts';
 
 const probeMs = 1_000;
 /** The timeouts (ms) that delay a report when a Redis, or a host, is unreachable. */

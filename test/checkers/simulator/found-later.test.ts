@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
+import { emptyData } from '../../support/node/history.ts';
+import { positionOf } from '../../support/node/redis-commands.ts';
+import type { Server } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { becomeReplica, freshData } from '../../support/world/sim-redis.ts';
 import { act, settledGroup } from '../../support/world/sim-steps.ts';
+import type { World } from '../../support/world/world.ts';
 
 /** What the simulator found beyond its first thousand seeds, and the model beyond single events, told again without them. */
 
@@ -18,6 +21,12 @@ async function begin(names: readonly string[], leaseSeconds = 0): Promise<SimGro
 
 function isolate({ world }: SimGroup, name: string, severed: boolean): void {
   for (const other of ['@', '@host', 'a', 'b', 'c']) if (other !== name) world.cut(other, name, severed);
+}
+
+/** Two writes in a history that no other node shares. */
+function giveOwnData(world: World, server: Server): number[] {
+  server.data = world.withWrite(world.withWrite({ ...emptyData(world.newId()), offset: 280 }));
+  return world.writesIn(server.data);
 }
 
 test('no replica is left to a primary that is out of sight when another node is promoted (seeds 1635 and 1942)', async () => {
@@ -90,9 +99,9 @@ test('what only a replica of the node to be promoted holds is copied before that
   const { world, meddling } = group;
   const [a, b] = [world.get('a'), world.get('b')];
   // Both came back as replicas: of each other, and a of a life of its own that nothing links to b's.
-  becomeReplica(b, 'a', world.now);
-  becomeReplica(a, 'b', world.now);
-  a.data = { ...freshData('own'), offset: 300, log: [900, 901] };
+  world.follow(b, 'a');
+  world.follow(a, 'b');
+  const own = giveOwnData(world, a);
   a.link = 'down';
   await group.pass();
   for (
@@ -105,16 +114,16 @@ test('what only a replica of the node to be promoted holds is copied before that
   }
   const promoted = meddling.effects.find((effect) => effect.startsWith('promote'));
   assert.equal(promoted, 'promote b', JSON.stringify(group.status.conditions));
-  assert.deepEqual(group.preserved, [[900, 901]]);
+  assert.deepEqual(group.preserved, [own]);
 });
 
 test('a promotion that waits for a copy which fails says so, and goes on when the operator gives that data up', async () => {
   const group = await begin(['a', 'b']);
   const { world } = group;
   const [a, b] = [world.get('a'), world.get('b')];
-  becomeReplica(b, 'a', world.now);
-  becomeReplica(a, 'b', world.now);
-  a.data = { ...freshData('own'), offset: 300, log: [900, 901] };
+  world.follow(b, 'a');
+  world.follow(a, 'b');
+  giveOwnData(world, a);
   a.link = 'down';
   a.savesFail = true;
   const run = async (): Promise<void> => {
@@ -136,12 +145,12 @@ test('a replica whose data was copied takes what its new primary writes at once'
   const group = await begin(['a', 'b', 'c']);
   const { world, meddling } = group;
   const c = world.get('c');
-  c.data = { ...freshData('own'), offset: 300, log: [900, 901] };
-  becomeReplica(c, 'z', world.now);
+  const own = giveOwnData(world, c);
+  world.follow(c, 'z');
   assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
-  assert.deepEqual(group.preserved, [[900, 901]]);
+  assert.deepEqual(group.preserved, [own]);
   assert.ok(c.pausedUntil <= world.now);
-  c.data = { ...freshData('again'), offset: 300, log: [902, 903] };
+  giveOwnData(world, c);
   Object.assign(c, { of: 'z', link: 'up' });
   meddling.effects.length = 0;
   // Its snapshot is written, copied, and it follows.
@@ -157,7 +166,7 @@ test('a replica whose data was copied takes what its new primary writes at once'
 test('a rescue whose node copied the poorer data set at the last moment is not taken for one (seed 1823)', async () => {
   const group = await begin(['a', 'b', 'c']);
   const { world, meddling } = group;
-  const { replicationId, offset } = world.get('c').data;
+  const { replicationId, offset } = positionOf(world.get('c'));
   const promote = {
     kind: 'promote',
     node: 'c',
@@ -165,7 +174,7 @@ test('a rescue whose node copied the poorer data set at the last moment is not t
     expectedData: { replicationId, offset },
   } as const;
   meddling.between = (command, node) => {
-    if (command === 'promote' && node === 'c') world.get('c').data = { ...freshData('poorer'), offset: 500 };
+    if (command === 'promote' && node === 'c') world.get('c').data = { ...emptyData('poorer'), offset: 500 };
   };
   assert.equal((await act(group, promote)).kind, 'refused');
   meddling.between = () => undefined;

@@ -14,16 +14,13 @@ import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import { isUnderWay, openTransition } from '../../../reconcilers/transition/open-transition.ts';
+import { emptyData } from '../../support/node/history.ts';
+import { positionOf } from '../../support/node/redis-commands.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
-import {
-  becomeReplica,
-  bytesPerWrite,
-  endProcess,
-  freshData,
-  startProcess,
-} from '../../support/world/sim-redis.ts';
-import { act, settledGroup } from '../../support/world/sim-steps.ts';
+import { act, settledGroup, startWithPreviousId } from '../../support/world/sim-steps.ts';
+import { bytesPerWrite } from '../../support/world/world.ts';
 
 /** What the simulator found, told again without it. The seeds are those of the code as it was then (76554e8 and what followed). */
 
@@ -78,12 +75,12 @@ test('what a primary that was demoted by hand alone has is copied before it foll
   world.get('c').lagging = true;
   world.write();
   world.advance(10);
-  const own = world.get('a').data.log;
+  const own = world.writesOn('a');
   world.cut('a', 'c', true);
   world.promote(world.get('b'));
-  becomeReplica(world.get('c'), 'b', world.now);
+  world.follow(world.get('c'), 'b');
   // Nobody is to be made a replica of what is one itself: this operator did.
-  becomeReplica(world.get('a'), 'c', world.now);
+  world.follow(world.get('a'), 'c');
   world.get('c').lagging = false;
   for (const node of ['b', 'c']) world.cut('a', node, false);
   Object.assign(world.get('a'), { link: 'syncing', syncDoneAt: world.now + 60_000 });
@@ -96,7 +93,7 @@ test('what a primary that was demoted by hand alone has is copied before it foll
 
 test('a replica that took another data set meanwhile is not promoted to rescue the one it had (seed 152)', async () => {
   const group = await begin();
-  const { replicationId, offset } = group.world.get('b').data;
+  const { replicationId, offset } = positionOf(group.world.get('b'));
   const rescue = { kind: 'promote', node: 'b', evenWhileSyncing: true } as const;
   const other = { replicationId: 'what it held before', offset };
   assert.equal((await act(group, { ...rescue, expectedData: other })).kind, 'refused');
@@ -113,9 +110,9 @@ test('a candidate that restarts between the decision and its promotion is not pr
     const group = await begin();
     const { world, meddling } = group;
     const b = world.get('b');
-    const expectedData = { replicationId: b.data.replicationId, offset: b.data.offset };
+    const expectedData = { replicationId: b.data.segment.id, offset: b.data.offset };
     const restart = (): void => {
-      b.snapshot = disk === 'none' ? freshData('b anew') : { ...b.data, offset: 1, log: [] };
+      b.snapshot = disk === 'none' ? emptyData('b anew') : { ...b.data, offset: 1 };
       endProcess(b, 'crashed', world.now);
       startProcess(b, world.now);
     };
@@ -188,17 +185,17 @@ test('a demoted primary that takes the stage again is not taken for one without 
   world.advance(10);
   await group.pass();
   // A handover to b, and b is gone and back with less before anything more was recorded.
-  becomeReplica(a, 'b', world.now);
+  world.follow(a, 'b');
   world.promote(b);
   world.write();
   world.advance(10);
   endProcess(b, 'crashed', world.now);
   startProcess(b, world.now);
-  becomeReplica(b, 'a', world.now);
+  world.follow(b, 'a');
   world.advance(10);
   assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
   assert.equal(group.status.currentPrimary, 'a');
-  const kept = new Set(world.get('a').data.log);
+  const kept = new Set(world.writesOn('a'));
   assert.deepEqual(
     [...world.acknowledged].filter((write) => !kept.has(write)),
     [],
@@ -214,7 +211,7 @@ test('a replica that lagged and has heard nothing for long is not promoted by wh
     await group.pass();
     world.advance(1000);
   }
-  world.get('a').process = 'hung';
+  world.hang('a');
   group.restart();
   for (let second = 0; second < 15; second += 1) {
     await group.pass();
@@ -359,16 +356,16 @@ test('a replica with another history is not repointed by the offsets of two hist
   a.config['min-replicas-to-write'] = '0';
   for (let write = 0; write < 3; write += 1) world.write();
   world.promote(c);
-  becomeReplica(b, 'c', world.now);
-  becomeReplica(a, 'c', world.now);
+  world.follow(b, 'c');
+  world.follow(a, 'c');
   await letPass(group, 20);
   assert.equal(group.status.currentPrimary, 'c');
-  const held = [...a.data.log];
+  const held = [...world.writesIn(a.data)];
   world.cut('a', 'b', false);
   split(group, ['a', 'b'], ['c']);
   await letPass(group, 40);
   assert.equal(b.role, 'primary');
-  const kept = new Set([...a.data.log, ...b.data.log, ...group.preserved.flat()]);
+  const kept = new Set([...world.writesIn(a.data), ...world.writesIn(b.data), ...group.preserved.flat()]);
   assert.deepEqual(
     held.filter((write) => !kept.has(write)),
     [],
@@ -449,7 +446,7 @@ test('a primary that restarts with all its data is not given up for a replica th
   world.write();
   world.promote(b);
   world.write();
-  becomeReplica(b, 'a', world.now);
+  world.follow(b, 'a');
   endProcess(a, 'crashed', world.now);
   a.snapshot = a.data;
   startProcess(a, world.now);
@@ -484,9 +481,9 @@ test('who was promoted a moment ago is not given up for the old primary that com
   assert.ok(group.status.transition !== undefined, 'the failover is not over yet');
   startProcess(a, world.now);
   world.write();
-  a.data = { ...a.data, offset: a.data.offset + 10, log: [...a.data.log, 900] };
+  a.data = world.withWrite(a.data);
   // An operator has it follow, and it has not copied the other one's data yet.
-  becomeReplica(a, 'b', world.now);
+  world.follow(a, 'b');
   Object.assign(a, { link: 'syncing', syncDoneAt: world.now + 60_000 });
   await group.pass();
   assert.equal(a.role, 'replica');
@@ -501,14 +498,9 @@ test('a second primary is dealt with before a replica whose data is copied first
   // Both have data that the primary does not have; only one takes more.
   for (const name of ['b', 'c']) {
     world.promote(world.get(name));
-    world.get(name).data = {
-      ...world.get(name).data,
-      ...freshData(`${name}-own`),
-      offset: 20,
-      log: [900, 901],
-    };
+    world.get(name).data = world.withWrite(world.withWrite(emptyData(`${name}-own`)));
   }
-  becomeReplica(world.get('b'), 'z', world.now);
+  world.follow(world.get('b'), 'z');
   await group.pass();
   const decided = group.events.findLast((event) => event.kind === 'decided');
   assert.ok(decided?.kind === 'decided');
@@ -594,16 +586,16 @@ test('when a new primary dies with the old one before either is sure of its role
         redis.snapshot = redis.data;
         endProcess(redis, 'crashed', world.now);
       }
-      startProcess(first === 'a' ? a : b, world.now);
+      startWithPreviousId(first === 'a' ? a : b, world.now);
     };
     group.edit({ primary: 'b' });
     for (let pass = 0; pass < 4; pass += 1) {
       await group.pass();
       world.advance(100);
     }
-    for (const redis of [a, b]) if (redis.process === 'crashed') startProcess(redis, world.now);
+    for (const redis of [a, b]) if (redis.process === 'crashed') startWithPreviousId(redis, world.now);
     assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
-    const lost = [...world.acknowledged].filter((write) => !b.data.log.includes(write));
+    const lost = [...world.acknowledged].filter((write) => !world.writesIn(b.data).includes(write));
     assert.equal(group.status.currentPrimary, first);
     const told = first === 'b' ? 0 : group.status.lastTransition?.lostBytes;
     assert.deepEqual([lost.length, told], first === 'b' ? [0, 0] : [1, bytesPerWrite]);

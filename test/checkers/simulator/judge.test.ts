@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { plainUnit } from '../../support/world/plain-unit.ts';
-import { emptyData } from './history.ts';
+import { emptyData } from '../../support/node/history.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { judgedStage } from './judged-stage.ts';
 
 /** a hands over to b, and takes writes as a replica, too: somebody has set that so long (ms) after the last look. */
@@ -67,10 +67,10 @@ test('a replica outside the spec that comes to a primary which is cut off alread
 
 test('a host that is told to keep too few snapshots fails the run when it deletes an only copy', () => {
   const ruleBroken = (keep: number): string | undefined => {
-    const { judge } = judgedStage({ names: ['a', 'b'] });
+    const { stage, judge } = judgedStage({ names: ['a', 'b'] });
     for (const replicationId of ['one', 'two']) {
-      const data = { ...emptyData(replicationId), offset: 500 };
-      judge.preserved('b', data, { path: '/dump.rdb', epoch: 1, replicationId, offset: 500, keep });
+      stage.server('b').snapshot = { ...emptyData(replicationId), offset: 500 };
+      stage.beginCopy(stage.machine('b'), { path: '/dump.rdb', epoch: 1, replicationId, offset: 500, keep });
     }
     return judge.violation?.rule;
   };

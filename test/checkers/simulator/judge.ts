@@ -1,29 +1,28 @@
-import type { CopyOrder } from '../../../controller/ports/host.ts';
 import type { Status } from '../../../crd/status.ts';
-import { answersClients, mayShare } from '../../support/world/held-address.ts';
+import { answersClients, mayShare } from '../../support/node/held-address.ts';
+import type { Data } from '../../support/node/history.ts';
+import type { CommandWatcher } from '../../support/node/redis-commands.ts';
+import { isPromotedByHand, type Server } from '../../support/node/server.ts';
+import type { Stage, StageWatcher } from '../../support/node/stage.ts';
+import { isPastGate } from '../../support/node/unit.ts';
 import { Ledger } from '../excuses/ledger.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench, Breach } from './bench.ts';
 import { Churn } from './churn.ts';
 import { ConfirmedWrites } from './confirmed-writes.ts';
 import { describeStatus } from './describe-status.ts';
-import type { Data } from './history.ts';
 import { Losses } from './losses.ts';
-import { isUp } from './machine.ts';
 import { OperatorActs } from './operator-acts.ts';
 import type { Witnesses } from './outages.ts';
 import { Overlaps } from './overlaps.ts';
 import { Overwrites } from './overwrites.ts';
 import { PrimaryChanges } from './primary-changes.ts';
 import { Promotions } from './promotions.ts';
-import type { CommandWatcher } from './redis-commands.ts';
 import { Reigns } from './reigns.ts';
-import { isPromotedByHand, type Server } from './server.ts';
 import { Sights } from './sights.ts';
 import { SilentLosses } from './silent-losses.ts';
 import type { MachineWatcher } from './sim-host-port.ts';
 import type { SimStore } from './sim-store.ts';
-import type { Stage, StageWatcher } from './stage.ts';
 import { Standstills } from './standstills.ts';
 import { freshTally } from './tally.ts';
 import { isPlannedChange } from './transitions.ts';
@@ -129,7 +128,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
 
   started(machine: string, unit: string): void {
     for (const other of this.#stage.machines.values()) {
-      if (other.name === machine || !isUp(other.units.get(unit))) continue;
+      if (other.name === machine || !isPastGate(other.units.get(unit))) continue;
       const words = `${unit} was started on ${machine} while it runs on ${other.name}`;
       const excuse = this.operator.isUnfenced(this.#stage.now) ? 'best-effort-fencing' : undefined;
       this.breach({ rule: 'S1', words, excuse });
@@ -232,8 +231,8 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     this.#note(`${server.name} took ${source}'s data: ${lost} bytes of its own are gone`);
   }
 
-  preserved(node: string, data: Data, order: CopyOrder): void {
-    this.#overwrites.preserved(node, data, order);
+  preserved(node: string, data: Data, deleted: readonly Data[]): void {
+    this.#overwrites.preserved(node, data, deleted);
     this.tally.copies += 1;
     this.#note(`${node}: its data is copied aside`);
   }

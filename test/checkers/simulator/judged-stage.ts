@@ -1,3 +1,4 @@
+import { Stage } from '../../support/node/stage.ts';
 import { Chance } from './chance.ts';
 import { Judge } from './judge.ts';
 import { Network } from './network.ts';
@@ -5,7 +6,6 @@ import type { Setting } from './setting.ts';
 import { settingOf, specOf } from './setting.ts';
 import { SimStore } from './sim-store.ts';
 import { SimTime } from './sim-time.ts';
-import { Stage } from './stage.ts';
 
 /** Nodes and their judge without any controller: a test plays that. */
 export function judgedStage(setting: Partial<Setting>): { stage: Stage; store: SimStore; judge: Judge } {

@@ -1,9 +1,9 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import type { Data } from '../../support/node/history.ts';
+import { commonEnd, isPart, missingFrom } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
-import type { Data } from './history.ts';
-import { commonEnd, isPart, missingFrom } from './history.ts';
-import type { Server } from './server.ts';
 
 /** A change that was decided on: what its old primary had written by then, the histories of it by their ids. */
 interface Opened {

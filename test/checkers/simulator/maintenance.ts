@@ -1,6 +1,6 @@
+import { goOn, hang } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 import { giveReplicasAll, start, stop } from './node-faults.ts';
-import { goOn, hang } from './server.ts';
 
 export type MaintenanceKind =
   | 'restartCleanly'

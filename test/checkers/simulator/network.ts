@@ -1,6 +1,6 @@
+import type { Stage } from '../../support/node/stage.ts';
 import type { Chance } from './chance.ts';
 import type { SimTime } from './sim-time.ts';
-import type { Stage } from './stage.ts';
 
 export interface NetworkOptions {
   /** The shortest and the longest way (ms). */

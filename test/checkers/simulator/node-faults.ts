@@ -1,7 +1,7 @@
+import { continued, emptyData } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
+import { endProcess, goOn, hang, isThere, startProcess, takesWrites } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
-import { continued, emptyData } from './history.ts';
-import type { Server } from './server.ts';
-import { endProcess, goOn, hang, isThere, startProcess, takesWrites } from './server.ts';
 
 /** Deaths, hangs, power, and what operators do to a Redis with their own hands. */
 export function nodeFaults(context: FaultContext): Readonly<Record<NodeFaultKind, Fault>> {

@@ -1,8 +1,8 @@
 import type { Status } from '../../../crd/status.ts';
-import { missingFrom } from './history.ts';
+import { missingFrom } from '../../support/node/history.ts';
+import type { Stage } from '../../support/node/stage.ts';
 import type { Judge } from './judge.ts';
 import type { SimStore } from './sim-store.ts';
-import type { Stage } from './stage.ts';
 
 export const isAsking = (status: Status): boolean => offered(status).length > 0;
 

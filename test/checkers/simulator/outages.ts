@@ -1,6 +1,6 @@
-import type { Server } from './server.ts';
-import { isBusy } from './server.ts';
-import type { Stage } from './stage.ts';
+import type { Server } from '../../support/node/server.ts';
+import { isBusy } from '../../support/node/server.ts';
+import type { Stage } from '../../support/node/stage.ts';
 
 /** Why a primary cannot be used, as far as anybody could find out. */
 type Ill = 'stopped' | 'stopping' | 'crashed' | 'hung' | 'blocked' | 'busy' | 'loading' | 'unreachable';

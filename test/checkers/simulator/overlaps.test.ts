@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { judgedStage } from './judged-stage.ts';
-import { endProcess, startProcess } from './server.ts';
 
 /** b has replaced a, which restarts as a primary. No controller demotes it for so long. */
 function afterRestart(seconds: number, { isReachable }: { isReachable: boolean }): unknown {

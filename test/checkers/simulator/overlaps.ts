@@ -1,10 +1,10 @@
+import { isPart, missingFrom } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
+import { isPromotedByHand, isThere, takesWrites } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
-import { isPart, missingFrom } from './history.ts';
 import type { Witnesses } from './outages.ts';
 import { isRescue } from './rescue.ts';
-import type { Server } from './server.ts';
-import { isPromotedByHand, isThere, takesWrites } from './server.ts';
 
 /** How long (ms) a second primary may accept writes while a working controller reaches both. */
 const demotionMs = 10_000;
@@ -204,4 +204,4 @@ function originOf(server: Server): SimulatorExcuse {
 
 /** It has something that the new primary lacks, or its append-only file does not show that it has not. */
 const holdsItsOwn = ({ appendOnly, data }: Server, newer: Server): boolean =>
-  missingFrom(newer.data, data) > 0 || (appendOnly !== undefined && !isPart(data.segment, newer.data));
+  missingFrom(newer.data, data) > 0 || (appendOnly && !isPart(data.segment, newer.data));

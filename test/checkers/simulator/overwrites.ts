@@ -1,9 +1,7 @@
-import type { CopyOrder } from '../../../controller/ports/host.ts';
+import { commonEnd, type Data, positionOf } from '../../support/node/history.ts';
+import { isPromotedByHand, type Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
-import { commonEnd, type Data, positionOf } from './history.ts';
-import { isPromotedByHand, type Server } from './server.ts';
-import { Snapshots } from './snapshots.ts';
 import { isPlannedChange } from './transitions.ts';
 
 /** The time (ms) for a probe and the command that follows it. */
@@ -12,7 +10,8 @@ const reactionMs = 2_000;
 /** S2, S3 and `wiped`: no demotion, resync or deleted snapshot destroys the only copy of a write. */
 export class Overwrites {
   readonly #bench: Bench;
-  readonly #snapshots = new Snapshots();
+  /** Every preserved snapshot, including those that their nodes have deleted. */
+  readonly #everPreserved: Data[] = [];
 
   constructor(bench: Bench) {
     this.#bench = bench;
@@ -94,14 +93,16 @@ export class Overwrites {
         unseenPromotions.add(server.data.segment.id);
   }
 
-  preserved(node: string, data: Data, order: CopyOrder): void {
-    for (const deleted of this.#snapshots.add(node, data, order))
-      this.#checkDeleted(deleted, this.#heldByOthers(), `${node} deletes a snapshot`);
+  preserved(node: string, data: Data, deleted: readonly Data[]): void {
+    this.#everPreserved.push(data);
+    for (const old of deleted) this.#checkDeleted(old, this.#heldByOthers(), `${node} deletes a snapshot`);
   }
 
   /** Writes that only a deleted snapshot had. */
   #checkDeleted(data: Data, held: readonly Data[], event: string): void {
-    const bytes = this.#unkept(data, held, this.#snapshots.onDisk);
+    const copies = [...this.#bench.stage.machines.values()].flatMap((machine) => machine.copies);
+    const onDisk = copies.map((copy) => copy.data);
+    const bytes = this.#unkept(data, held, onDisk);
     if (bytes === 0) return;
     const words = `${event}, and no snapshot has ${bytes} preserved bytes any more`;
     this.#bench.breach({ rule: 'S3', words, excuse: undefined });
@@ -113,7 +114,7 @@ export class Overwrites {
   }
 
   /** Bytes of `data` that are neither in one of the others nor in one of the snapshots. */
-  #unkept(data: Data, others: readonly Data[], snapshots = this.#snapshots.everMade): number {
+  #unkept(data: Data, others: readonly Data[], snapshots = this.#everPreserved): number {
     let kept = 0;
     for (const other of others) kept = Math.max(kept, commonEnd(data, other));
     if (kept === data.offset) return 0;

@@ -1,9 +1,9 @@
+import type { Data } from '../../support/node/history.ts';
+import { commonEnd, isPart, missingFrom } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench, Breach } from './bench.ts';
-import type { Data } from './history.ts';
-import { commonEnd, isPart, missingFrom } from './history.ts';
 import { isLinked, isRescue } from './rescue.ts';
-import type { Server } from './server.ts';
 import type { Unjudged } from './tally.ts';
 
 /** How long a replica must have heard its primary without a break before silence cannot have looked like a death (ms). */

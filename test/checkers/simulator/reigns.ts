@@ -1,10 +1,10 @@
 import type { Status } from '../../../crd/status.ts';
+import { missingFrom } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
-import { missingFrom } from './history.ts';
 import type { Witnesses } from './outages.ts';
 import { Outages } from './outages.ts';
-import type { Server } from './server.ts';
 import { isPlannedChange } from './transitions.ts';
 
 /**

@@ -1,18 +1,17 @@
 import { setImmediate } from 'node:timers/promises';
 import type { RestoreWork } from '../../../controller/restore/restore-work.ts';
+import { continued, type Data, emptyData } from '../../support/node/history.ts';
+import { RedisCommands, redisPort } from '../../support/node/redis-commands.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
+import { Stage } from '../../support/node/stage.ts';
 import { Chance } from './chance.ts';
 import { ControllerSeat } from './controller-seat.ts';
 import { Election } from './election.ts';
-import { continued, type Data, emptyData } from './history.ts';
-import { freshMachine } from './machine.ts';
 import { Network } from './network.ts';
-import { RedisCommands, redisPort } from './redis-commands.ts';
-import { endProcess, freshServer, startProcess } from './server.ts';
 import { settingOf, specOf } from './setting.ts';
 import type { SimProcess } from './sim-process.ts';
 import { SimStore } from './sim-store.ts';
 import { SimTime } from './sim-time.ts';
-import { Stage } from './stage.ts';
 
 const ignore = (): void => undefined;
 
@@ -66,7 +65,6 @@ export class RequestRun {
           watcher: {
             effect,
             ending: ignore,
-            preserved: ignore,
             froze: ignore,
             began: ignore,
             died: ignore,
@@ -156,13 +154,12 @@ export class RequestRun {
       if (step === 'SaveCurrent') this.saved = stage.server(original.node).data;
       if (step !== 'Load') return report({ backup: { id: step, memoryBytes: 0 } });
       const host = `feed${++this.#ids}`;
-      const feed = freshServer(host, stage.now);
+      const feed = stage.addFeed(host);
       feed.data = continued((failure && this.saved) ?? this.backup, stepTime);
-      feed.config['min-replicas-to-write'] = '1001';
-      feed.guard = { isOn: false, admitted: stage.options.names };
-      stage.servers.set(host, feed);
-      stage.machines.set(host, freshMachine(host, { units: [], watchHaste: 0 }));
-      const close = (): void => void stage.servers.delete(host);
+      const close = (): void => {
+        stage.servers.delete(host);
+        stage.machines.delete(host);
+      };
       const { onKilled } = process;
       process.onKilled = () => {
         close();

@@ -9,9 +9,9 @@ import { formatPasswordRequest } from '../../../crd/requests/password-request.ts
 import { restoreSteps } from '../../../crd/requests/restore-request.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
-import { isPart, missingFrom } from './history.ts';
+import { isPart, missingFrom } from '../../support/node/history.ts';
+import { takesWrites } from '../../support/node/server.ts';
 import { RequestRun } from './request-run.ts';
-import { takesWrites } from './server.ts';
 
 const seeds = process.env.UNDERSTUDY_PROOF === '1' ? 300 : 30;
 
@@ -33,7 +33,6 @@ async function play(count: number, scenario: (run: RequestRun) => Promise<void>)
 async function restoreUpTo(run: RequestRun, step: string): Promise<() => Promise<string>> {
   const { stage, store, backup } = run;
   const earlier = stage.server('a').data;
-  const ignore = (): void => undefined;
   const wrong: string[] = [];
   const result = () => store.status.restores?.last;
   const check = (node: string): void => {
@@ -44,7 +43,7 @@ async function restoreUpTo(run: RequestRun, step: string): Promise<() => Promise
     if (isRestored ? !isPart(backup.segment, data) : missingFrom(data, today) > 0)
       wrong.push(`${node} has ${data.segment.id}@${data.offset} at ${isoTime(stage.now)}`);
   };
-  stage.watcher = { started: check, replaced: ignore, tookAddress: ignore, overlapped: ignore };
+  stage.watcher = { started: check };
   await run.wait(2_000);
   store.annotate({ [restoreAnnotation]: JSON.stringify({ time: isoTime(stage.now), backup: 'latest' }) });
   await run.until(step, () => store.status.restores?.open?.step === step);

@@ -1,8 +1,8 @@
 import type { Status } from '../../../crd/status.ts';
-import type { Data } from './history.ts';
-import { missingFrom } from './history.ts';
-import type { Server } from './server.ts';
-import { isThere } from './server.ts';
+import type { Data } from '../../support/node/history.ts';
+import { missingFrom } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
+import { isThere } from '../../support/node/server.ts';
 
 /** Its history is the recorded one, or continues it. */
 export function isLinked({ data, former }: Server, { primaryReplicationId: recorded }: Status): boolean {

@@ -1,6 +1,6 @@
-import { answersClients } from '../../support/world/held-address.ts';
+import { answersClients } from '../../support/node/held-address.ts';
+import type { Stage } from '../../support/node/stage.ts';
 import type { SimStore } from './sim-store.ts';
-import type { Stage } from './stage.ts';
 
 export function conditionOf({ status }: SimStore, type: string) {
   return status.conditions?.find((condition) => condition.type === type);

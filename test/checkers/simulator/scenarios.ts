@@ -1,4 +1,4 @@
-import { simAddressUnit } from '../../support/world/held-address.ts';
+import { simAddressUnit } from '../../support/node/held-address.ts';
 import type { Scenario } from './scenario.ts';
 import type { Setting } from './setting.ts';
 
@@ -266,7 +266,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'a replica outside the spec keeps a primary going that is cut off from everybody else',
-    setting: { ...two, leaseSeconds: 5 },
+    setting: { ...two, leaseSeconds: 5, watchdog: 'oldest' },
     minutes: 10,
     foundAs: 'overlap',
     events: [

@@ -1,5 +1,6 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
-import { simAddress, simAddressUnit } from '../../support/world/held-address.ts';
+import { simAddress, simAddressUnit } from '../../support/node/held-address.ts';
+import type { StageOptions } from '../../support/node/stage.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import { Chance } from './chance.ts';
 
@@ -11,15 +12,7 @@ export const placementOf = (seed: number): Placement =>
   new Chance(seed, 'placement').happens(0.2) ? 'nodes' : 'apart';
 
 /** The properties of a simulated group before the first fault: drawn from a seed, or given by a scenario. */
-export interface Setting {
-  readonly names: readonly string[];
-  readonly units: readonly string[];
-  /** Programs wait on the standby, behind their gates. */
-  readonly isWarm?: boolean;
-  /** The controller's Redis user may not manage ACL users, so there is no resync guard. */
-  readonly isUnguarded?: boolean;
-  /** Without hosts the controller reaches the Redis servers alone: no units, no leases, no copies. */
-  readonly hasHosts: boolean;
+export interface Setting extends StageOptions {
   readonly leaseSeconds: number;
   readonly cooldownSeconds: number;
   readonly maxLagBytes: number;
@@ -29,21 +22,6 @@ export interface Setting {
   readonly controllers: number;
   /** Nodes that another machine can switch off. */
   readonly fencedNodes: readonly string[];
-  /** Nodes whose Redis keeps an append-only file. */
-  readonly appendOnly: readonly string[];
-  /** How long (ms) a Redis takes to load its data set. */
-  readonly loadMs: number;
-  /** How long (ms) a snapshot takes to be written. */
-  readonly saveMs: number;
-  readonly writesPerSecond: number;
-  readonly bytesPerWrite: number;
-  /** How long (ms) a write is on its way to a replica. */
-  readonly replicationMs: number;
-  readonly fullSyncMs: number;
-  /** How much sooner (ms) than it may the watch on a node acts. */
-  readonly watchHaste: number;
-  /** older: the node script of c86ff7c. fast: killAfterSeconds is 2. Absent: usual. */
-  readonly watchdog?: 'older' | 'usual' | 'fast';
   /** The shortest way (ms) between a controller and a node. */
   readonly wayMs: number;
   /** How often a message is lost, or comes late. */

@@ -1,6 +1,6 @@
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
-import type { Data, Segment } from './history.ts';
-import type { Server } from './server.ts';
+import type { Data, Segment } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
 
 type Servers = ReadonlyMap<string, Server>;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { judgedStage } from './judged-stage.ts';
-import { endProcess, startProcess } from './server.ts';
 
 const time = '2026-01-01T00:00:00Z';
 

@@ -1,8 +1,8 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
+import type { Data } from '../../support/node/history.ts';
+import { commonEnd, positionOf } from '../../support/node/history.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
-import type { Data } from './history.ts';
-import { commonEnd, positionOf } from './history.ts';
 import type { Witnesses } from './outages.ts';
 import { conditionOf } from './rest.ts';
 

@@ -1,4 +1,6 @@
 import type { ControllerEvent } from '../../../controller/loop/controller.ts';
+import { RedisCommands } from '../../support/node/redis-commands.ts';
+import { Stage } from '../../support/node/stage.ts';
 import type { ExcuseCounts } from '../excuses/ledger.ts';
 import { Chance } from './chance.ts';
 import { ControllerSeat, type SeatTerms } from './controller-seat.ts';
@@ -9,14 +11,12 @@ import { Judge } from './judge.ts';
 import { Network } from './network.ts';
 import { NodeControllers } from './node-controllers.ts';
 import { answerQuestions, isAsking } from './operator.ts';
-import { RedisCommands } from './redis-commands.ts';
 import { conditionOf, movesBack, unrest, waitsAfterRollback } from './rest.ts';
 import type { Scenario } from './scenario.ts';
 import type { Placement, Setting } from './setting.ts';
 import { describe, placementOf, settingOf, specOf } from './setting.ts';
 import { SimStore } from './sim-store.ts';
 import { SimTime } from './sim-time.ts';
-import { Stage } from './stage.ts';
 import type { Tally } from './tally.ts';
 import { Trace } from './trace.ts';
 

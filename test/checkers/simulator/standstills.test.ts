@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { judgedStage } from './judged-stage.ts';
-import { endProcess, startProcess } from './server.ts';
 
 /** a has written for a minute, its Redis crashes with all of that on its disk, and b's loads its data for an hour. */
 function ruleBrokenAfter(minutes: number, isReplica: boolean): string | undefined {

@@ -1,9 +1,10 @@
+import { missingFrom } from '../../support/node/history.ts';
+import type { Server } from '../../support/node/server.ts';
+import { isThere, takesWrites } from '../../support/node/server.ts';
+import { watchdogFence } from '../../support/node/watchdog.ts';
 import type { SimulatorExcuse } from '../excuses/table.ts';
 import type { Bench } from './bench.ts';
-import { missingFrom } from './history.ts';
 import type { Witnesses } from './outages.ts';
-import type { Server } from './server.ts';
-import { isThere, takesWrites } from './server.ts';
 import { isPlanned } from './transitions.ts';
 
 /** What a failover takes at the most where nothing stands in its way (ms), on top of what the policy waits for. */
@@ -71,7 +72,7 @@ export class Standstills {
     if (this.#witnesses().leaders.length > 0) this.#fencing = store.spec.failover.fencing;
     for (const { name, of, link, appendOnly, process } of servers.values()) {
       // What it took as a primary itself nobody else had, and an append-only file does not name its history.
-      const isUnknown = of === undefined || (appendOnly !== undefined && process === 'loading');
+      const isUnknown = of === undefined || (appendOnly && process === 'loading');
       if (isUnknown) this.#syncedWith.delete(name);
       else if (link === 'up' && this.#isSeen(name, of)) this.#syncedWith.set(name, of);
     }
@@ -195,7 +196,7 @@ export class Standstills {
     if (this.#fencing === 'BestEffort') return undefined;
     if (process !== 'running' || role !== 'primary' || pausedUntil > this.#bench.stage.now) return undefined;
     // A controller closed it as a second primary. Somebody promoted it by hand since, and only a controller opens it again.
-    const isClosed = Number(config['min-replicas-to-write']) > 1;
+    const isClosed = Number(config['min-replicas-to-write']) > watchdogFence;
     const words = `${name} refuses them, though nobody would fail over from it`;
     return { words, excuse: isClosed ? 'write-fenced-promotion' : undefined };
   }
@@ -209,7 +210,7 @@ export class Standstills {
     const { stage, sights } = this.#bench;
     const isSilent = ({ name, process }: Server): boolean =>
       process !== 'running' || !stage.reaches(leader, name);
-    const hasFile = old.appendOnly !== undefined;
+    const hasFile = old.appendOnly;
     if (hasFile && sights.of(leader, old.name) !== undefined) return false;
     const others = [...stage.servers.values()].filter(
       (server) => server !== old && (!hasFile || isSilent(server)),
@@ -222,7 +223,7 @@ export class Standstills {
   #hasHandedOver({ name, appendOnly, runsSince }: Server, to: Server): boolean {
     const { transition: open } = this.#bench.store.status;
     // It restarted since, and an append-only file names no history.
-    if (appendOnly !== undefined && runsSince > to.raisedAt) return false;
+    if (appendOnly && runsSince > to.raisedAt) return false;
     return open?.from === name && open.to === to.name && isPlanned(open) && to.raisedAt > 0;
   }
 

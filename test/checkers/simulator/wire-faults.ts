@@ -1,6 +1,6 @@
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
+import type { SimUnit } from '../../support/node/unit.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
-import type { SimUnit } from './machine.ts';
 
 export type WireFaultKind =
   | 'cutRedis'
@@ -48,8 +48,8 @@ export function wireFaults(context: FaultContext): Readonly<Record<WireFaultKind
     unitCrash: (name) => unitCrash(context, name),
     stubborn: (name) => stubborn(context, name),
     refuseStarts: (name) => refuseStarts(context, name),
-    crashLate: (name) => becomes(context, name, 'crashesLate'),
-    stopSlowly: (name) => becomes(context, name, 'stopsSlowly'),
+    crashLate: (name) => becomes(context, name, 'crashes'),
+    stopSlowly: (name) => becomes(context, name, 'slow'),
   };
 }
 
@@ -93,19 +93,18 @@ function stubborn(context: FaultContext, name: string): void {
 }
 
 function refuseStarts(context: FaultContext, name: string): void {
-  const machine = context.stage.machine(name);
   context.note(`no unit starts on ${name}`);
-  machine.refusesStarts = true;
+  context.stage.refuseStarts.add(name);
   context.mendLater(() => {
     context.note(`units start on ${name}`);
-    machine.refusesStarts = false;
+    context.stage.refuseStarts.delete(name);
   });
 }
 
 function becomes(context: FaultContext, name: string, kind: SimUnit['kind']): void {
   const unit = anyUnit(context, name);
   if (unit === undefined) return;
-  context.note(`a unit of ${name} ${kind}`);
+  context.note(`a unit of ${name}: ${kind}`);
   unit.kind = kind;
   context.mendLater(() => {
     context.note(`the unit of ${name} is mended`);

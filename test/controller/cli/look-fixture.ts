@@ -15,7 +15,7 @@ import type {
 } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 
 /** When all looks of this fixture are taken. */
 export const now = Date.parse('2026-11-22T03:11:07.250Z');

@@ -46,7 +46,7 @@ export interface HostStage {
 
 type Suite = (name: string, run: (stage: HostStage) => Promise<void>) => void;
 
-/** What both the local host and the fake must do behind the port. */
+/** What real and simulated hosts must do behind the port. */
 export function hostConformance(what: string, set: () => Promise<HostStage>): void {
   const suite: Suite = (name, run) => {
     test(`${what}: ${name}`, async (context) => {

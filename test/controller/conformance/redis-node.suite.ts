@@ -60,7 +60,7 @@ const needs: Readonly<Record<Feature, RegExp>> = {
   'slow saves': /^a save is begun/,
 };
 
-/** What a real server, the fake and the simulated servers must do behind the port. */
+/** What a real server and the simulated servers must do behind the port. */
 export function redisNodeConformance(
   what: string,
   set: () => Promise<Stage>,

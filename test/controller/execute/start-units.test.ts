@@ -16,7 +16,7 @@ function stage(): {
 } {
   const world = new World(['a', 'b'], [unit]);
   const meddling = calm();
-  const reach = { nodes: simNodes(world, meddling, []), clock: simClock(world), commandTimeoutMs: 500 };
+  const reach = { nodes: simNodes(world, meddling), clock: simClock(world), commandTimeoutMs: 500 };
   const proofs = [{ node: 'a', proof: 'Stopped' as const }];
   const start = { kind: 'startUnits' as const, node: 'b', units: [unit], proofs };
   return { world, meddling, reach, start };

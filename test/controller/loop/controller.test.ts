@@ -101,7 +101,7 @@ test('status says why a group cannot be connected to, until that is fixed', asyn
     if (password === undefined) throw new UnderstudyError('SecretUnavailable', '/run/password is not there.');
     return [...nodes.current.values()];
   });
-  nodes.current = simNodes(world, calm(), []);
+  nodes.current = simNodes(world, calm());
   await made.start();
   await store.until((status) => readyReason(status) === 'Unconnected');
   assert.match(store.status.conditions?.[0]?.message ?? '', /run\/password/);
@@ -123,7 +123,7 @@ test('a fault in a pass is reported and does not end the loop', async () => {
     if (broken) throw new Error('a bug');
     return [...nodes.current.values()];
   });
-  nodes.current = simNodes(world, calm(), []);
+  nodes.current = simNodes(world, calm());
   await made.start();
   await store.until((status) => readyReason(status) === 'Unconnected');
   broken = false;
@@ -136,7 +136,7 @@ test('a fault in a pass is reported and does not end the loop', async () => {
 test('a CRD that is older than the controller is told with the command that updates it', async () => {
   const nodes: { current: ReturnType<typeof simNodes> } = { current: new Map() };
   const { controller: made, store, world, events } = controller(async () => [...nodes.current.values()]);
-  nodes.current = simNodes(world, calm(), []);
+  nodes.current = simNodes(world, calm());
   store.unknownToCrd = 'status.configNotSaved';
   await made.start();
   await store.until((status) => status.currentPrimary === 'a');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { unknown } from '../../../reconcilers/action.ts';
-import { takesWrites } from '../../support/world/sim-redis.ts';
+import { takesWrites } from '../../support/node/server.ts';
 import { RunningLoop } from './running-loop.ts';
 
 function assertLeaseHasTime({ group: { world } }: RunningLoop): void {

@@ -14,7 +14,7 @@ test('a new controller with nothing to do renews the leases without waiting for 
   const controller = new Controller({
     store,
     timers,
-    connect: async () => [...simNodes(world, meddling, []).values()],
+    connect: async () => [...simNodes(world, meddling).values()],
     clock: simClock(world),
     commandTimeoutMs: 500,
     probeMs: 1_000,

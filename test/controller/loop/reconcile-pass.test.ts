@@ -6,8 +6,9 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StartRecord } from '../../../controller/ports/host.ts';
 import { startRecordOf } from '../../../controller/redis/start-record.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
+import { emptyData } from '../../support/node/history.ts';
+import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, freshData, startProcess, takesWrites } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** What the last pass did, in order. */
@@ -122,14 +123,14 @@ test('a new primary that restarts empty before its switchover is closed is rescu
     }
     assert.equal(group.status.transition?.to, 'b');
     const taken = world.get('b');
-    taken.snapshot = freshData(world.newId());
+    taken.snapshot = emptyData(world.newId());
     endProcess(taken, 'crashed', world.now);
     startProcess(taken, world.now);
     world.advance(1);
-    assert.deepEqual(taken.data.log, []);
+    assert.deepEqual(world.writesIn(taken.data), []);
     assert.ok(await group.settle());
     const leader = world.get(group.status.currentPrimary ?? '');
-    assert.deepEqual(leader.data.log, [...world.acknowledged], `${names.length} nodes`);
+    assert.deepEqual(world.writesIn(leader.data), [...world.acknowledged], `${names.length} nodes`);
   }
 });
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const done = (group: SimGroup): string[] =>

@@ -4,9 +4,9 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 import { simClock, simNodes } from '../../support/world/sim-ports.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
 import { done, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 
@@ -16,7 +16,7 @@ const stepMs = 50;
 /** The whole loop on a settled SimGroup with a lease of 5 s, on a clock that the test moves. */
 export class RunningLoop extends GroupsStore {
   readonly group = new SimGroup(['a', 'b'], 5);
-  readonly nodes = simNodes(this.group.world, this.group.meddling, []);
+  readonly nodes = simNodes(this.group.world, this.group.meddling);
   readonly events: ControllerEvent[] = [];
   /** How long each write of status takes (ms). */
   writeMs = 0;

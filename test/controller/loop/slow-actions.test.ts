@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { takesWrites } from '../../support/world/sim-redis.ts';
-import { isPastGate } from '../../support/world/world.ts';
+import { takesWrites } from '../../support/node/server.ts';
+import { isPastGate } from '../../support/node/unit.ts';
 import { RunningLoop } from './running-loop.ts';
 
 const acceptsWrites = ({ group: { world } }: RunningLoop, name: string) =>
@@ -61,7 +61,7 @@ test('a fence that closes the connection to Redis is followed by the promotion i
     await loop.sleep(100);
     return order(what, epoch);
   };
-  loop.group.world.get('a').process = 'hung';
+  loop.group.world.hang('a');
   await loop.run(10_000);
   const passOf = (kind: string) =>
     loop.events.flatMap((event) =>
@@ -74,18 +74,19 @@ test('a fence that closes the connection to Redis is followed by the promotion i
 test('a hung Redis that answers for a moment while it is being fenced does not cancel the failover', async () => {
   const loop = await RunningLoop.start();
   const { epoch = 0 } = loop.group.status;
-  const [host, redis] = [loop.host('a'), loop.group.world.get('a')];
+  const { world } = loop.group;
+  const host = loop.host('a');
   const order = host.order.bind(host);
   host.order = async (what, under) => {
     if (what !== 'stopRedis') return order(what, under);
     await loop.sleep(2_500);
     // systemd sends SIGCONT with SIGTERM.
-    redis.process = 'running';
+    world.wake('a');
     await loop.sleep(1_000);
-    redis.process = 'hung';
+    world.hang('a');
     return order(what, under);
   };
-  redis.process = 'hung';
+  world.hang('a');
   await loop.run(20_000);
   const { lastTransition } = loop.group.status;
   assert.deepEqual([lastTransition?.cause, lastTransition?.epoch], ['PrimaryHung', epoch + 1]);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { TimelineRecorder } from '../../../controller/loop/timeline-recorder.ts';
 import { statusSchema } from '../../../crd/status.ts';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { done } from './groups-in-memory.ts';
 import { TimelineStage } from './timeline-stage.ts';
 

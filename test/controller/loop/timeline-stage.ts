@@ -63,7 +63,7 @@ export class TimelineStage {
         probeMs: 1_000,
       },
       ...(identity === undefined ? {} : { identity }),
-      connect: async () => [...simNodes(world, meddling, []).values()],
+      connect: async () => [...simNodes(world, meddling).values()],
       tell: (event) => {
         if (event.kind === 'fault') throw event.cause;
         if (event.kind === 'event') this.emitted.push(event.event);

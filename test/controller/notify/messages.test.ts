@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { isolate } from '../../support/world/events.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 import { SimPostman } from '../../support/world/sim-postman.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 
 interface Scene {
   readonly group: SimGroup;

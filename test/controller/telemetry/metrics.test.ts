@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { LagClock } from '../../../controller/telemetry/group-figures.ts';
 import { Metrics } from '../../../controller/telemetry/metrics.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 
 const promtool = join(import.meta.dirname, '../../../.cache/debian/usr/bin/promtool');
 

@@ -8,7 +8,7 @@ import {
 } from '../../../controller/stores/kubernetes/endpoints/endpoint-objects.ts';
 import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
 import { patchFor } from '../../../controller/stores/kubernetes/object-patch.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { ApiServer } from './api-server.ts';
 import { endpointSliceApi } from './assets.ts';
 import { SimStage } from './sim-stage.ts';

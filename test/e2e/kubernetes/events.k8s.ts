@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { ApiServer } from './api-server.ts';
 import { SimStage } from './sim-stage.ts';
 

@@ -66,7 +66,7 @@ export class SimStage {
     this.#controller = new Controller({
       store: this.store,
       connect: async () =>
-        [...simNodes(this.world, calm(), []).values()].map((node) => {
+        [...simNodes(this.world, calm()).values()].map((node) => {
           const observe = node.redis.observe.bind(node.redis);
           node.redis.observe = async () => {
             const [view, ip] = [await observe(), this.reached[node.name]];

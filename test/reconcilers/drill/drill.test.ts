@@ -6,8 +6,8 @@ import type { DrillKind } from '../../../crd/spec/drill-spec.ts';
 import { stepsOf } from '../../../reconcilers/drill/drill.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import { powerFence } from '../group-of.ts';
 

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { Fence } from '../../../crd/status.ts';
 import { derive, nodeOf, proofOfPowerOff, withStatus } from '../../../reconcilers/facts/derive.ts';
 import type { NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
+import { endProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
-import { becomeReplica, endProcess, takesWrites } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import { ago, groupOf, openSwitchover, primaryView } from '../group-of.ts';
 
@@ -104,7 +104,7 @@ async function withOutsideReplica({ hasOldWatches }: { hasOldWatches: boolean })
   world.outside.add('x');
   group.spec = { ...spec, nodes: spec.nodes.filter(({ name }) => name !== 'x') };
   assert.ok(await group.settle());
-  becomeReplica(world.get('x'), 'a', world.now);
+  world.follow(world.get('x'), 'a');
   await pass(group, 10);
   return group;
 }
@@ -165,7 +165,7 @@ for (const restarts of [false, true])
 
 test('a replica outside the spec that is detached is forgotten', async () => {
   const group = await withOutsideReplica({ hasOldWatches: true });
-  becomeReplica(group.world.get('x'), 'b', group.world.now);
+  group.world.follow(group.world.get('x'), 'b');
   await pass(group, 5);
   assert.equal(group.condition('FailoverReady')?.status, 'True', group.condition('FailoverReady')?.message);
 });

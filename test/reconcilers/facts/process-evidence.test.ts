@@ -7,7 +7,7 @@ import {
   processNow,
   runsOutsideUnit,
 } from '../../../reconcilers/facts/process-evidence.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { machine, primaryView } from '../group-of.ts';
 
 const host = (unit: Partial<UnitView>): HostView => ({

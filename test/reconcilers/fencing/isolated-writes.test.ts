@@ -38,12 +38,11 @@ for (const [what, leaseSeconds, change, value] of groups)
 
 test('a standby that stalls for 2 s every 4 s costs its primary one CONFIG REWRITE, and status a few records', async () => {
   const group = await settledGroup(['a', 'b'], 15);
-  const standby = group.world.get('b');
   const before = { effects: group.meddling.effects.length, writes: group.statusWrites };
   for (let round = 0; round < 10; round += 1) {
-    standby.process = 'hung';
+    group.world.hang('b');
     await pass(group, 2);
-    standby.process = 'running';
+    group.world.wake('b');
     await pass(group, 2);
   }
   const rewrites = group.meddling.effects.slice(before.effects).filter((effect) => effect === 'persist a');
@@ -54,7 +53,7 @@ test('a standby that stalls for 2 s every 4 s costs its primary one CONFIG REWRI
 test('a primary that was opened while its standby was away depends on it again once that is steady, and keeps it in its file', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   const { config } = group.world.get('a');
-  group.world.get('b').process = 'hung';
+  group.world.hang('b');
   await pass(group, 5);
   assert.equal(config[alone], '0');
   // The file waits until it is clear that this lasts.
@@ -62,7 +61,7 @@ test('a primary that was opened while its standby was away depends on it again o
   assert.deepEqual(group.status.configNotSaved, ['a']);
   await pass(group, 35);
   assert.equal(group.world.get('a').savedConfig[alone], '0');
-  group.world.get('b').process = 'running';
+  group.world.wake('b');
   await pass(group, 5);
   assert.equal(config[alone], '0');
   await pass(group, 10);
@@ -75,7 +74,7 @@ test('a primary that was opened while its standby was away depends on it again o
 test('a primary never refuses writes because its standby stalls or is gone', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   for (const seconds of [1, 3, 8, 30]) {
-    group.world.get('b').process = 'hung';
+    group.world.hang('b');
     for (let second = 0; second < seconds; second += 1) {
       await pass(group, 1);
       const { acknowledged } = group.world;
@@ -83,7 +82,7 @@ test('a primary never refuses writes because its standby stalls or is gone', asy
       group.world.write();
       assert.equal(acknowledged.size, size + 1, `in second ${second} of ${seconds}`);
     }
-    group.world.get('b').process = 'running';
+    group.world.wake('b');
     await pass(group, 12);
   }
 });
@@ -92,15 +91,15 @@ test('status tells of a standby that is gone within 5 s, at once when its proces
   const group = await settledGroup(['a', 'b'], 15);
   const inSync = () => group.condition('ReplicaInSync')?.status;
   const before = group.statusWrites;
-  group.world.get('b').process = 'hung';
+  group.world.hang('b');
   await pass(group, 2);
-  group.world.get('b').process = 'running';
+  group.world.wake('b');
   await pass(group, 20);
   assert.equal(group.statusWrites, before);
-  group.world.get('b').process = 'hung';
+  group.world.hang('b');
   await pass(group, 5);
   assert.equal(inSync(), 'False');
-  group.world.get('b').process = 'running';
+  group.world.wake('b');
   assert.ok(await group.settle());
   group.world.get('b').process = 'crashed';
   await group.pass();

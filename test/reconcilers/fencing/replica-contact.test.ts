@@ -8,7 +8,7 @@ import {
   receptionNow,
   replicaContactNow,
 } from '../../../reconcilers/fencing/replica-contact.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { type GroupTerms, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
 
 const contact = (secondsAgo: number, isOver: boolean): ReplicaContact => ({

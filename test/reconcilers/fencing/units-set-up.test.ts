@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { NodeObservation, UnitView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const fx = 'quantshift-fx.service';

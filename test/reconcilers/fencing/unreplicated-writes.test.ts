@@ -8,7 +8,7 @@ import {
   unreplicatedMs,
   wroteUntil,
 } from '../../../reconcilers/fencing/unreplicated-writes.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../group-of.ts';
 

@@ -4,7 +4,7 @@ import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { currentStatus } from '../../../reconcilers/findings/current.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
 import { ago, type GroupTerms, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
 

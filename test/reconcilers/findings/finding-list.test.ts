@@ -12,7 +12,7 @@ import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
 import {
   ago,

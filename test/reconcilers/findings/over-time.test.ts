@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { SimPostman } from '../../support/world/sim-postman.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { runPasses, settledGroup } from '../../support/world/sim-steps.ts';
 
 const bot = 'bot-a.service';

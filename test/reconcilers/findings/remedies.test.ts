@@ -5,7 +5,7 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { operatorRequests } from '../../../reconcilers/findings/group-state.ts';
 import { whyNotWritten } from '../../../reconcilers/plan/settings/config-files.ts';
 import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import { type GroupTerms, groupOf, machine, type NodeTerms, now, replicaOf } from '../group-of.ts';
 

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { continued, emptyData } from '../../support/node/history.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
+import { removeGuards } from '../../support/node/sim-guard.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { removeGuards } from '../../support/world/sim-guard.ts';
-import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
+import { bytesPerWrite } from '../../support/world/world.ts';
 import { seconds } from '../alone.ts';
 
 async function written(names = ['a', 'b']) {
@@ -27,7 +29,7 @@ test('a restarted primary admits the replicas that were compared with it, and no
 test('an old primary that restarts as a replica of the new one is preserved before it resyncs', async () => {
   const { group, world, a } = await written();
   world.write();
-  const { log } = a.data;
+  const log = world.writesIn(a.data);
   a.snapshot = a.data;
   a.savedRole = { role: 'replica', of: 'b' };
   endProcess(a, 'crashed', world.now);
@@ -40,10 +42,9 @@ test('an old primary that restarts as a replica of the new one is preserved befo
 test('a primary that returns as a replica of a standby does not resync through it', async () => {
   const { group, world, a } = await written(['a', 'b', 'c']);
   world.write();
-  const { log } = a.data;
-  Object.assign(a, { appendOnly: true, savedRole: { role: 'replica', of: 'c' }, savesForMs: 3_000 });
+  const log = world.writesIn(a.data);
+  Object.assign(a, { appendOnly: true, savedRole: { role: 'replica', of: 'c' }, saveMs: 3_000 });
   endProcess(a, 'crashed', world.now);
-  a.snapshot = { ...freshData('a-aof'), log };
   startProcess(a, world.now);
   assert.ok(await group.settle());
   assert.equal(group.status.currentPrimary, 'b');
@@ -70,7 +71,8 @@ test('without host access, a replica keeps the writes that a regrown AOF has los
   await seconds(group, 3, 10);
   await seconds(group, 1);
   endProcess(a, 'crashed', world.now);
-  a.snapshot = { ...a.snapshot, log: [...b.data.log.slice(0, -1), -1, -2] };
+  const truncated = continued({ ...b.data, offset: b.data.offset - bytesPerWrite }, 'regrown');
+  a.snapshot = world.withWrite(world.withWrite(truncated));
   startProcess(a, world.now);
   world.advance(1);
   const situation = await group.situation();
@@ -82,20 +84,20 @@ test('without host access, a replica keeps the writes that a regrown AOF has los
 
 test('a pause while the primary is down does not let it wipe its replica', async () => {
   const { group, world, a, b } = await written();
-  const { log } = b.data;
+  const log = world.writesIn(b.data);
   endProcess(a, 'crashed', world.now);
   world.advance(1);
   group.edit({ paused: true });
   await seconds(group, 3);
-  a.snapshot = freshData('a-empty');
+  a.snapshot = emptyData('a-empty');
   startProcess(a, world.now);
   await seconds(group, 10);
-  assert.deepEqual(b.data.log, log);
+  assert.deepEqual(world.writesIn(b.data), log);
 });
 
 test('a pause does not admit an absent standby that was never compared with the restarted primary', async () => {
   const { group, world, a, b } = await written();
-  const { log } = b.data;
+  const log = world.writesIn(b.data);
   endProcess(b, 'stopped', world.now);
   endProcess(a, 'crashed', world.now);
   startProcess(a, world.now);
@@ -104,12 +106,12 @@ test('a pause does not admit an absent standby that was never compared with the 
   await seconds(group, 2);
   startProcess(b, world.now);
   await seconds(group, 10);
-  assert.deepEqual(b.data.log, log);
+  assert.deepEqual(world.writesIn(b.data), log);
 });
 
 test('a standby that was promoted by hand loses its admission until its writes are preserved', async () => {
   const { group, world, a, b } = await written();
-  b.savesForMs = 60_000;
+  b.saveMs = 60_000;
   world.promote(b);
   world.write();
   await seconds(group, 2);

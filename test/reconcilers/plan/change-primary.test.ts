@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const steps = ({ plan }: Decision): string[] =>

@@ -6,8 +6,8 @@ import type { UnitState } from '../../../reconcilers/facts/observation.ts';
 import { failover } from '../../../reconcilers/plan/failover.ts';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import type { Analysis } from '../../../reconcilers/primary/analysis.ts';
-import { simAddressUnit } from '../../support/world/held-address.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { simAddressUnit } from '../../support/node/held-address.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupTerms, NodeTerms } from '../group-of.ts';
 import { crashed, groupOf, machine, primaryView, replicaOf, silentFor, withFences } from '../group-of.ts';
 

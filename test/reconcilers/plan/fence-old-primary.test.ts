@@ -4,9 +4,9 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { fenceOldPrimary } from '../../../reconcilers/plan/fence-old-primary.ts';
 import type { Analysis } from '../../../reconcilers/primary/analysis.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { isolate } from '../../support/world/events.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, groupOf, now, openSwitchover, silentFor, withFences } from '../group-of.ts';
 

@@ -4,7 +4,7 @@ import type { Effect } from '../../../reconcilers/action.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
 import { makeReplicas, moveFollowers } from '../../../reconcilers/plan/followers.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import { crashed, type GroupTerms, groupOf, machine, now, primaryView, replicaOf } from '../group-of.ts';
 

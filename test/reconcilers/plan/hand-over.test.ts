@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { handOver } from '../../../controller/execute/hand-over.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
+import { emptyData } from '../../support/node/history.ts';
 import type { Meddling } from '../../support/world/sim-ports.ts';
 import { calm, simClock, simNodes } from '../../support/world/sim-ports.ts';
-import { becomeReplica } from '../../support/world/sim-redis.ts';
 import { World } from '../../support/world/world.ts';
 
 type Fault =
@@ -39,7 +39,7 @@ interface Trial {
 
 function pair(): World {
   const world = new World(['old', 'new'], []);
-  becomeReplica(world.get('new'), 'old', world.now);
+  world.follow(world.get('new'), 'old');
   world.advance(10);
   world.advance(5_000);
   world.advance(1);
@@ -54,8 +54,8 @@ function strike(trial: Pick<Trial, 'world' | 'meddling'>, fault: Fault, node: st
     meddling.unknowns.push({ node, applied: fault === 'unknownApplied' });
   if (fault === 'cutOld') world.cut('@', 'old', true);
   if (fault === 'cutNew') world.cut('@', 'new', true);
-  if (fault === 'oldHangs') world.get('old').process = 'hung';
-  if (fault === 'newHangs') world.get('new').process = 'hung';
+  if (fault === 'oldHangs') world.hang('old');
+  if (fault === 'newHangs') world.hang('new');
   if (fault === 'newLags') world.get('new').lagging = true;
   if (fault === 'slow') world.advance(900);
 }
@@ -82,9 +82,9 @@ async function fromOldToNew(
   world: World,
   meddling: Meddling,
   epoch = 1,
-  history = world.get('old').data.replicationId,
+  history = world.get('old').data.segment.id,
 ): Promise<Outcome> {
-  const nodes = simNodes(world, meddling, []);
+  const nodes = simNodes(world, meddling);
   const [from, to] = [nodes.get('old'), nodes.get('new')];
   assert.ok(from !== undefined && to !== undefined);
   const reach = { nodes, clock: simClock(world), commandTimeoutMs: 500 };
@@ -100,7 +100,7 @@ function inspect(trial: Trial, what: string): void {
   // Whoever holds the most may be promoted next: no acknowledged write may be missing there.
   const most = old.data.offset > next.data.offset ? old : next;
   const leader = primaries[0] ?? most;
-  const lost = [...world.acknowledged].filter((write) => !leader.data.log.includes(write));
+  const lost = [...world.acknowledged].filter((write) => !world.writesIn(leader.data).includes(write));
   assert.deepEqual(lost, [], `${what}: writes lost, outcome ${JSON.stringify(outcome)}`);
   if (outcome.kind === 'done') {
     assert.equal(next.role, 'primary', what);
@@ -175,7 +175,7 @@ test('handOver ends when the old primary dies while its replica catches up', asy
       if (polls !== 30) return;
       const old = world.get('old');
       if (end === 'dies') old.process = 'crashed';
-      else old.data = { ...old.data, replicationId: 'another', offset: 0, log: [] };
+      else old.data = emptyData('another');
     };
     const outcome = await fromOldToNew(world, meddling);
     assert.notEqual(outcome.kind, 'done', end);
@@ -185,8 +185,8 @@ test('handOver ends when the old primary dies while its replica catches up', asy
 
 test('handOver of a primary that restarted since it was looked at changes nothing (seed 5204)', async () => {
   const world = pair();
-  const { replicationId: history } = world.get('old').data;
-  world.get('old').data = { ...world.get('old').data, replicationId: 'another', offset: 0, log: [] };
+  const history = world.get('old').data.segment.id;
+  world.get('old').data = emptyData('another');
   const outcome = await fromOldToNew(world, calm(), 1, history);
   assert.equal(outcome.kind === 'refused' && outcome.reason, 'RoleChanged');
   const { role, pausedUntil } = world.get('old');

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { guardWhilePaused } from '../../../reconcilers/plan/paused-guard.ts';
+import { emptyData } from '../../support/node/history.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
+import { changeGuard } from '../../support/node/sim-guard.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { changeGuard } from '../../support/world/sim-guard.ts';
-import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import { seconds } from '../alone.ts';
 import { groupOf, now, primaryView } from '../group-of.ts';
@@ -18,12 +19,12 @@ async function paused() {
 
 test('a paused primary that restarts empty does not wipe its replica, and a finding says what to do', async () => {
   const { group, world, a, b } = await paused();
-  const { log } = b.data;
+  const log = world.writesIn(b.data);
   endProcess(a, 'crashed', world.now);
-  a.snapshot = freshData('a-empty');
+  a.snapshot = emptyData('a-empty');
   startProcess(a, world.now);
   await seconds(group, 10);
-  assert.deepEqual([b.data.log, b.role], [log, 'replica']);
+  assert.deepEqual([world.writesIn(b.data), b.role], [log, 'replica']);
   const held = group.status.findings?.filter(({ reason }) => reason === 'ResyncHeldBack');
   assert.deepEqual(
     held?.map(({ subject }) => subject),
@@ -32,7 +33,7 @@ test('a paused primary that restarts empty does not wipe its replica, and a find
   assert.match(held?.[0]?.message ?? '', /understudy resume/);
   group.edit({ paused: false });
   assert.ok(await group.settle());
-  assert.deepEqual([group.status.currentPrimary, a.data.log], ['b', log]);
+  assert.deepEqual([group.status.currentPrimary, world.writesIn(a.data)], ['b', log]);
 });
 
 test('after clean restarts in a pause, the replica is admitted again', async () => {

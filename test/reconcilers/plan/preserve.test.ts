@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { groupOf, machine, type NodeTerms, now, primaryView, replicaOf } from '../group-of.ts';
 
 /** a took writes that nobody got, and crashed; b is primary, and a is back with all its data. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
+import { endProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const crash = ({ world }: SimGroup, node: string) => endProcess(world.get(node), 'crashed', world.now);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Action } from '../../../reconcilers/action.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 const bot = 'bot-a.service';
@@ -56,8 +56,9 @@ for (const saveMs of [150, 8_000])
     const { world } = group;
     const b = world.get('b');
     world.promote(b);
-    b.data = { ...b.data, log: [...b.data.log, 999], offset: b.data.offset + 10 };
-    b.savesForMs = saveMs;
+    b.data = world.withWrite(b.data);
+    const own = world.acknowledged.size;
+    b.saveMs = saveMs;
     // Each probe shows one more write than the snapshot in progress has.
     const outgrow = () => {
       b.data = { ...b.data, offset: b.data.offset + 1 };
@@ -65,7 +66,7 @@ for (const saveMs of [150, 8_000])
     const times = await timesOf(group, 'save', 300, outgrow);
     assert.ok(times.length < 30, `${times.length} times`);
     assert.deepEqual(ineffective(group), ['b/preserve']);
-    assert.ok(b.data.log.includes(999));
+    assert.ok(world.writesIn(b.data).includes(own));
   });
 
 test('a program that keeps being started on the standby is still stopped every second', async () => {

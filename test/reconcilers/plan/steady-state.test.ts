@@ -4,7 +4,7 @@ import type { Effect } from '../../../reconcilers/action.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import { arrangeAround } from '../../../reconcilers/plan/steady-state.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import {
   groupOf,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** The first probe after the standby of a write-fenced primary has died. */

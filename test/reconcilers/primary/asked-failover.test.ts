@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import { withNodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 async function look(group: SimGroup, passes: number): Promise<void> {

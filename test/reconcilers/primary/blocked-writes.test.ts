@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
+import { takesWrites } from '../../support/node/server.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
-import { takesWrites } from '../../support/world/sim-redis.ts';
 import { runPasses, settledGroup } from '../../support/world/sim-steps.ts';
 import { blockWrites } from '../../support/world/write-faults.ts';
 
@@ -70,18 +70,18 @@ async function runWriting(group: SimGroup, seconds: number): Promise<void> {
 
 /** Only these nodes cannot save. */
 function fill({ world }: SimGroup, ...names: string[]): void {
-  for (const redis of world.redis.values()) redis.diskFailing = names.includes(redis.name);
+  for (const redis of world.redis.values()) redis.isDiskBlocking = names.includes(redis.name);
 }
 
 test('a primary that cannot save hands over every write, and gets no automatic failback', async () => {
   const group = await healthy({ failback: { policy: 'Automatic', stableSeconds: 5 } });
   await runWriting(group, 3);
-  const { log } = group.world.get('a').data;
+  const log = group.world.writesOn('a');
   fill(group, 'a');
   await runWriting(group, 40);
   const { kind, cause, to } = group.status.lastTransition ?? {};
   assert.deepEqual([kind, cause, to], ['Switchover', 'PrimaryRefusesWrites', 'b']);
-  assert.deepEqual(group.world.get('b').data.log.slice(0, log.length), log);
+  assert.deepEqual(group.world.writesOn('b').slice(0, log.length), log);
   fill(group);
   await runWriting(group, 30);
   assert.equal(group.status.currentPrimary, 'b');

@@ -16,7 +16,7 @@ import { whyNotTakeOver } from '../../../reconcilers/primary/candidate.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { simSpec, units } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { runPasses } from '../../support/world/sim-steps.ts';
 
 /** ct100 failed over to ct101 20 s ago, and is in sync again. The cooldown lasts 60 s. */
@@ -38,7 +38,7 @@ test('a primary that crashes during the cooldown is replaced at once', async () 
 
 test('a primary that hangs during the cooldown is replaced after twice the usual wait', async () => {
   const group = await coolingDown();
-  group.world.get('ct101').process = 'hung';
+  group.world.hang('ct101');
   await runPasses(group, 9, 250);
   assert.equal(group.status.currentPrimary, 'ct101');
   assert.match(
@@ -51,7 +51,7 @@ test('a primary that hangs during the cooldown is replaced after twice the usual
 
 test('a person who asks for the standby does not wait longer for a hung primary', async () => {
   const group = await coolingDown();
-  group.world.get('ct101').process = 'hung';
+  group.world.hang('ct101');
   group.annotations = { 'understudy.dev/failback': String(group.status.epoch) };
   await runPasses(group, 9, 250);
   assert.equal(group.status.currentPrimary, 'ct100');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decidePrimary, type PrimaryVerdict } from '../../../reconcilers/primary/decide-primary.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
@@ -132,7 +132,7 @@ test('a new primary that dies at once is replaced, though it had been primary be
   }
   assert.equal(world.get('a').role, 'primary');
   assert.deepEqual(
-    [...world.acknowledged].filter((write) => !world.get('a').data.log.includes(write)),
+    [...world.acknowledged].filter((write) => !world.writesOn('a').includes(write)),
     [],
   );
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { runPasses } from '../../support/world/sim-steps.ts';
 
 const opening = '2027-01-04T21:30:00Z';

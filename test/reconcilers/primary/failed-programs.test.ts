@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import { endProcess } from '../../support/node/server.ts';
+import type { SimUnit } from '../../support/node/unit.ts';
 import { addCheck } from '../../support/world/sim-checks.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
-import type { SimUnit } from '../../support/world/world.ts';
 
 const [broken = '', healthy = ''] = units;
 

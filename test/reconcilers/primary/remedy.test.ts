@@ -9,7 +9,7 @@ import {
   scriptToEnd,
   wayBack,
 } from '../../../reconcilers/primary/remedy.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { ago, crashed, groupOf, machine, now, replicaOf, silentFor } from '../group-of.ts';
 

@@ -47,9 +47,7 @@ for (const [does, fault, says] of blocked)
   test(`a program is not restarted because Redis ${does} its heartbeat`, async (t) => {
     const { story, bot } = await working();
     // The standby is no better, so the primary stays.
-    const port: RedisNodePort = Object.getPrototypeOf(
-      simNodes(story.group.world, calm(), []).get('a')?.redis,
-    );
+    const port: RedisNodePort = Object.getPrototypeOf(simNodes(story.group.world, calm()).get('a')?.redis);
     const { observe } = port;
     t.mock.method(port, 'observe', async function (this: RedisNodePort) {
       const view = await observe.call(this);

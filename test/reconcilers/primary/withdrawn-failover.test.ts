@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** The primary dies and is back at once with its last snapshot; what follows the promotion is up to the test. */
@@ -41,7 +41,7 @@ test('a new primary that falls silent right after its promotion is not given up 
   assert.ok(await group.settle());
   assert.equal(group.status.currentPrimary, 'ct101');
   assert.deepEqual(
-    [...world.acknowledged].filter((write) => !world.get('ct101').data.log.includes(write)),
+    [...world.acknowledged].filter((write) => !world.writesOn('ct101').includes(write)),
     [],
   );
   assert.ok(!meddling.effects.includes('follow ct101'));

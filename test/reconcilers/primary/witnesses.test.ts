@@ -14,7 +14,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
 import { analyse } from '../../../reconcilers/primary/analysis.ts';
 import { evidenceOf } from '../../../reconcilers/primary/evidence.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 

@@ -4,8 +4,8 @@ import type { Condition, Status } from '../../../crd/status.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { eventText } from '../../../reconcilers/report/timeline/timeline.ts';
 import { unconnectedStatus } from '../../../reconcilers/report/unconnected.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
 
 /** Runs the loop in its own rhythm and gives what each record of status has to tell. */
 async function story(group: SimGroup, milliseconds: number): Promise<string[]> {

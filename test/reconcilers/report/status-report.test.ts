@@ -4,7 +4,7 @@ import type { FailedAttempt, NodeStatus, Status } from '../../../crd/status.ts';
 import type { Effect } from '../../../reconcilers/action.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { nodeStatuses, reportStatus } from '../../../reconcilers/report/status-report.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
 import {
   ago,

@@ -4,8 +4,8 @@ import { BackupWatch } from '../../../controller/loop/watches/backup-watch.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { blocker } from '../../../reconcilers/requests/exclusions.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { simClock } from '../../support/world/sim-ports.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
 import { type Fate, type Kind, RequestStage } from './request-stage.ts';
 
 interface Running {

@@ -13,7 +13,6 @@ import { type Task, taskAnnotationPrefix } from '../../../crd/requests/task-requ
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { jobKey, type RestoreJob } from '../../../reconcilers/facts/replication/restoring.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { freshRedis } from '../../support/world/sim-redis.ts';
 import { RolloutStage } from '../rollout/rollout-stage.ts';
 
 /** What status shows of one request. */
@@ -196,15 +195,8 @@ export class RequestStage {
     if (open === undefined || world.now < Date.parse(open.stepTime) + workMs) return {};
     const key = jobKey(open);
     if (open.step !== 'Load') return { restoreJob: { key, backup: { id: open.step, memoryBytes: 0 } } };
-    if (!world.redis.has('feed')) {
-      const feed = freshRedis('feed');
-      feed.guard = { isOn: false, admitted: ['a', 'b'] };
-      feed.config['min-replicas-to-write'] = '1001';
-      world.outside.add('feed');
-      world.redis.set('feed', feed);
-      world.hosts.set('feed', { ...world.host('a'), name: 'feed', units: new Map(), leaseUntil: undefined });
-    }
-    const { replicationId } = world.get('feed').data;
+    const feed = world.redis.get('feed') ?? world.addFeed('feed');
+    const replicationId = feed.data.segment.id;
     return { restoreJob: { key, feed: { host: 'feed', port: 6379, replicationId } } };
   }
 }

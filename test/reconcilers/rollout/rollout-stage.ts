@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { rolloutAnnotation } from '../../../crd/annotations.ts';
 import { formatRolloutRequest, type RolloutRecord } from '../../../crd/requests/rollout-request.ts';
 import type { CheckView, RehearsalView } from '../../../reconcilers/facts/observation.ts';
+import { isPastGate, type SimUnit, type UnitKind } from '../../support/node/unit.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { isPastGate, type SimUnit, type UnitKind } from '../../support/world/world.ts';
 
 const check = 'bot-check.service';
 const checkMs = 8_000;

@@ -4,8 +4,8 @@ import { drainAnnotation, failbackAnnotation, holdAnnotation } from '../../../cr
 import type { RolloutRecord } from '../../../crd/requests/rollout-request.ts';
 import { statusSchema } from '../../../crd/status.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
+import { endProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
 import { RolloutStage } from './rollout-stage.ts';
 
 const stepsOf = ({ steps }: RolloutRecord): string =>
@@ -34,7 +34,7 @@ test('a rollout hands over only to restarted, loaded programs, and ends where it
   const last = await stage.result();
   assert.equal(stepsOf(last), 'Stop b, Load b, Check b, Switchover b, Load a, Check a, Switchover a');
   assert.deepEqual([stage.workers, stage.faults], [['a', 'b', 'a'], []]);
-  assert.deepEqual(new Set(group.world.get('a').data.log), group.world.acknowledged);
+  assert.deepEqual(new Set(group.world.writesOn('a')), group.world.acknowledged);
   assert.ok(await group.settle());
 });
 

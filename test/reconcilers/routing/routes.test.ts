@@ -14,7 +14,7 @@ import {
   type Routes,
   routesOf,
 } from '../../../reconcilers/routing/routes.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import {
   crashed,
   type GroupTerms,

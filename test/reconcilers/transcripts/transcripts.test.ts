@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { endProcess, startProcess } from '../../support/node/server.ts';
+import type { UnitKind } from '../../support/node/unit.ts';
 import { isolate, swapByHand } from '../../support/world/events.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../support/world/sim-redis.ts';
-import type { UnitKind } from '../../support/world/world.ts';
 import { Transcript } from './transcript.ts';
 
 interface Scene {
@@ -164,7 +164,7 @@ const scenarios: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   'hung-redis': async ({ group, transcript }) => {
     await converged(group);
     transcript.when("ct100's Redis hangs", () => {
-      group.world.get('ct100').process = 'hung';
+      group.world.hang('ct100');
     });
     await transcript.run(8_000);
   },
@@ -230,7 +230,7 @@ const scenarios: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
       for (let write = 0; write < 3; write += 1) group.world.write();
     });
     await transcript.run(7_000);
-    assert.equal(group.world.get('ct100').data.log.length, 3);
+    assert.equal(group.world.writesOn('ct100').length, 3);
   },
 
   'came-back-empty-after-a-promotion-by-hand': async ({ group, transcript }) => {
@@ -245,8 +245,8 @@ const scenarios: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
       },
     );
     await transcript.run(5_000);
-    assert.equal(group.world.get('ct101').data.log.length, 3);
-    assert.equal(group.world.get('ct100').data.log.length, 3);
+    assert.equal(group.world.writesOn('ct101').length, 3);
+    assert.equal(group.world.writesOn('ct100').length, 3);
   },
 
   'a-copy-that-is-too-old': async ({ group, transcript }) => {
@@ -265,7 +265,7 @@ const scenarios: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
       },
     );
     await transcript.run(4_000);
-    const kept = new Set([...group.world.get('ct100').data.log, ...group.preserved.flat()]);
+    const kept = new Set([...group.world.writesOn('ct100'), ...group.preserved.flat()]);
     assert.deepEqual(
       [...group.world.acknowledged].filter((write) => !kept.has(write)),
       [],

@@ -15,8 +15,8 @@ import {
 } from '../../../reconcilers/transition/loss-estimate.ts';
 import { countedLosses } from '../../../reconcilers/transition/lost-writes.ts';
 import { openTransition } from '../../../reconcilers/transition/open-transition.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import { type SimGroup, simSpec } from '../../support/world/sim-group.ts';
-import { becomePrimary, endProcess, startProcess } from '../../support/world/sim-redis.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import { groupOf, replicaOf } from '../group-of.ts';
 
@@ -307,7 +307,7 @@ test('what an old primary lost is not counted anew by a promotion of later days,
   assert.equal(group.status.currentPrimary, 'a');
   world.write();
   world.advance(10);
-  becomePrimary(b, world.newId());
+  world.promote(b);
   group.status = backup;
   group.restart();
   await group.pass();

@@ -8,7 +8,7 @@ import {
   recountLosses,
   unreplicatedSeconds,
 } from '../../../reconcilers/transition/lost-writes.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import {
   ago,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Transition } from '../../../crd/status.ts';
 import type { Change } from '../../../reconcilers/transition/change.ts';
 import { isUnderWay, openTransition } from '../../../reconcilers/transition/open-transition.ts';
-import { endProcess } from '../../support/world/sim-redis.ts';
+import { endProcess } from '../../support/node/server.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Action, Outcome } from '../../../reconcilers/action.ts';
 import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
-import { simAddressUnit } from '../../support/world/held-address.ts';
+import { simAddressUnit } from '../../support/node/held-address.ts';
 import { groupOf, now, openSwitchover } from '../group-of.ts';
 
 const done: Outcome = { kind: 'done' };

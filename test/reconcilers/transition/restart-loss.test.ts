@@ -5,10 +5,11 @@ import { nodeOf, withMemory } from '../../../reconcilers/facts/derive.ts';
 import { noteLook } from '../../../reconcilers/note-look.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { lossByRestart, lossFound } from '../../../reconcilers/transition/restart-loss.ts';
+import { emptyData } from '../../support/node/history.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
+import { removeGuards } from '../../support/node/sim-guard.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
-import { removeGuards } from '../../support/world/sim-guard.ts';
-import { endProcess, freshData, startProcess } from '../../support/world/sim-redis.ts';
-import { settledGroup } from '../../support/world/sim-steps.ts';
+import { settledGroup, startWithPreviousId } from '../../support/world/sim-steps.ts';
 import { alone, seconds } from '../alone.ts';
 import { ago, groupOf, openSwitchover, primaryView, replicaOf } from '../group-of.ts';
 
@@ -57,7 +58,7 @@ test('a primary that restarts with an older copy, and nobody to make up for it, 
 test('a primary that comes back without most of its keys is told of by these: its bytes count from its first replica on', async () => {
   const { before, group } = await powerCut(({ world }) => {
     const a = world.get('a');
-    a.snapshot = freshData('empty');
+    a.snapshot = emptyData('empty');
     startProcess(a, world.now);
   });
   const { lostKeys } = group.status.lastTransition ?? {};
@@ -78,7 +79,7 @@ test('a primary that comes back with all that it had, or with another history, i
     const a = world.get('a');
     a.snapshot = a.data;
     startProcess(a, world.now);
-    a.data = { ...a.data, previousId: undefined, previousEnd: undefined };
+    a.former = undefined;
   });
   assert.deepEqual(nameless.group.status.lastTransition, nameless.before.lastTransition);
 });
@@ -120,7 +121,7 @@ test('a failover that another controller drops tells what its record knows of th
   assert.ok(await group.settle());
   await seconds(group, 20, 10);
   endProcess(a, 'crashed', world.now);
-  a.snapshot = freshData('a-empty');
+  a.snapshot = emptyData('a-empty');
   startProcess(a, world.now);
   meddling.unknowns.push({ node: 'b', applied: false });
   await group.pass();
@@ -205,7 +206,7 @@ test('a primary whose snapshot is older than the history on record has lost all 
   await seconds(group, 60, 10);
   restartStale(group);
   // b led between that snapshot and the last time that a was promoted.
-  a.data = { ...a.data, previousId: 'before-b-led' };
+  a.former &&= { ...a.former, id: 'before-b-led' };
   group.restart();
   await seconds(group, 3);
   const { lastTransition: last } = group.status;
@@ -332,7 +333,7 @@ test('what a new primary took before it died and the old one led again is told w
   if (a.process !== 'running') startProcess(a, world.now);
   await seconds(group, 20);
   assert.equal(group.status.currentPrimary, 'a');
-  startProcess(b, world.now);
+  startWithPreviousId(b, world.now);
   await seconds(group, 5);
   assert.equal(b.of, 'a');
   const { lastTransition: last } = group.status;
@@ -349,13 +350,13 @@ test('nothing is lost when the primary comes back empty from a power cut, and it
   world.advance(10);
   // The site loses its power, and the controller with it: a comes back empty, b with all that it had.
   for (const node of [a, b]) endProcess(node, 'crashed', world.now);
-  a.snapshot = freshData('a-empty');
+  a.snapshot = emptyData('a-empty');
   group.restart();
   for (const node of [a, b]) startProcess(node, world.now);
   await seconds(group, 5);
   const { lastTransition: last } = group.status;
   assert.deepEqual([last?.cause, last?.to, last?.lostBytes], ['PrimaryRestartedStale', 'b', 0]);
-  assert.deepEqual([a.data.log.length, b.data.log.length], [50, 50]);
+  assert.deepEqual([world.writesIn(a.data).length, world.writesIn(b.data).length], [50, 50]);
 });
 
 test('what a node took that was promoted, and died before the old primary led again, is told when it is back (seed 120328)', () => {
@@ -446,7 +447,7 @@ test('keys that expired while a primary was restarted cleanly are no loss', asyn
   const a = world.get('a');
   endProcess(a, 'stopped', world.now);
   // The same history up to the same offset, with fewer keys.
-  a.snapshot = { ...a.snapshot, log: a.snapshot.log.slice(0, a.snapshot.log.length / 5) };
+  a.expiredKeys = world.acknowledged.size * 0.8;
   startProcess(a, world.now);
   await seconds(group, 3);
   assert.deepEqual([group.status.currentPrimary, group.status.lastTransition], ['a', undefined]);
@@ -458,7 +459,7 @@ test('a primary that came back empty after its failover had begun has lost its d
   const a = world.get('a');
   await seconds(group, 20, 10);
   endProcess(a, 'crashed', world.now);
-  a.snapshot = freshData('a-empty');
+  a.snapshot = emptyData('a-empty');
   world.advance(1_000);
   meddling.unknowns.push({ node: 'b', applied: false });
   await group.pass();
@@ -488,7 +489,7 @@ test('what a primary came back without is told by what its replica held, where t
   for (let write = 0; write < 20; write += 1) world.write();
   world.advance(1_000);
   endProcess(a, 'crashed', world.now);
-  a.snapshot = freshData('a-empty');
+  a.snapshot = emptyData('a-empty');
   startProcess(a, world.now);
   group.restart();
   meddling.unknowns.push({ node: 'b', applied: false });

@@ -6,8 +6,8 @@ import type { UnitView } from '../../../reconcilers/facts/observation.ts';
 import type { UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { isOnTrial, withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
-import { simAddressUnit } from '../../support/world/held-address.ts';
-import { plainUnit } from '../../support/world/plain-unit.ts';
+import { simAddressUnit } from '../../support/node/held-address.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 import {

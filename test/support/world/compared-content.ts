@@ -3,11 +3,10 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { ContentComparison } from '../../../reconcilers/lineage/content.ts';
 import { noLedger } from '../../../reconcilers/lineage/history.ts';
-import type { SimData } from './sim-redis.ts';
 
 /** The comparisons of a world whose data sets are so small that each is done within the probe. */
 export function comparedContent(
-  world: { get(name: string): { readonly data: SimData } },
+  contentOf: (name: string) => { readonly log: readonly number[]; readonly offset: number },
   nodes: ReadonlyMap<string, GroupNode>,
   seen: Observation,
 ): Pick<Observation, 'comparisons'> {
@@ -15,7 +14,7 @@ export function comparedContent(
     const pair = pairOf(node, { seen, nodes, ledger: noLedger });
     if (pair === undefined) return [];
     const { replica, primary } = pair;
-    const [own, theirs] = [world.get(replica).data, world.get(primary).data];
+    const [own, theirs] = [contentOf(replica), contentOf(primary)];
     if (own.log.join() === theirs.log.join()) return [{ replica, primary, state: 'equal' }];
     return [{ replica, primary, state: 'different', isPrimaryUnchanged: theirs.offset === 0 }];
   });

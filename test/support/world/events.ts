@@ -1,10 +1,12 @@
 import fc from 'fast-check';
+import { emptyData } from '../node/history.ts';
+import { endProcess, startProcess } from '../node/server.ts';
+import type { UnitKind } from '../node/unit.ts';
+import { unitKinds } from '../node/unit.ts';
 import { startBeforeAdoption } from './operator.ts';
 import type { SimGroup } from './sim-group.ts';
 import { units } from './sim-group.ts';
-import { becomeReplica, endProcess, freshData, startProcess } from './sim-redis.ts';
-import type { UnitKind, World } from './world.ts';
-import { unitKinds } from './world.ts';
+import type { World } from './world.ts';
 import { blockWrites } from './write-faults.ts';
 
 type NodeEventKind =
@@ -159,7 +161,7 @@ export async function happen(group: SimGroup, event: WorldEvent): Promise<void> 
       blockWrites(world.get(at), event.kind, world.now);
       return;
     case 'wipeDisk':
-      world.get(at).snapshot = freshData(world.newId());
+      world.get(at).snapshot = emptyData(world.newId());
       return;
     default:
       mechanical(group, event, at);
@@ -171,20 +173,19 @@ function mechanical(group: SimGroup, event: WorldEvent, at: string): void {
   const names = [...world.redis.keys()];
   switch (event.kind) {
     case 'hang':
-      if (world.get(at).process === 'running')
-        Object.assign(world.get(at), { process: 'hung', works: false });
+      if (world.get(at).process === 'running') world.hang(at);
       return;
     case 'block':
-      if (world.get(at).process === 'running') Object.assign(world.get(at), { process: 'hung', works: true });
+      if (world.get(at).process === 'running') world.hang(at, 'command');
       return;
     case 'keepFile':
       world.get(at).appendOnly = true;
       return;
     case 'refuseConfig':
-      world.get(at).configWritable = false;
+      world.get(at).isConfigWritable = false;
       return;
     case 'unhang':
-      if (world.get(at).process === 'hung') world.get(at).process = 'running';
+      world.wake(at);
       return;
     case 'powerOff':
     case 'powerOn':
@@ -258,7 +259,7 @@ export function swapByHand(world: World, to: string): void {
   if (world.get(to).process !== 'running') return;
   world.promote(world.get(to));
   for (const redis of world.redis.values())
-    if (redis.name !== to && redis.process === 'running') becomeReplica(redis, to, world.now);
+    if (redis.name !== to && redis.process === 'running') world.follow(redis, to);
 }
 
 /** All faults stop: what was cut is whole, what was off or stopped is up, what hung goes on. A crashed Redis is left to the controller. */
@@ -270,11 +271,11 @@ export function healEverything(group: SimGroup): void {
   for (const name of world.redis.keys()) {
     world.power(name, true);
     const redis = world.get(name);
-    if (redis.process === 'hung') redis.process = 'running';
+    world.wake(name);
     if (redis.process !== 'crashed') startProcess(redis, world.now);
     redis.lagging = false;
-    delete redis.diskFailing;
-    redis.configWritable = true;
+    redis.isDiskBlocking = false;
+    redis.isConfigWritable = true;
     for (const unit of world.host(name).units.values())
       Object.assign(unit, { stubborn: false, kind: 'ready', notSetUp: false });
   }

@@ -1,6 +1,6 @@
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
+import { startProcess } from '../node/server.ts';
 import type { SimGroup } from './sim-group.ts';
-import { startProcess } from './sim-redis.ts';
 
 /** A switchover that failed for good is asked for again once its cause is gone; false: there is none. */
 export function askAgain(group: SimGroup): boolean {
@@ -19,7 +19,7 @@ export function answerQuestions(group: SimGroup): void {
     (redis) => redis.name === group.status.currentPrimary && redis.role === 'primary',
   );
   const richest = nodes.reduce((best, redis) =>
-    redis.data.log.length > best.data.log.length ? redis : best,
+    group.world.keysIn(redis.data) > group.world.keysIn(best.data) ? redis : best,
   );
   const keep =
     group.condition('PrimaryAvailable')?.status === 'True' && current !== undefined ? current : richest;

@@ -11,8 +11,9 @@ import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
+import { simAddress, simAddressUnit } from '../node/held-address.ts';
+import { toldOffset } from '../node/history.ts';
 import { comparedContent } from './compared-content.ts';
-import { simAddress, simAddressUnit } from './held-address.ts';
 import type { Meddling } from './sim-ports.ts';
 import { ControllerKilled, calm, simClock, simNodes } from './sim-ports.ts';
 import { World } from './world.ts';
@@ -52,7 +53,6 @@ export function simSpec(names: readonly string[], leaseSeconds = 0): FailoverGro
 export class SimGroup {
   readonly world: World;
   readonly meddling: Meddling = calm();
-  readonly preserved: (readonly number[])[] = [];
   readonly events: PassEvent[] = [];
   spec: FailoverGroup['spec'];
   annotations: Record<string, string> = {};
@@ -74,6 +74,10 @@ export class SimGroup {
     this.world = new World(names, units);
     this.spec = simSpec(names, leaseSeconds);
     this.#observer = this.#newObserver();
+  }
+
+  get preserved(): World['preserved'] {
+    return this.world.preserved;
   }
 
   #newObserver(): Observer {
@@ -120,7 +124,7 @@ export class SimGroup {
 
   /** A node without `ssh` or `local` has no host. */
   #nodes(): Map<string, GroupNode> {
-    const nodes = simNodes(this.world, this.meddling, this.preserved);
+    const nodes = simNodes(this.world, this.meddling);
     for (const { name, ssh, local } of this.spec.nodes) {
       const node = nodes.get(name);
       if (node === undefined) continue;
@@ -136,11 +140,15 @@ export class SimGroup {
     this.events.length = 0;
     const { world } = this;
     const nodes = this.#nodes();
+    const contentOf = (name: string) => ({
+      log: world.writesOn(name),
+      offset: toldOffset(world.get(name).data),
+    });
     try {
       const { memory, result } = await reconcilePass(
         {
           nodes,
-          comparisons: (seen) => comparedContent(world, nodes, seen),
+          comparisons: (seen) => comparedContent(contentOf, nodes, seen),
           observer: this.#observer,
           programs: () => this.programs(),
           clock: simClock(world),

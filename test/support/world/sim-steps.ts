@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { executeAction } from '../../../controller/execute/execute-action.ts';
 import type { Effect, Outcome } from '../../../reconcilers/action.ts';
+import { type Server, startProcess } from '../node/server.ts';
 import { answerQuestions } from './operator.ts';
 import { SimGroup } from './sim-group.ts';
 import { simClock, simNodes } from './sim-ports.ts';
@@ -59,7 +60,17 @@ export async function runWithWrites(
 }
 
 /** Executes one action outside a pass. */
-export function act({ world, meddling, preserved }: SimGroup, action: Effect): Promise<Outcome> {
-  const nodes = simNodes(world, meddling, preserved);
+export function act({ world, meddling }: SimGroup, action: Effect): Promise<Outcome> {
+  const nodes = simNodes(world, meddling);
   return executeAction({ nodes, clock: simClock(world), commandTimeoutMs: 500 }, action, { epoch: 9 });
+}
+
+/**
+ * Starts a replica that still shows its previous replication ID, for tests of what the controller concludes from that.
+ * A replica that loads an RDB forgets it: see the excuse untraceable-loss.
+ */
+export function startWithPreviousId(server: Server, now: number): void {
+  const { former } = server;
+  startProcess(server, now);
+  server.former = former;
 }

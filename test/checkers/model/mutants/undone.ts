@@ -1,4 +1,4 @@
-import { simAddressUnit } from '../../../support/world/held-address.ts';
+import { simAddressUnit } from '../../../support/node/held-address.ts';
 import * as shared from '../../mutation/shared-mutations.ts';
 import type { Mutant } from './mutant.ts';
 

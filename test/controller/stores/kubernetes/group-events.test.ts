@@ -4,7 +4,7 @@ import type { ControllerEvent } from '../../../../controller/loop/controller.ts'
 import { UnderstudyError } from '../../../../controller/ports/understudy-error.ts';
 import { GroupEvents } from '../../../../controller/stores/kubernetes/events/group-events.ts';
 import type { GroupEvent } from '../../../../reconcilers/report/timeline/timeline.ts';
-import { endProcess } from '../../../support/world/sim-redis.ts';
+import { endProcess } from '../../../support/node/server.ts';
 import { TimelineStage } from '../../loop/timeline-stage.ts';
 
 const key = 'prod/sim';

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../../controller/serve/page/page-view.ts';
 import { lookAt } from '../../../controller/cli/look-fixture.ts';
+import type { SimUnit } from '../../../support/node/unit.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
-import type { SimUnit } from '../../../support/world/world.ts';
 
 const [name = ''] = units;
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { drillAnnotation } from '../../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
+import type { SimUnit } from '../../../support/node/unit.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
-import type { SimUnit } from '../../../support/world/world.ts';
 
 const [worker = '', bot = ''] = units;
 

@@ -6,7 +6,7 @@ import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { programsOf } from '../../../../reconcilers/facts/programs/rolling-out.ts';
 import { unguardedUnits } from '../../../../reconcilers/findings/unguarded-units.ts';
 import { startBeside, stopElsewhere } from '../../../../reconcilers/plan/programs/unit-placement.ts';
-import { plainUnit } from '../../../support/world/plain-unit.ts';
+import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { groupOf, machine } from '../../group-of.ts';
 
 const name = 'report.timer';

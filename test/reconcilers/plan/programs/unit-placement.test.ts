@@ -9,7 +9,7 @@ import {
   unitsFinding,
 } from '../../../../reconcilers/plan/programs/unit-placement.ts';
 import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
-import { plainUnit } from '../../../support/world/plain-unit.ts';
+import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { units } from '../../../support/world/sim-group.ts';
 import type { GroupTerms } from '../../group-of.ts';
 import { ago, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../../group-of.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { stillStopping } from '../../../../reconcilers/plan/programs/unit-stop.ts';
-import { plainUnit } from '../../../support/world/plain-unit.ts';
+import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { units } from '../../../support/world/sim-group.ts';
 import { groupOf, machine, now } from '../../group-of.ts';
 

@@ -5,9 +5,9 @@ import { runAfter } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import { warmStandbys } from '../../../../reconcilers/plan/programs/warm-standby.ts';
 import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
 import { whyNotWarm } from '../../../../reconcilers/report/warm-findings.ts';
-import { plainUnit } from '../../../support/world/plain-unit.ts';
+import { plainUnit } from '../../../support/node/plain-unit.ts';
+import { endProcess, startProcess } from '../../../support/node/server.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../../support/world/sim-redis.ts';
 import { ago, groupOf, machine, now, primaryView, replicaOf } from '../../group-of.ts';
 
 const [first = ''] = units;

@@ -4,11 +4,11 @@ import { drillAnnotation, failbackAnnotation } from '../../../../crd/annotations
 import type { Notice } from '../../../../crd/notice-status.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
+import { endProcess, startProcess } from '../../../support/node/server.ts';
 import { isolate } from '../../../support/world/events.ts';
 import { SimBots } from '../../../support/world/sim-bots.ts';
 import { addCheck } from '../../../support/world/sim-checks.ts';
 import { SimGroup, units } from '../../../support/world/sim-group.ts';
-import { endProcess, startProcess } from '../../../support/world/sim-redis.ts';
 import { runLoop } from '../../../support/world/sim-steps.ts';
 import { blockWrites } from '../../../support/world/write-faults.ts';
 

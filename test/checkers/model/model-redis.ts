@@ -1,6 +1,6 @@
-import { freshGuard, type Linked } from './sim-guard.ts';
+import { freshGuard, type Linked } from '../../support/node/sim-guard.ts';
+import { intact, type SimIntegrity } from '../../support/node/sim-integrity.ts';
 
-/** One simulated Redis server: what it holds, whom it follows, what it would come back with. */
 export interface SimData {
   replicationId: string;
   previousId: string | undefined;
@@ -10,7 +10,8 @@ export interface SimData {
   log: readonly number[];
 }
 
-export interface SimRedis extends Linked {
+/** The model's Redis server: plain data, which is cheap to copy and to compare. */
+export interface ModelRedis extends Linked {
   readonly name: string;
   process: 'running' | 'crashed' | 'stopped' | 'hung';
   role: 'primary' | 'replica';
@@ -19,12 +20,8 @@ export interface SimRedis extends Linked {
   link: 'up' | 'down' | 'syncing';
   syncDoneAt: number;
   heardAt: number;
-  /** When a controller last asked it something. */
-  askedAt: number;
   linkLostAt: number;
   pausedUntil: number;
-  /** While it hangs: it works on a long command, as its processor time shows. */
-  works: boolean;
   /** It keeps an append-only file, which holds all writes and names no history. */
   appendOnly: boolean;
   /** Whether CONFIG REWRITE comes through. */
@@ -34,14 +31,6 @@ export interface SimRedis extends Linked {
   /** What CONFIG REWRITE last wrote. */
   savedRole: { role: 'primary' | 'replica'; of: string | undefined };
   snapshot: SimData;
-  /** How long a BGSAVE takes (ms). */
-  savesForMs: number;
-  /** No BGSAVE succeeds. */
-  savesFail: boolean;
-  /** Its last save has failed, so as a primary it answers writes with MISCONF. A restart forgets that. */
-  diskFailing?: boolean;
-  /** The BGSAVE that is under way. */
-  saving: { readonly data: SimData; readonly doneAt: number } | undefined;
   config: Record<string, string>;
   savedConfig: Record<string, string>;
   /** When each of its replicas last acknowledged to it. */
@@ -50,7 +39,19 @@ export interface SimRedis extends Linked {
   incarnation: number;
   /** Highest epoch announced by a connection of the controller. */
   claimed: number;
+  /** Its link to its primary was up since it was set: until then Redis tells no time for it (-1). */
+  wasUp: boolean;
+  integrity: SimIntegrity;
+  /** Why it answers nobody, while its process is 'hung'; `endlessScript` cannot be ended, since it has written something. */
+  stall: 'stuck' | 'command' | 'script' | 'endlessScript' | 'loading';
+  stalledAt: number;
+  /** When a host first told a controller of the stalled process. */
+  foundAt: number | undefined;
+  /** Its host was looked at since it began to answer. */
+  isNoticed: boolean;
 }
+
+const neverStalled = { stall: 'stuck', stalledAt: 0, foundAt: undefined, isNoticed: false } as const;
 
 export const bytesPerWrite = 10;
 
@@ -65,16 +66,15 @@ const defaults = {
 };
 
 /** redis.conf, min-replicas-to-write: a replica counts while its last word is no older than min-replicas-max-lag. */
-export function takesWrites(redis: SimRedis, now: number): boolean {
+export function takesWrites(redis: ModelRedis, now: number): boolean {
   if (redis.process !== 'running' || redis.role !== 'primary' || redis.pausedUntil > now) return false;
-  if (redis.diskFailing === true) return false;
   const needed = Number(redis.config['min-replicas-to-write']);
   if (needed === 0) return true;
   const patienceMs = (Number(redis.config['min-replicas-max-lag']) + 1) * 1000;
   return [...redis.acknowledgedAt.values()].filter((at) => now - at < patienceMs).length >= needed;
 }
 
-export function freshRedis(name: string): SimRedis {
+export function freshRedis(name: string): ModelRedis {
   return {
     name,
     ...freshGuard,
@@ -85,29 +85,27 @@ export function freshRedis(name: string): SimRedis {
     link: 'down',
     syncDoneAt: 0,
     heardAt: 0,
-    askedAt: Number.NEGATIVE_INFINITY,
     linkLostAt: 0,
     pausedUntil: 0,
-    works: false,
     appendOnly: false,
     configWritable: true,
     lagging: false,
     savedRole: { role: 'primary', of: undefined },
     snapshot: freshData(`${name}-0`),
-    savesForMs: 0,
-    savesFail: false,
-    saving: undefined,
     config: { ...defaults },
     savedConfig: { ...defaults },
     acknowledgedAt: new Map(),
     endedAt: 0,
     incarnation: 0,
     claimed: 0,
+    wasUp: false,
+    integrity: intact,
+    ...neverStalled,
   };
 }
 
 /** REPLICAOF NO ONE: a new history that continues the old one up to here. */
-export function becomePrimary(redis: SimRedis, newId: string): void {
+export function becomePrimary(redis: ModelRedis, newId: string): void {
   if (redis.role === 'primary') return;
   const { data } = redis;
   redis.role = 'primary';
@@ -123,20 +121,13 @@ export function becomePrimary(redis: SimRedis, newId: string): void {
 }
 
 /** REPLICAOF host port: the data stays until the first sync. */
-export function becomeReplica(redis: SimRedis, of: string, now: number): void {
+export function becomeReplica(redis: ModelRedis, of: string, now: number): void {
   if (redis.role === 'replica' && redis.of === of) return;
   redis.role = 'replica';
   redis.of = of;
   redis.link = 'down';
   redis.linkLostAt = now;
   redis.acknowledgedAt.clear();
-}
-
-/** The file takes the place of the one before when it is whole. */
-export function endSave(redis: SimRedis, now: number): void {
-  if (redis.saving === undefined || now < redis.saving.doneAt) return;
-  redis.snapshot = redis.saving.data;
-  redis.saving = undefined;
 }
 
 /** PSYNC: whether `replica` can go on from `primary` without a full copy (redis: masterTryPartialResynchronization). */
@@ -150,20 +141,18 @@ export function canContinue(replica: SimData, primary: SimData): boolean {
 }
 
 /** The process ends; memory is lost. A clean stop saves first, as Redis does on SHUTDOWN with save points. */
-export function endProcess(redis: SimRedis, how: 'crashed' | 'stopped', now: number): void {
+export function endProcess(redis: ModelRedis, how: 'crashed' | 'stopped', now: number): void {
   if (redis.process === 'crashed' || redis.process === 'stopped') return;
   if (how === 'stopped' || redis.appendOnly) redis.snapshot = redis.data;
   redis.process = how;
-  redis.saving = undefined;
   redis.endedAt = now;
   redis.pausedUntil = 0;
-  delete redis.diskFailing;
   redis.claimed = 0;
   redis.acknowledgedAt.clear();
 }
 
 /** The process starts with its saved role and last snapshot. A primary always gets a new replication id. */
-export function startProcess(redis: SimRedis, now: number): void {
+export function startProcess(redis: ModelRedis, now: number): void {
   if (redis.process === 'running' || redis.process === 'hung') return;
   redis.incarnation += 1;
   redis.process = 'running';

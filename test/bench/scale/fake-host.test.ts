@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { FakeHost, FakeMachine } from '../../support/fakes/fake-host.ts';
-import { hostConformance } from './host.suite.ts';
+import { hostConformance } from '../../controller/conformance/host.suite.ts';
+import { FakeHost, FakeMachine } from './fake-host.ts';
 
 hostConformance('fake host', async () => {
   const machine = new FakeMachine();

@@ -2,7 +2,7 @@ import type { CopiedFile, CopyOrder, LeaseTerms } from '../../../controller/port
 import type { Reply } from '../../../controller/ports/redis-node.ts';
 import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
 import type { HostCopy, HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
-import { HostDouble } from './host-double.ts';
+import { HostDouble } from '../../support/fakes/host-double.ts';
 
 export interface FakeUnit {
   state: UnitView['state'];

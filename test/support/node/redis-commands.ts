@@ -1,10 +1,11 @@
+import type { ReplicationPosition } from '../../../controller/ports/redis-node.ts';
 import type { Answer, Command } from '../../../controller/redis/answers.ts';
-import type { AttachedReplica, RedisView } from '../../../reconcilers/facts/observation.ts';
-import { admit, guardView, saveGuard, setGuard } from '../../support/world/sim-guard.ts';
-import { integrityView } from '../../support/world/sim-integrity.ts';
+import type { AttachedReplica, PrimaryView, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { toldOffset } from './history.ts';
 import type { Server, ServerConnection } from './server.ts';
 import { endSave, goOn, isBusy, isThere } from './server.ts';
+import { admit, guardView, saveGuard, setGuard } from './sim-guard.ts';
+import { integrityView } from './sim-integrity.ts';
 import type { Stage } from './stage.ts';
 
 export const redisPort = 6379;
@@ -22,16 +23,29 @@ export interface CommandWatcher {
 }
 
 const ok: Answer = { value: 'OK' };
-const saveBusy: Answer = { error: 'ERR Background save already in progress' };
+const loading = { error: 'LOADING Redis is loading the dataset in memory' };
+export const saveBusy = { error: 'ERR Background save already in progress' };
+export const saveFailed = { error: 'Its disk is full.' };
+export const restarted = { error: 'ERR it has restarted' };
 
 /** What a simulated Redis does with a command of a controller's. `look` and `info` are answered without their text. */
 export class RedisCommands {
   readonly #stage: Stage;
-  readonly #watcher: CommandWatcher;
+  readonly #watcher: CommandWatcher | undefined;
 
-  constructor(stage: Stage, watcher: CommandWatcher) {
+  constructor(stage: Stage, watcher?: CommandWatcher) {
     this.#stage = stage;
     this.#watcher = watcher;
+  }
+
+  probe(server: Server): RedisView {
+    const { now, unseenPromotions } = this.#stage;
+    if (isBusy(server, now)) return { state: 'busy' };
+    if (server.process === 'loading')
+      return { state: 'loading', uptimeSeconds: Math.floor((now - server.loadedAt + server.loadMs) / 1000) };
+    server.askedAt = now;
+    if (server.role === 'primary') unseenPromotions.delete(server.data.segment.id);
+    return this.#view(server);
   }
 
   execute(
@@ -39,18 +53,12 @@ export class RedisCommands {
     [name, ...words]: Command,
     { from, by }: { from: ServerConnection; by: string },
   ): Answer {
-    endSave(server, this.#stage.now);
+    if (name === 'look') return { value: this.probe(server) };
     if (isBusy(server, this.#stage.now)) return this.#busy(server, [name, ...words], by);
-    if (server.process === 'loading') return loading(name, this.#stage.now - server.loadedAt + server.loadMs);
+    if (server.process === 'loading') return name === 'client' ? ok : loading;
     switch (name) {
-      case 'look':
-        server.askedAt = this.#stage.now;
-        if (server.role === 'primary') this.#stage.unseenPromotions.delete(server.data.segment.id);
-        return { value: this.#view(server) };
       case 'info':
-        return words[0] === 'persistence' && server.saving !== undefined
-          ? saveBusy
-          : { value: positionOf(server) };
+        return words[0] === 'persistence' ? lastSave(server) : { value: positionOf(server) };
       case 'client':
         return this.#client(server, words, { from, by });
       case 'replicaof':
@@ -58,23 +66,24 @@ export class RedisCommands {
       case 'config':
         return this.#config(server, words, by);
       case 'bgsave':
-        this.#watcher.effect(`${by}: ${server.name} BGSAVE`);
+        this.#watcher?.effect(`${by}: ${server.name} BGSAVE`);
         if (server.saving !== undefined) return saveBusy;
         server.saving = { data: server.data, doneAt: this.#stage.now + server.saveMs };
+        endSave(server, this.#stage.now);
         return ok;
       case 'script':
         return { error: 'NOTBUSY No scripts in execution right now.' };
       case 'admit': {
         const [runId = '', ...replicas] = words.map(String);
-        this.#watcher.effect(`${by}: ${server.name} admits [${replicas}]`);
-        return admit(server, replicas, runId).kind === 'done' ? ok : { error: 'ERR it has restarted' };
+        this.#watcher?.effect(`${by}: ${server.name} admits [${replicas}]`);
+        return admit(server, replicas, runId).kind === 'done' ? ok : restarted;
       }
       case 'guard':
-        this.#watcher.effect(`${by}: ${server.name} guard ${words[0]}`);
+        this.#watcher?.effect(`${by}: ${server.name} guard ${words[0]}`);
         setGuard(server, words[0] === 'on');
         return ok;
       case 'acl':
-        this.#watcher.effect(`${by}: ${server.name} ACL`);
+        this.#watcher?.effect(`${by}: ${server.name} ACL`);
         return ok;
       default:
         return { error: `ERR unknown command '${name}'` };
@@ -83,31 +92,30 @@ export class RedisCommands {
 
   /** Redis: "You can only call SCRIPT KILL or SHUTDOWN NOSAVE." */
   #busy(server: Server, [name, verb]: Command, by: string): Answer {
-    if (name === 'look') return { value: { state: 'busy' } satisfies RedisView };
     if (name !== 'script' || verb !== 'KILL') return { error: 'BUSY Redis is busy running a script.' };
     if (server.hung.hasWritten) return { error: 'UNKILLABLE The script has already written something.' };
-    this.#watcher.effect(`${by}: ${server.name} SCRIPT KILL`);
+    this.#watcher?.effect(`${by}: ${server.name} SCRIPT KILL`);
     goOn(server, this.#stage.now);
     return ok;
   }
 
   #replicaof(server: Server, [host, port]: readonly (string | number)[], by: string): Answer {
     const promotes = host === 'NO';
-    this.#watcher.effect(`${by}: ${server.name} REPLICAOF ${host} ${promotes ? 'ONE' : port}`);
+    this.#watcher?.effect(`${by}: ${server.name} REPLICAOF ${host} ${promotes ? 'ONE' : port}`);
     if (promotes) {
-      this.#watcher.promoting(server, by);
+      this.#watcher?.promoting(server, by);
       this.#stage.raise(server, 'controller');
       return ok;
     }
-    this.#watcher.following(server, String(host), by);
+    this.#watcher?.following(server, String(host), by);
     this.#stage.follow(server, String(host));
     return ok;
   }
 
   #config(server: Server, [verb, name, value]: readonly (string | number)[], by: string): Answer {
-    this.#watcher.effect(`${by}: ${server.name} CONFIG ${verb} ${name ?? ''} ${value ?? ''}`);
+    this.#watcher?.effect(`${by}: ${server.name} CONFIG ${verb} ${name ?? ''} ${value ?? ''}`);
     if (verb === 'REWRITE') {
-      this.#watcher.rewriting(server);
+      this.#watcher?.rewriting(server);
       if (!server.isConfigWritable) return { error: 'ERR Rewriting config file: Permission denied' };
       server.savedRole = { role: server.role, of: server.of };
       server.savedConfig = { ...server.config };
@@ -131,11 +139,11 @@ export class RedisCommands {
       case 'KILL':
         return this.#kill(server, words, by);
       case 'PAUSE':
-        this.#watcher.effect(`${by}: ${server.name} CLIENT PAUSE ${words[0]}`);
+        this.#watcher?.effect(`${by}: ${server.name} CLIENT PAUSE ${words[0]}`);
         server.pausedUntil = Math.max(server.pausedUntil, now + Number(words[0]));
         return ok;
       default:
-        this.#watcher.effect(`${by}: ${server.name} CLIENT ${verb}`);
+        this.#watcher?.effect(`${by}: ${server.name} CLIENT ${verb}`);
         if (verb === 'UNPAUSE') server.pausedUntil = 0;
         return ok;
     }
@@ -144,7 +152,7 @@ export class RedisCommands {
   /** CLIENT KILL ID n ends a controller's connection; TYPE is about clients, which come back at once. */
   #kill(server: Server, [what, id]: readonly (string | number)[], by: string): Answer {
     if (what !== 'ID') {
-      this.#watcher.effect(`${by}: ${server.name} CLIENT KILL ${what} ${id}`);
+      this.#watcher?.effect(`${by}: ${server.name} CLIENT KILL ${what} ${id}`);
       return ok;
     }
     const connection = server.connections.get(Number(id));
@@ -166,19 +174,20 @@ export class RedisCommands {
         ? {}
         : { previousReplicationId: former.id, previousEndOffset: former.end - data.segment.zero }),
       offset: toldOffset(data),
-      keys: data.offset,
+      keys: this.#stage.keysIn(data) - server.expiredKeys,
       ...appendOnlyOf(server),
       ...integrityView(server),
       usedMemoryBytes: 1_000_000,
       ...(server.isTooSmall ? { maxMemoryBytes: 500_000 } : {}),
       ...(server.saving === undefined ? {} : { isSaving: true }),
-      diskFailing: server.isDiskFailing,
+      diskFailing: server.isDiskFailing || server.isDiskBlocking,
       config: { ...server.config },
       ...guardView(server),
       otherAgent: false,
       priority: 100,
     };
-    if (server.role === 'primary') return { ...common, role: 'primary', replicas: this.#replicasOf(server) };
+    if (server.role === 'primary')
+      return { ...common, role: 'primary', replicas: this.#replicasOf(server), ...writeBlockOf(server, now) };
     const since = (at: number): number => Math.floor((now - at) / 1000);
     return {
       ...common,
@@ -219,20 +228,24 @@ export class RedisCommands {
   }
 }
 
-/** INFO and CLIENT are answered while the data set is loaded; the rest is not. */
-function loading(name: Command[0] | undefined, uptimeMs: number): Answer {
-  if (name === 'look')
-    return { value: { state: 'loading', uptimeSeconds: Math.floor(uptimeMs / 1000) } satisfies RedisView };
-  return name === 'client' ? ok : { error: 'LOADING Redis is loading the dataset in memory' };
+function lastSave({ saving, savesFail }: Server): Answer {
+  if (saving !== undefined) return saveBusy;
+  return savesFail ? saveFailed : ok;
 }
 
-function positionOf({ role, data, integrity: { errorReplies } }: Server): unknown {
+/** What a trial write finds on a primary. Redis checks its disk before it holds a write. */
+function writeBlockOf(server: Server, now: number): Pick<PrimaryView, 'writeBlock'> {
+  if (server.isDiskBlocking) return { writeBlock: 'disk' };
+  return server.pausedUntil > now ? { writeBlock: 'pause' } : {};
+}
+
+export function positionOf({ role, data, integrity: { errorReplies } }: Server): ReplicationPosition {
   return { role, replicationId: data.segment.id, offset: toldOffset(data), errorReplies };
 }
 
 /** INFO persistence; what is in the file beside the writes is passed over. */
 function appendOnlyOf({ data, appendOnly }: Server): { aofBytes?: number } {
-  return appendOnly === undefined ? {} : { aofBytes: data.offset };
+  return appendOnly ? { aofBytes: data.offset } : {};
 }
 
 function listed(server: Server): string {

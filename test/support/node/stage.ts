@@ -1,43 +1,43 @@
-import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
-import { answersClients, holdBeside } from '../../support/world/held-address.ts';
-import { logIn, removeGuards } from '../../support/world/sim-guard.ts';
-import { receivedWrites, resynced } from '../../support/world/sim-integrity.ts';
+import type { CopyOrder } from '../../../controller/ports/host.ts';
+import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
+import { answersClients, holdBeside } from './held-address.ts';
 import type { Data } from './history.ts';
-import type { Machine, SimUnit } from './machine.ts';
-import { freshMachine, goesOnUntil, isUp, watchEndsAt } from './machine.ts';
+import { freshMachine, keepCopy, type Machine, type MachineOptions } from './machine.ts';
+import { replicate } from './replication.ts';
 import type { Server } from './server.ts';
 import {
-  canContinue,
   demote,
   endProcess,
   finish,
   freshServer,
-  isThere,
   raise,
   startProcess,
   takesWrites,
   writesEndAt,
 } from './server.ts';
-import type { Setting } from './setting.ts';
+import { removeGuards } from './sim-guard.ts';
+import { isDown, isPastGate, nextChangeAt, type SimUnit, start, supervise, terminate } from './unit.ts';
+import { runWatchdog, type Watched } from './watchdog.ts';
 import { WriteLog } from './write-log.ts';
 
-type StageOptions = Pick<
-  Setting,
-  | 'names'
-  | 'units'
-  | 'appendOnly'
-  | 'loadMs'
-  | 'saveMs'
-  | 'hasHosts'
-  | 'writesPerSecond'
-  | 'bytesPerWrite'
-  | 'replicationMs'
-  | 'fullSyncMs'
-  | 'watchHaste'
-  | 'watchdog'
-  | 'isWarm'
-  | 'isUnguarded'
->;
+export interface StageOptions extends MachineOptions {
+  readonly names: readonly string[];
+  /** false: the controller reaches only Redis. */
+  readonly hasHosts: boolean;
+  /** The controller may not manage ACL users, so there is no resync guard. */
+  readonly isUnguarded?: boolean;
+  /** Nodes whose Redis keeps an append-only file. */
+  readonly appendOnly: readonly string[];
+  /** How long (ms) a Redis takes to load its data set. */
+  readonly loadMs: number;
+  /** How long (ms) a snapshot takes to be written. */
+  readonly saveMs: number;
+  readonly writesPerSecond: number;
+  readonly bytesPerWrite: number;
+  /** How long (ms) a write is on its way to a replica. */
+  readonly replicationMs: number;
+  readonly fullSyncMs: number;
+}
 
 /** Told of what no port shows. */
 export interface StageWatcher {
@@ -49,9 +49,10 @@ export interface StageWatcher {
   tookAddress(machine: string): void;
   /** Two servers took writes at once for so long (ms). */
   overlapped(older: Server, newer: Server, milliseconds: number): void;
+  /** A node has preserved a snapshot, and deleted others for it. */
+  preserved(node: string, data: Data, deleted: readonly Data[]): void;
 }
 
-const replTimeoutMs = 60_000;
 const pingBytes = 14;
 
 /** The Redis servers, their machines and the wires between them, in continuous time. It knows no controller. */
@@ -60,16 +61,21 @@ export class Stage {
   readonly machines = new Map<string, Machine>();
   /** Pairs of ends between which nothing gets through, `a|b` sorted. */
   readonly cuts = new Set<string>();
+  /** Nodes on which no unit can be started. */
+  readonly refuseStarts = new Set<string>();
+  /** Servers that no spec names: nobody probes them, and no watchdog counts them. */
+  readonly outside = new Set<string>();
   /** The replication IDs that began with an operator's REPLICAOF NO ONE, until a probe sees that primary. */
   readonly unseenPromotions = new Set<string>();
   /** Some controller has exited cleanly, which turns off the resync guard of a paused group. */
   hasControllerExited = false;
   readonly options: StageOptions;
   readonly log = new WriteLog();
-  watcher: StageWatcher | undefined;
+  watcher: Partial<StageWatcher> = {};
   writes = 0;
   now: number;
-  #ids = 0;
+  protected ids = 0;
+  protected copiesBegun = 0;
   /** The node on which each end of a controller is, if it runs on one. */
   readonly #homes = new Map<string, string>();
 
@@ -80,7 +86,7 @@ export class Stage {
       const server = freshServer(name, now);
       server.loadMs = options.loadMs;
       server.saveMs = options.saveMs;
-      if (options.appendOnly.includes(name)) server.appendOnly = { baseBytes: 0 };
+      server.appendOnly = options.appendOnly.includes(name);
       this.servers.set(name, server);
       this.machines.set(name, freshMachine(name, options));
     }
@@ -135,11 +141,31 @@ export class Stage {
     else this.cuts.delete(wire);
   }
 
+  newId(): string {
+    this.ids += 1;
+    return `id${this.ids}`;
+  }
+
+  /** Clients add a key with every byte. */
+  keysIn({ offset }: Data): number {
+    return offset;
+  }
+
+  /** A read-only server outside the group, which serves a backup to its nodes. */
+  addFeed(name: string): Server {
+    const feed = freshServer(name, this.now);
+    feed.config['min-replicas-to-write'] = '1001';
+    feed.guard = { isOn: false, admitted: this.options.names };
+    this.servers.set(name, feed);
+    this.machines.set(name, freshMachine(name, { units: [], watchHaste: 0 }));
+    this.outside.add(name);
+    return feed;
+  }
+
   raise(server: Server, by: Server['raisedBy']): void {
     if (server.role === 'primary') return;
     this.#hangUp(server);
-    this.#ids += 1;
-    raise(server, `id${this.#ids}`);
+    raise(server, this.newId());
     server.raisedBy = by;
     if (by === 'somebodyElse') this.unseenPromotions.add(server.data.segment.id);
     server.raisedAt = this.now;
@@ -170,11 +196,16 @@ export class Stage {
     for (const server of this.servers.values()) {
       if (server.strangerSince !== undefined && server.process === 'running' && server.role === 'primary')
         server.acknowledgedAt.set('stranger', now);
-      this.#replicate(server, before);
+      replicate(this, server, before);
     }
-    if (this.servers.size > 2) for (const server of this.servers.values()) this.#replicate(server, before);
+    // Twice, so that a chain of replicas moves, and a dropped link reconnects, in one step.
+    for (const server of this.servers.values()) replicate(this, server, before);
     for (const server of this.servers.values()) this.#write(server, now);
-    for (const machine of this.machines.values()) this.#watch(machine);
+    for (const machine of this.machines.values()) {
+      for (const unit of machine.units.values()) supervise(unit, now);
+      this.#endCopy(machine);
+      runWatchdog(this.watched(machine.name));
+    }
     for (const machine of this.machines.values()) this.#followRole(machine, before);
   }
 
@@ -191,23 +222,45 @@ export class Stage {
 
   #takeAddress(name: string, unit: SimUnit): void {
     unit.address = 'held';
-    this.watcher?.tookAddress(name);
+    this.watcher.tookAddress?.(name);
   }
 
   /** Holds the clients' address ready: it comes with the role. */
   expectAddress(name: string): void {
     for (const unit of this.machine(name).units.values()) {
       if (unit.address === undefined || unit.state === 'running') continue;
-      unit.state = 'running';
+      start(unit, this.now);
       unit.address = 'awaited';
     }
   }
 
-  /** What the watch on a node finds once its lease has run out: whether a replica is attached (deploy/understudy-node). */
-  isCarryingOn(name: string): boolean {
+  /** The watchdog counts only the group's own replicas (deploy/node/watchdog/peers.sh). */
+  watched(name: string): Watched {
     const server = this.server(name);
-    if (server.process !== 'running' || server.role !== 'primary') return false;
-    return this.now < goesOnUntil(this.machine(name), this.#lastAcknowledged(server));
+    let heardAt = 0;
+    for (const [peer, at] of server.acknowledgedAt)
+      if (this.servers.has(peer) && !this.outside.has(peer)) heardAt = Math.max(heardAt, at);
+    return { machine: this.machine(name), server, heardAt, now: this.now };
+  }
+
+  /** The copy goes on without a controller. */
+  beginCopy(machine: Machine, order: CopyOrder): HostCopy {
+    const { epoch, replicationId, offset } = order;
+    const data = this.server(machine.name).snapshot;
+    this.copiesBegun += 1;
+    const path = `${order.path}.epoch${epoch}.kept.${this.copiesBegun}`;
+    const file = { path, bytes: data.offset, epoch, replicationId, offset };
+    machine.copying = { data, order, file, doneAt: this.now + machine.copiesForMs };
+    this.#endCopy(machine);
+    return file;
+  }
+
+  #endCopy(machine: Machine): void {
+    const { copying } = machine;
+    if (copying === undefined || this.now < copying.doneAt) return;
+    machine.copying = undefined;
+    const deleted = keepCopy(machine, copying).map(({ data }) => data);
+    this.watcher.preserved?.(machine.name, copying.data, deleted);
   }
 
   power(name: string, on: boolean): void {
@@ -223,29 +276,24 @@ export class Stage {
       return;
     }
     endProcess(this.server(name), 'crashed', this.now);
-    for (const unit of machine.units.values()) unit.state = 'stopped';
+    for (const unit of machine.units.values()) terminate(unit);
   }
 
   startUnit(name: string, unit: string): void {
     const own = this.machine(name).units.get(unit);
     if (own?.address !== undefined && !answersClients(own)) this.#takeAddress(name, own);
-    if (own === undefined || isUp(own)) return;
-    own.state = 'running';
-    own.restarts = 0;
-    own.lives += 1;
+    if (own === undefined || isPastGate(own)) return;
+    if (own.state !== 'running') start(own, this.now);
     if (own.gate !== undefined) own.gate = 'open';
-    if (own.address === undefined) this.watcher?.started(name, unit);
+    if (own.address === undefined) this.watcher.started?.(name, unit);
   }
 
-  /** Starts a unit behind its gate; it is down, or waits there already. */
+  /** Starts a unit behind its gate, if it is down. */
   warmUnit(name: string, unit: string): void {
     const own = this.machine(name).units.get(unit);
-    if (own?.gate === undefined || isUp(own)) return;
-    if (own.state === 'running') return;
+    if (own?.gate === undefined || !isDown(own)) return;
     own.gate = 'closed';
-    own.state = 'running';
-    own.restarts = 0;
-    own.lives += 1;
+    start(own, this.now);
   }
 
   /** When something is over that nobody was told of. */
@@ -255,6 +303,8 @@ export class Stage {
       if (process === 'loading') next = Math.min(next, loadedAt);
       if (saving !== undefined) next = Math.min(next, saving.doneAt);
     }
+    for (const { units } of this.machines.values())
+      for (const unit of units.values()) next = Math.min(next, nextChangeAt(unit));
     return next;
   }
 
@@ -264,13 +314,6 @@ export class Stage {
       if (machine.leaseUntil !== undefined && (machine.renewed?.at ?? 0) >= since)
         machine.leaseUntil += milliseconds;
     for (const server of this.servers.values()) if (server.askedAt >= since) server.askedAt += milliseconds;
-  }
-
-  /** By a node of the group: the watch counts nobody else (deploy/understudy-node, is_peer). */
-  #lastAcknowledged(server: Server): number {
-    let last = 0;
-    for (const [name, at] of server.acknowledgedAt) if (this.servers.has(name)) last = Math.max(last, at);
-    return last;
   }
 
   /** What clients have written by `until`: as much as they can, wherever writes are taken. */
@@ -312,104 +355,6 @@ export class Stage {
     const [older, newer] = writers;
     if (older === undefined || newer === undefined) return;
     const end = Math.min(to, writesEndAt(older), writesEndAt(newer));
-    this.watcher?.overlapped(older, newer, end - from);
-  }
-
-  #watch(machine: Machine): void {
-    if (machine.leaseUntil === undefined) return;
-    const server = this.server(machine.name);
-    if (this.now < watchEndsAt(machine, this.#lastAcknowledged(server))) return;
-    for (const unit of machine.units.values()) if (isUp(unit)) unit.state = 'stopped';
-    const refuses = Number(server.config['min-replicas-to-write']) > 0;
-    // A controller that reaches its Redis decides for itself (deploy/understudy-node, controller_asks).
-    const isAsked = this.now - server.askedAt < leaseTimes.heardMs;
-    if (server.process === 'running' && server.role === 'primary' && !refuses && !isAsked)
-      server.config['min-replicas-to-write'] = '1';
-  }
-
-  #replicate(server: Server, before: number): void {
-    if (server.process !== 'running' || server.role !== 'replica' || server.of === undefined) return;
-    const source = this.servers.get(server.of);
-    const isRefused = source?.process === 'loading' || this.now < server.linksAgainAt;
-    if (this.now < server.stalledUntil) return;
-    if (source === undefined || this.#hasClosedLinks(source) || isRefused) {
-      this.#loseLink(server);
-      return;
-    }
-    const hears = source.process === 'running' && this.reaches(server.name, source.name);
-    if (!hears || !this.machine(source.name).powered) {
-      server.coming = undefined;
-      const timesOutAt = server.heardAt + replTimeoutMs;
-      // Time may have leapt over that moment. A replica that hung notices it only when it goes on.
-      if (this.now > timesOutAt) this.#loseLink(server, Math.max(timesOutAt, before));
-      return;
-    }
-    if ((source.role === 'replica' && source.link !== 'up') || !logIn(server, source)) {
-      this.#loseLink(server);
-      return;
-    }
-    this.#sync(server, source, before);
-  }
-
-  /**
-   * A power cut closes no connection, so a replica's link stays up until it times out. That matters to a new leader, which has
-   * no earlier probe. With controllers apart, the link is modelled as closed.
-   */
-  #hasClosedLinks(source: Server): boolean {
-    const isCutDead = source.process === 'crashed' && !this.machine(source.name).powered;
-    return !isThere(source) && !(isCutDead && this.hasNodeControllers);
-  }
-
-  #sync(server: Server, source: Server, before: number): void {
-    server.heardAt = this.now;
-    source.acknowledgedAt.set(server.name, this.now);
-    if (server.lagging) return;
-    if (server.link === 'syncing') {
-      if (this.now < server.syncDoneAt) return;
-      server.former = undefined;
-      this.#take(server, source, source.data);
-      server.snapshot = server.data;
-      resynced(server, source, server.data.offset - server.data.segment.zero);
-    } else if (server.link === 'down' && !canContinue(server, source)) {
-      server.link = 'syncing';
-      server.syncDoneAt = this.now + this.options.fullSyncMs;
-      return;
-    } else if (!canContinue(server, source)) {
-      this.#loseLink(server);
-      return;
-    }
-    const wasUp = server.link === 'up';
-    server.link = 'up';
-    // CLIENT PAUSE also blocks the primary's connection: the replica reads the stream, but applies none of it.
-    if (wasUp && server.pausedUntil > this.now) return;
-    const { coming } = server;
-    if (coming !== undefined && coming.due <= this.now) {
-      server.coming = undefined;
-      this.#take(server, source, coming.data);
-    }
-    const gap = this.now - before;
-    if (!wasUp || gap > 2 * this.options.replicationMs) this.#take(server, source, source.data);
-    else if (source.data.offset > server.data.offset || source.data.segment !== server.data.segment)
-      server.coming ??= { data: source.data, due: this.now + this.options.replicationMs };
-  }
-
-  #take(server: Server, source: Server, data: Data): void {
-    const before = server.data;
-    if (before.segment !== data.segment) {
-      if (canContinue(server, source)) server.former = { id: before.segment.id, end: before.offset + 1 };
-      server.data = data;
-      this.watcher?.replaced(server, before, source.name);
-      return;
-    }
-    if (data.offset <= before.offset) return;
-    server.data = data;
-    receivedWrites(server);
-  }
-
-  #loseLink(server: Server, at = this.now): void {
-    if (server.link === 'up') server.linkLostAt = at;
-    server.coming = undefined;
-    this.servers.get(server.of ?? '')?.acknowledgedAt.delete(server.name);
-    server.link = 'down';
+    this.watcher.overlapped?.(older, newer, end - from);
   }
 }

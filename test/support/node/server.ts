@@ -1,7 +1,7 @@
-import { freshGuard, type Linked } from '../../support/world/sim-guard.ts';
-import { intact, resetCounters, type SimIntegrity } from '../../support/world/sim-integrity.ts';
 import type { Data } from './history.ts';
-import { continued, emptyData } from './history.ts';
+import { continued, emptyData, isPart } from './history.ts';
+import { freshGuard, type Linked } from './sim-guard.ts';
+import { intact, resetCounters, type SimIntegrity } from './sim-integrity.ts';
 
 /** A controller's connection as the server knows it. It stays until the server ends it, however dead the other side is. */
 export interface ServerConnection {
@@ -34,6 +34,8 @@ export interface Server extends Linked {
   role: 'primary' | 'replica';
   of: string | undefined;
   data: Data;
+  /** Keys that it dropped while loading, which moves no offset. */
+  expiredKeys: number;
   /** master_replid2 and second_repl_offset. */
   former: { readonly id: string; readonly end: number } | undefined;
   link: 'up' | 'down' | 'syncing';
@@ -54,7 +56,12 @@ export interface Server extends Linked {
   isTooSmall: boolean;
   /** When somebody last changed how it is set up. */
   changedAt: number;
+  /** Its last save has failed. */
   isDiskFailing: boolean;
+  /** The same, with stop-writes-on-bgsave-error: it answers writes with MISCONF. A restart forgets that. */
+  isDiskBlocking: boolean;
+  /** No BGSAVE succeeds. */
+  savesFail: boolean;
   integrity: SimIntegrity;
   /** Somebody started it by hand: its unit is stopped. */
   isOutsideUnit: boolean;
@@ -65,8 +72,8 @@ export interface Server extends Linked {
   /** Takes nothing from its primary for now. */
   lagging: boolean;
   savedRole: { role: 'primary' | 'replica'; of: string | undefined };
-  /** It keeps an append-only file (`appendonly yes`), which was so big when the server started. */
-  appendOnly: { readonly baseBytes: number } | undefined;
+  /** It keeps an append-only file (`appendonly yes`). */
+  appendOnly: boolean;
   /** The data set on its disk. */
   snapshot: Data;
   /** The snapshot that is being written. */
@@ -84,12 +91,16 @@ export interface Server extends Linked {
   runsSince: number;
   incarnation: number;
   readonly connections: Map<number, ServerConnection>;
+  /** The highest epoch that a port without connections has announced. */
+  claimed: number;
   /** Up to when its clients' writes are counted in. */
   wroteAt: number;
   /** Who made it the primary that it is. */
   raisedBy: 'controller' | 'somebodyElse';
   raisedAt: number;
 }
+
+export const snapshotFile = '/var/lib/redis/dump.rdb';
 
 /** Of one processor, by a server that does its ordinary work. */
 const ordinaryShare = 0.05;
@@ -115,6 +126,7 @@ export function freshServer(name: string, now: number): Server {
     role: 'primary',
     of: undefined,
     data: emptyData(`${name}-0`),
+    expiredKeys: 0,
     former: undefined,
     link: 'down',
     syncDoneAt: 0,
@@ -128,13 +140,15 @@ export function freshServer(name: string, now: number): Server {
     isTooSmall: false,
     changedAt: now,
     isDiskFailing: false,
+    isDiskBlocking: false,
+    savesFail: false,
     integrity: intact,
     isOutsideUnit: false,
     strangerSince: undefined,
     saveMs: 300,
     lagging: false,
     savedRole: { role: 'primary', of: undefined },
-    appendOnly: undefined,
+    appendOnly: false,
     snapshot: emptyData(`${name}-0`),
     saving: undefined,
     config: { ...defaults },
@@ -146,6 +160,7 @@ export function freshServer(name: string, now: number): Server {
     runsSince: now,
     incarnation: 0,
     connections: new Map(),
+    claimed: 0,
     wroteAt: now,
     raisedBy: 'somebodyElse',
     raisedAt: now,
@@ -157,7 +172,7 @@ export const deadPeerMs = ({ config }: Server): number => Number(config['tcp-kee
 
 /** redis.conf, min-replicas-to-write: a replica counts while its last word is no older than min-replicas-max-lag. */
 export function writesEndAt(server: Server): number {
-  if (server.process !== 'running' || server.role !== 'primary') return 0;
+  if (server.process !== 'running' || server.role !== 'primary' || server.isDiskBlocking) return 0;
   const wanted = Number(server.config['min-replicas-to-write']);
   if (wanted === 0) return Number.POSITIVE_INFINITY;
   // A second primary is made to wait for more replicas than there are.
@@ -226,11 +241,13 @@ export function endSave(server: Server, now: number): void {
 export function endProcess(server: Server, how: 'crashed' | 'stopped', now: number): void {
   if (server.process === 'crashed' || server.process === 'stopped') return;
   endSave(server, now);
-  if (how === 'stopped' || server.appendOnly !== undefined) server.snapshot = server.data;
+  if (how === 'stopped' || server.appendOnly) server.snapshot = server.data;
   server.process = how;
   server.saving = undefined;
   server.endedAt = now;
   server.pausedUntil = 0;
+  server.isDiskBlocking = false;
+  server.claimed = 0;
   server.countsAgainAt = 0;
   server.acknowledgedAt.clear();
   server.coming = undefined;
@@ -303,16 +320,17 @@ export function startProcess(server: Server, now: number): void {
   server.raisedBy = 'somebodyElse';
   server.raisedAt = now;
   const kept = server.snapshot;
+  // Empty data of a history that the server never had stands for a missing file.
+  const hasFile = kept.offset > 0 || isPart(kept.segment, server.data);
   server.former = undefined;
   server.data = kept;
-  if (server.appendOnly !== undefined) {
+  if (server.appendOnly) {
     // Redis 7.0.15: a new id, no former one, offset 0, whatever the role.
-    server.appendOnly = { baseBytes: kept.offset };
     server.data = continued(kept, `${server.name}-aof${server.incarnation}`, kept.offset);
     return;
   }
   if (server.role === 'replica') return;
   // Without a snapshot there is nothing to go on from.
-  if (kept.offset > 0) server.former = { id: kept.segment.id, end: kept.offset + 1 };
+  if (hasFile) server.former = { id: kept.segment.id, end: kept.offset + 1 };
   server.data = continued(kept, `${server.name}-run${server.incarnation}`);
 }

@@ -1,0 +1,86 @@
+import type { CopyOrder } from '../../../controller/ports/host.ts';
+import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
+import type { Data } from './history.ts';
+import { freshUnit, type SimUnit } from './unit.ts';
+
+/** A preserved snapshot, and the command that made it. */
+export interface Copy {
+  readonly data: Data;
+  readonly order: CopyOrder;
+  readonly file: HostCopy;
+}
+
+/** A machine: its supervisor, its disk, its dead-man watch. */
+export interface Machine {
+  readonly name: string;
+  powered: boolean;
+  /** The highest epoch it has accepted; on disk. */
+  epoch: number;
+  boots: number;
+  readonly units: Map<string, SimUnit>;
+  /** When its dead-man lease runs out; undefined while no watch runs there. */
+  leaseUntil: number | undefined;
+  /** How long each renewal of it lasts. */
+  leaseSeconds: number;
+  /** When the lease was last renewed, and for how long (ms). */
+  renewed: { readonly at: number; readonly forMs: number } | undefined;
+  /** It shuts down: no program starts there any more. waits: its Redis waits for the other nodes. */
+  leaving: 'waits' | 'goes' | undefined;
+  /** When a controller last saw that. */
+  leavingSeenAt: number;
+  /** systemd knows Redis's own unit. */
+  hasRedisUnit: boolean;
+  /** Newest first. */
+  copies: readonly Copy[];
+  /** How long a copy takes (ms). */
+  copiesForMs: number;
+  copying: (Copy & { readonly doneAt: number }) | undefined;
+  /** How much sooner (ms) than it may its watch acts. */
+  readonly watchHaste: number;
+  /** undefined: it has the node script of c86ff7c. */
+  killAfterSeconds: number | undefined;
+  /** false: its script is older still, and any replica lifts its write fence. */
+  refusesAll: boolean;
+}
+
+export interface MachineOptions {
+  readonly units: readonly string[];
+  /** How much sooner (ms) than it may the watch on a node acts. */
+  readonly watchHaste: number;
+  /** The programs wait behind gates on the standbys. */
+  readonly isWarm?: boolean;
+  /** older: the node script of c86ff7c. oldest: of c05b4ec. fast: killAfterSeconds is 2. Absent: usual. */
+  readonly watchdog?: 'oldest' | 'older' | 'usual' | 'fast';
+}
+
+export function freshMachine(name: string, options: MachineOptions): Machine {
+  const { units, watchHaste, isWarm, watchdog = 'usual' } = options;
+  return {
+    name,
+    powered: true,
+    epoch: 0,
+    boots: 1,
+    units: new Map(units.map((unit) => [unit, freshUnit(unit, isWarm)])),
+    leaseUntil: undefined,
+    leaseSeconds: 0,
+    renewed: undefined,
+    leaving: undefined,
+    leavingSeenAt: 0,
+    hasRedisUnit: true,
+    copies: [],
+    copiesForMs: 0,
+    copying: undefined,
+    watchHaste,
+    killAfterSeconds: { oldest: undefined, older: undefined, usual: 3, fast: 2 }[watchdog],
+    refusesAll: watchdog !== 'oldest',
+  };
+}
+
+/** Returns the snapshots that the node deletes. Like a real host, it goes by the command and not by their content. */
+export function keepCopy(machine: Machine, copy: Copy): Copy[] {
+  const { replicationId, offset, keep } = copy.order;
+  const older = machine.copies;
+  const others = older.filter(({ order }) => order.replicationId !== replicationId || order.offset > offset);
+  machine.copies = [copy, ...others].slice(0, keep);
+  return older.filter((old) => !machine.copies.includes(old));
+}

@@ -1,0 +1,9 @@
+import type { Failure, Outcome } from '../../../reconcilers/action.ts';
+
+export const done: Outcome = { kind: 'done' };
+export const lost: Failure = {
+  kind: 'unknown',
+  reason: 'OutcomeUnknown',
+  message: 'the connection was lost',
+};
+export const stillPowered: Failure = { kind: 'refused', reason: 'FenceNotConfirmed', message: 'it runs' };

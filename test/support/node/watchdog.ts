@@ -1,0 +1,74 @@
+import type { LeaseTerms } from '../../../controller/ports/host.ts';
+import type { LeaseView } from '../../../reconcilers/facts/observation.ts';
+import { endingMs, leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
+import type { Machine } from './machine.ts';
+import type { Server } from './server.ts';
+import { isPastGate, terminate } from './unit.ts';
+
+/** What the watchdog of a node (deploy/node/watchdog) goes by. */
+export interface Watched {
+  readonly machine: Machine;
+  readonly server: Server;
+  /** When (ms) a replica of the group last acknowledged. */
+  readonly heardAt: number;
+  readonly now: number;
+}
+
+/** The watchdog's min-replicas-to-write. A controller closes a second primary with more. */
+export const watchdogFence = 1000;
+
+const isPrimary = ({ process, role }: Server): boolean => process === 'running' && role === 'primary';
+
+/** A renewal is an absolute time: one that comes late lasts no longer than it was meant to. */
+export function renew(machine: Machine, lease: LeaseTerms, at: { askedAt: number; now: number }): void {
+  if (lease.seconds === 0) {
+    machine.leaseUntil = undefined;
+    machine.renewed = undefined;
+    return;
+  }
+  if (lease.epoch < machine.epoch) return;
+  const forMs = lease.seconds * 1000;
+  machine.leaseUntil = Math.max(machine.leaseUntil ?? 0, at.askedAt + forMs);
+  machine.leaseSeconds = lease.seconds;
+  machine.renewed = { at: at.now, forMs };
+}
+
+/** Until when a replica extends the lease. */
+function extendedUntil({ machine, heardAt }: Watched): number {
+  const { leaseSeconds: seconds, leaseUntil: endsAt = 0, killAfterSeconds } = machine;
+  return heardAt + replicaPatienceMs({ seconds, endsAt, killAfterSeconds }, heardAt);
+}
+
+const isExtended = (watched: Watched): boolean =>
+  isPrimary(watched.server) && watched.now < extendedUntil(watched);
+
+export function leaseView(watched: Watched): LeaseView {
+  const { leaseUntil, killAfterSeconds, refusesAll } = watched.machine;
+  if (leaseUntil === undefined) return { state: 'absent' };
+  const script = {
+    ...(refusesAll && { refusesAll }),
+    ...(killAfterSeconds !== undefined && { killAfterSeconds }),
+  };
+  if (watched.now < leaseUntil) return { state: 'armed', ...script };
+  return { state: isExtended(watched) ? 'carryingOn' : 'expired', ...script };
+}
+
+/** Without haste, the watchdog acts at the last moment that it may: what holds then holds for any earlier one. */
+export function runWatchdog(watched: Watched): void {
+  const { machine, server, now } = watched;
+  const { leaseUntil, leaseSeconds: seconds, killAfterSeconds, watchHaste } = machine;
+  if (leaseUntil === undefined) return;
+  const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchHaste);
+  if (now >= Math.max(leaseUntil, extendedUntil(watched)) + graceMs) fenceSelf(watched);
+  else if (Number(server.config['min-replicas-to-write']) === watchdogFence && isExtended(watched))
+    server.config['min-replicas-to-write'] = '1';
+}
+
+function fenceSelf({ machine, server, now }: Watched): void {
+  for (const unit of machine.units.values()) if (isPastGate(unit)) terminate(unit);
+  // A controller that reaches Redis decides for itself.
+  if (!isPrimary(server) || now - server.askedAt < leaseTimes.heardMs) return;
+  const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;
+  if (!machine.refusesAll) server.config['min-replicas-to-write'] = '1';
+  else if (!isClosed) server.config['min-replicas-to-write'] = String(watchdogFence);
+}
