@@ -1,5 +1,5 @@
 import type { GroupNode } from '../../ports/group-nodes.ts';
-import { realConfigFile } from './info.ts';
+import { configFileOf, parseInfo } from './info.ts';
 
 interface AnonymousAccess {
   readonly configFile: string | undefined;
@@ -14,9 +14,8 @@ export async function anonymousAccess(node: Pick<GroupNode, 'direct'>): Promise<
     client?.callBuffer('CONFIG', 'GET', 'requirepass').catch(() => undefined),
   ]);
   client?.disconnect();
-  const file = /^config_file:(.+)$/m.exec(String(info))?.[1];
   return {
-    configFile: file && realConfigFile(file),
+    configFile: configFileOf(parseInfo(String(info))),
     ignoresRequirepass: Array.isArray(setting) && setting[1]?.length > 0,
   };
 }

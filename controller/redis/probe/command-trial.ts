@@ -27,7 +27,7 @@ export class CommandTrial {
   #renamed: readonly string[] = [];
   /** The connection over which the server has answered every question. */
   #settledOver: object | undefined;
-  #acl: string | undefined;
+  #acl: object | undefined;
   #looksLeft = 0;
 
   /** Commands that the user has no right to, and those that redis.conf renames. */
@@ -38,8 +38,8 @@ export class CommandTrial {
     };
   }
 
-  /** Call this exactly once for each look, since it counts the looks. `acl` changes with any user's rules, if they are known. */
-  isDue(connection: object, acl: string | undefined): boolean {
+  /** Call this exactly once for each look, since it counts the looks. `acl` is `UserList.known`, compared by identity. */
+  isDue(connection: object, acl: object | undefined): boolean {
     if (this.#settledOver !== connection || this.#acl !== acl) return true;
     if (this.#denied.length === 0 && acl !== undefined) return false;
     this.#looksLeft -= 1;
@@ -47,7 +47,7 @@ export class CommandTrial {
   }
 
   /** The answers to `questions`, in their order. */
-  take(connection: object, acl: string | undefined, answers: readonly (Answer | undefined)[]): void {
+  take(connection: object, acl: object | undefined, answers: readonly (Answer | undefined)[]): void {
     const errors = answers.map(errorOf);
     // LOADING, BUSY: the server has not looked at the command yet.
     if (!errors.every((error) => /^(ERR|NOPERM)\b/.test(error))) return;

@@ -145,9 +145,8 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
     diskFailing: isAofFailing || (info.get('rdb_last_bgsave_status') ?? 'ok') !== 'ok',
   };
   if (isAofFailing) data.isAofFailing = true;
-  // Empty when the server was started without a config file.
-  const configFile = info.get('config_file');
-  if (configFile) data.configFile = realConfigFile(configFile);
+  const configFile = configFileOf(info);
+  if (configFile !== undefined) data.configFile = configFile;
   const maxMemoryBytes = natural(info, 'maxmemory');
   if (maxMemoryBytes) data.maxMemoryBytes = maxMemoryBytes;
   const errorReplies = natural(info, 'unexpected_error_replies');
@@ -335,6 +334,9 @@ function natural(info: InfoFields, field: InfoField): number | undefined {
   return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
 }
 
-/** The start hook may name the file through a link to / (deploy/node/start/config.sh). */
-export const realConfigFile = (shown: string): string =>
-  shown.replace(/^\/run\/understudy-redis\/[^/]+\/root/, '');
+/** undefined when the server was started without a config file. */
+export function configFileOf(info: InfoFields): string | undefined {
+  const shown = info.get('config_file');
+  // The start hook may name the file through a link to / (deploy/node/start/config.sh).
+  return shown ? shown.replace(/^\/run\/understudy-redis\/[^/]+\/root/, '') : undefined;
+}

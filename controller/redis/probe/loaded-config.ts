@@ -3,7 +3,7 @@ import type { Reply } from '../../ports/redis-node.ts';
 import { type Command, list, textOf } from '../answers.ts';
 import { failureOf } from '../epoch-claim.ts';
 import type { RedisNode } from '../redis-node.ts';
-import { realConfigFile } from './info.ts';
+import { configFileOf, parseInfo } from './info.ts';
 
 /** Part of Redis 8 and Valkey 9: CONFIG REWRITE writes no loadmodule line for them. */
 const builtInModules: readonly string[] = ['vectorset', 'lua'];
@@ -32,9 +32,8 @@ export async function loadedConfig(
   const users = list(acl).length > 0 ? listed : [username ?? 'default'].filter((name) => name !== 'default');
   const modules = [...info.matchAll(/^module:name=([^,]+)/gm)].map(([, name = '']) => name);
   const [, calls, failed] = /^cmdstat_config\|rewrite:calls=(\d+).*failed_calls=(\d+)/m.exec(info) ?? [];
-  const file = /^config_file:(.+)$/m.exec(info)?.[1];
   const value: LoadedConfig = {
-    file: file && realConfigFile(file),
+    file: configFileOf(parseInfo(info)),
     rejectsDuplicates: !/^redis_version:6\./m.test(info),
     users: list(aclFile)[1] ? [] : users,
     modules: modules.filter((name) => !builtInModules.includes(name)),

@@ -1,8 +1,7 @@
-import { createHash } from 'node:crypto';
 import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { type Answer, type Command, list, textOf } from '../answers.ts';
 import { GuardProbe } from '../guard/guard-probe.ts';
-import { impliedRules, isGuardUser, type ReplicationLogin } from '../guard/guard-users.ts';
+import type { ReplicationLogin } from '../guard/guard-users.ts';
 import type { NodePassword } from '../node-password.ts';
 import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
@@ -10,54 +9,7 @@ import { BriefLook } from './brief-look.ts';
 import { CommandTrial } from './command-trial.ts';
 import { type BesideInfo, modulesIn, parseInfo, viewOfInfo } from './info.ts';
 import { UnappendedWrites } from './unappended-writes.ts';
-
-/** Users change rarely, so only one look in this many asks for them. */
-const looksBetween = 30;
-/** After a refusal the list is not asked for during an hour of looks: each refusal adds an entry to the server's ACL LOG. */
-const looksAfterRefusal = 3600;
-
-/** The ACL users of a server, each with a digest of its rules. Some of the looks update the list. */
-class UserList {
-  static readonly question: Command = ['acl', 'LIST'];
-
-  #known: Readonly<Record<string, string>> | undefined;
-  #fingerprint = '';
-  #looksLeft = 0;
-
-  /** undefined when the server has not been asked yet, or refuses to answer. */
-  get known(): Readonly<Record<string, string>> | undefined {
-    return this.#known;
-  }
-
-  /** Changes whenever `known` does. */
-  get fingerprint(): string | undefined {
-    return this.#known && this.#fingerprint;
-  }
-
-  /** Call this exactly once for each look, since it counts the looks. */
-  isDue(): boolean {
-    this.#looksLeft -= 1;
-    return this.#looksLeft < 0;
-  }
-
-  take(answer: Answer | undefined): void {
-    const isRefused = answer !== undefined && 'error' in answer && /^(NOPERM|ERR)\b/.test(answer.error);
-    this.#looksLeft = isRefused ? looksAfterRefusal : looksBetween;
-    if (isRefused) this.#known = undefined;
-    if (answer === undefined || !('value' in answer) || !Array.isArray(answer.value)) return;
-    const users = answer.value.map((line) => digested(String(line)));
-    this.#known = Object.fromEntries(users.filter(([name]) => !isGuardUser(name)));
-    this.#fingerprint = JSON.stringify(this.#known);
-  }
-}
-
-/** Reads a line such as `user NAME on #HASH ~* +@all`. The order of the rules does not matter. */
-function digested(line: string): readonly [string, string] {
-  const [, name = '', ...listed] = line.split(' ');
-  const rules = listed.filter((rule) => !impliedRules.includes(rule));
-  const digest = createHash('sha256').update(rules.sort().join(' ')).digest('hex');
-  return [name, digest.slice(0, 16)];
-}
+import { UserList } from './user-list.ts';
 
 /** Sentinels that watch a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
 const sentinelChannel = '__sentinel__:hello';
@@ -153,7 +105,7 @@ export class Look {
   commands(connection: object, mayRecall = false): readonly Command[] {
     const optional = [
       ...(this.#users.isDue() ? [UserList.question] : []),
-      ...(this.#trial.isDue(connection, this.#users.fingerprint) ? CommandTrial.questions : []),
+      ...(this.#trial.isDue(connection, this.#users.known) ? CommandTrial.questions : []),
       ...(this.#isLinkDown ? [linkQuestion] : []),
     ];
     const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
@@ -186,7 +138,7 @@ export class Look {
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
     if (commands.includes(UserList.question)) this.#users.take(answerTo(UserList.question));
     const trials = CommandTrial.questions.map(answerTo);
-    if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.fingerprint, trials);
+    if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.known, trials);
     this.#guard?.take(connection, answerTo);
     this.#linkStep = answerTo(linkQuestion);
     const own = answers.filter((_, at) => !asides.has(commands[at] ?? linkQuestion));
