@@ -6,6 +6,7 @@ import { readYaml } from '../../crd/yaml/yaml-source.ts';
 import { codeOf } from '../ports/error-code.ts';
 import type { GroupAccess, GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { GroupNames } from '../stores/file/group-names.ts';
 import { groupFilesIn, isLink, readGroupText } from '../stores/file/group-text.ts';
 import { withRequests } from '../stores/file/request-files.ts';
 import { applyOverlay } from '../stores/file/request-overlay.ts';
@@ -33,13 +34,11 @@ export async function readProposed(
   const path = resolve(named);
   const files = (await isLink(path)) ? undefined : await groupFilesIn(path).catch(() => undefined);
   const groups: ProposedGroup[] = [];
+  const names = new GroupNames();
   for (const file of files ?? [path]) {
     if (files !== undefined && choice.namespace !== undefined && (await isOtherManifest(file))) continue;
     const proposed = await readOne(file);
-    const { name } = proposed.group.metadata;
-    const twin = groups.find(({ group }) => group.metadata.name === name);
-    if (twin !== undefined)
-      throw invalid(`${twin.file} and ${file} both define the group ${name}. Remove one of them.`);
+    names.add(file, proposed.group);
     groups.push(proposed);
   }
   if (groups.length === 0) throw invalid(`${path} has no YAML file with a group.`);

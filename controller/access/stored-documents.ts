@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { GroupNames } from '../stores/file/group-names.ts';
 import { readGroupText, unreadablePath } from '../stores/file/group-text.ts';
 import { specValueOf } from '../stores/postgres/group-rows.ts';
 import { applyDocument, rowOf, rowsIfAny, validGroup } from '../stores/postgres/stored-groups.ts';
@@ -70,13 +71,7 @@ async function documentsAt(path: string) {
   const documents = await Promise.all(found);
   if (documents.length === 0)
     throw new UnderstudyError('GroupInvalid', `${path} has no YAML file with a group.`);
-  for (const { file, group } of documents) {
-    const first = documents.find((one) => one.group.metadata.name === group.metadata.name)?.file;
-    if (first !== file)
-      throw new UnderstudyError(
-        'GroupInvalid',
-        `${first} and ${file} both define the group ${group.metadata.name}. Remove one of them.`,
-      );
-  }
+  const names = new GroupNames();
+  for (const { file, group } of documents) names.add(file, group);
   return documents;
 }

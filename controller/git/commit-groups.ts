@@ -9,6 +9,7 @@ import { readYaml } from '../../crd/yaml/yaml-source.ts';
 import { terminalText } from '../ports/terminal-text.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { parseUnlessStray } from '../stores/file/group-file.ts';
+import { GroupNames } from '../stores/file/group-names.ts';
 import { isGroupFileName } from '../stores/file/group-text.ts';
 import type { Repository, TreeEntry } from './repository.ts';
 
@@ -33,7 +34,8 @@ export async function groupsOfCommit(repository: Repository, head: Commit): Prom
   const unsigned = await repository.signatureProblem(head.commit);
   if (unsigned !== undefined)
     throw new UnsignedCommit('GroupInvalid', `It is not signed by a key of --git-signers-from: ${unsigned}.`);
-  const groups = new Map<string, CommittedGroup>();
+  const groups: CommittedGroup[] = [];
+  const names = new GroupNames({ withAdvice: false });
   for (const { kind, blob, bytes, ...entry } of await filesAt(repository, head.commit, path)) {
     const file = terminalText(entry.file);
     if (kind !== 'file') throw invalid(`${file} is a ${kind}, not a regular file.`);
@@ -42,16 +44,11 @@ export async function groupsOfCommit(repository: Repository, head: Commit): Prom
     const parsed = parseUnlessStray(text, file);
     if (!parsed.ok) throw invalid(parsed.problems.slice(0, maxProblems).map(formatProblem).join('\n'));
     const { group } = parsed;
-    const [{ name }, { primary, paused }] = [group.metadata, group.spec];
-    const twin = groups.get(name);
-    if (twin !== undefined) throw invalid(`${twin.origin.file} and ${file} both define the group ${name}.`);
-    groups.set(name, {
-      group,
-      text,
-      origin: { ...place, ...head, file, blob, committed: { primary, paused } },
-    });
+    names.add(file, group);
+    const { primary, paused } = group.spec;
+    groups.push({ group, text, origin: { ...place, ...head, file, blob, committed: { primary, paused } } });
   }
-  return [...groups.values()];
+  return groups;
 }
 
 async function filesAt(

@@ -5,7 +5,7 @@ import type { Masker } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { resolveSecret } from '../secrets/resolve-secret.ts';
 import { flagOf, type GitSource } from './git-options.ts';
-import { runProgram } from './run-program.ts';
+import { runTool } from './run-tool.ts';
 
 /** What one call of git needs beyond the repository. */
 export interface GitSetup {
@@ -70,7 +70,7 @@ export class Credentials {
     const pgpKeys = text.match(pgpKey);
     if (pgpKeys !== null) {
       await this.#write('keys.asc', pgpKeys.join('\n'));
-      const { code, complaint } = await runProgram('gpg', ['--batch', '--import', 'keys.asc'], {
+      const { code, complaint } = await runTool('gpg', ['--batch', '--import', 'keys.asc'], {
         cwd,
         env: { PATH: process.env.PATH, ...env },
       });

@@ -7,7 +7,7 @@ import { terminalText } from '../ports/terminal-text.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { Credentials, type GitSetup } from './credentials.ts';
 import type { GitSource } from './git-options.ts';
-import { type Exit, runProgram } from './run-program.ts';
+import { type Exit, runTool } from './run-tool.ts';
 
 export interface RepositoryOptions {
   /** The clone is kept in here. */
@@ -159,6 +159,6 @@ export class Repository {
       ...setup?.env,
     };
     const config = [...settings, ...(setup?.config ?? [])].flatMap((setting) => ['-c', setting]);
-    return runProgram('git', [...config, ...args], { cwd: setup?.cwd ?? '/', env, signal: this.#signal });
+    return runTool('git', [...config, ...args], { cwd: setup?.cwd ?? '/', env, signal: this.#signal });
   }
 }

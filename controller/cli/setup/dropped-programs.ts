@@ -1,12 +1,10 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { commandLine, shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { asRoot } from './admin-logins.ts';
 import type { Change } from './changes.ts';
 import { isProgram, type NodeState, programsOf } from './node-changes.ts';
 import type { SetupRecord } from './setup-record.ts';
-
-const words = (units: readonly string[]): string => units.map(shellWord).join(' ');
 
 /**
  * Prints the earlier units and jobs that run or are enabled. It skips one that the spec still has under an alias or as a job,
@@ -15,9 +13,9 @@ const words = (units: readonly string[]): string => units.map(shellWord).join(' 
 const inspection = (group: FailoverGroup, recorded: readonly string[]): string => `set -f
   group=${shellWord(group.metadata.name)}
   with_jobs() { for unit; do systemctl show -P Id -- "$unit"; case $unit in *.timer) systemctl show -P Unit -- "$unit" ;; esac; done; }
-  kept=$(with_jobs ${words(programsOf(group))})
+  kept=$(with_jobs ${commandLine(programsOf(group))})
   guarded=$(grep -rlF --include=understudy.conf "=/run/understudy/$group/permits/" /etc/systemd/system | sed 's,\\.d/[^/]*$,,; s,.*/,,')
-  for unit in $(with_jobs $guarded ${words(recorded)} | sort -u | grep -vxF -- "$kept"); do
+  for unit in $(with_jobs $guarded ${commandLine(recorded)} | sort -u | grep -vxF -- "$kept"); do
     ! grep -s /permits/ "/etc/systemd/system/$unit.d/understudy.conf" | grep -qvF "/understudy/$group/permits/" || continue
     [ "$(systemctl show -P UnitFileState -- "$unit")" != enabled ] || printf 'disable %s\\n' "$unit"
     [ ! -p "/run/understudy-gates/$group/$unit" ] || continue
@@ -43,7 +41,7 @@ export async function droppedProgramChanges(
         .flatMap(([first, unit = '']) => (first === verb && isProgram(unit) ? unit : []))
         // Timers come before their jobs, so that no run begins in between.
         .sort((one, other) => Number(isTimer(other)) - Number(isTimer(one)));
-      const apply = () => asRoot(login, words(['systemctl', verb, '--', ...details]));
+      const apply = () => asRoot(login, commandLine(['systemctl', verb, '--', ...details]));
       return details.length === 0 ? [] : [{ on, summary, details, isDisruptive: verb === 'stop', apply }];
     });
   });

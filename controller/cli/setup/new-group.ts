@@ -22,7 +22,7 @@ import { type CommandOutcome, refused } from '../outcome.ts';
 import type { AdminLogin, Session } from './admin-logins.ts';
 import type { SetupFlags } from './changes.ts';
 import { secretsFolder, textOf } from './local-files.ts';
-import { databaseOf, type ServiceGroup, serviceGroups } from './service-group.ts';
+import { type ServiceGroup, serviceDatabase, serviceGroups } from './service-group.ts';
 
 export async function surveyTerms(
   logins: readonly AdminLogin[],
@@ -73,7 +73,7 @@ export async function newGroup(
   const links = await linksBetween(terms, hosts);
   // With a database the controllers run on the nodes, so the links of this machine do not matter.
   const timings =
-    databaseOf(flags) === undefined
+    serviceDatabase(flags) === undefined
       ? timingsFor([...links, ...(await linksFromHere(hosts))], 'one')
       : timingsFor(links, 'onEachNode');
   terminal.out(`${timings.message}\n`);

@@ -30,7 +30,7 @@ export const choiceOf = ({ file, group, database }: ServiceGroup): GroupChoice =
   database === undefined ? { file } : { file, databaseFrom: database, group: group.metadata.name };
 
 /** The database that --database-from names, or that this machine's service uses. */
-export const databaseOf = ({ databaseFrom }: ChangeFlags): string | undefined =>
+export const serviceDatabase = ({ databaseFrom }: ChangeFlags): string | undefined =>
   databaseFileOf({ databaseFrom, file: serviceFolder });
 
 /** Teardown appends this to the name of the group's file, so that no controller picks it up. */
@@ -49,7 +49,7 @@ export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> 
     if (parsed.ok) return parsed.group;
     throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
   };
-  const database = databaseOf(flags);
+  const database = serviceDatabase(flags);
   const files = existsSync(serviceFolder) ? (await listFiles({ file: serviceFolder })).documents : [];
   const rows =
     database === undefined ? [] : (await listDocuments({ file: '', databaseFrom: database })).documents;
@@ -67,7 +67,7 @@ export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> 
 /** The group that --file and --group select. */
 export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
   const { file = serviceFolder, group } = flags;
-  if (flags.file === undefined && databaseOf(flags) !== undefined) {
+  if (flags.file === undefined && serviceDatabase(flags) !== undefined) {
     const all = await serviceGroups(flags);
     const [only, second] = all.filter(
       (one) => one.group.metadata.name === (group ?? one.group.metadata.name),

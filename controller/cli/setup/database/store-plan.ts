@@ -6,7 +6,7 @@ import { type Change, type SetupFlags, thisMachine } from '../changes.ts';
 import { putFile } from '../local-files.ts';
 import type { DraftedGroup } from '../new-group.ts';
 import { serviceChanges } from '../service.ts';
-import { choiceOf, databaseOf, type ServiceGroup, serviceGroups } from '../service-group.ts';
+import { choiceOf, type ServiceGroup, serviceDatabase, serviceGroups } from '../service-group.ts';
 import { type Machines, machinesOf } from './machines.ts';
 import { checkMoveIn, forgetDatabaseHere, moveIn, moveOut, retireService, storeDraft } from './move-group.ts';
 import { awaitControllers, nodeServiceChanges } from './node-services.ts';
@@ -41,7 +41,7 @@ export async function storePlan(
   );
   const fetched =
     found.database === undefined ? new Map<string, string>() : await filesToFetch(found.group, machines);
-  const database = flags.fileMode === true ? undefined : databaseOf(flags);
+  const database = flags.fileMode === true ? undefined : serviceDatabase(flags);
   const context = { found, machines, others, flags, reconfigured };
   const plan = database === undefined ? inFile(context) : await inDatabase(context, database);
   return { ...plan, fetched, fetch: fetchChanges(machines, fetched) };

@@ -14,7 +14,7 @@ import type { Session } from '../admin-logins.ts';
 import type { Change, Listed } from '../changes.ts';
 import { machinesOf } from '../database/machines.ts';
 import { textOf } from '../local-files.ts';
-import { databaseOf, type ServiceGroup } from '../service-group.ts';
+import { type ServiceGroup, serviceDatabase } from '../service-group.ts';
 import { givenKeys, requestedSource, withHostKey } from './requested-source.ts';
 import {
   checkPackages,
@@ -45,7 +45,7 @@ const syncSeconds = 120;
 export async function gitPlan(session: Session, subject: Subject): Promise<GitPlan | CommandOutcome> {
   const [{ flags }, { found, logins }] = [session, subject];
   const { own, nodes } = await machinesOf(found.group, logins);
-  const inDatabase = flags.fileMode !== true && databaseOf(flags) !== undefined;
+  const inDatabase = flags.fileMode !== true && serviceDatabase(flags) !== undefined;
   const next = inDatabase ? nodes : [own];
   const holders = found.database === undefined ? [own] : nodes;
   const previous = found.draft === undefined ? holders : next;

@@ -31,7 +31,7 @@ function complaintIn(stderr: string): string {
 }
 
 /** Runs git or gpg at a low priority and without a terminal. Rejects with UnderstudyError unless it exits by itself. */
-export function runProgram(
+export function runTool(
   program: string,
   args: readonly string[],
   { cwd, env, signal }: Surroundings,
