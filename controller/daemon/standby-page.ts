@@ -1,9 +1,8 @@
-import { Looker } from '../operations/look.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import type { StorePort } from '../ports/store.ts';
-import type { Look } from '../render/look.ts';
 import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
 import { refuseLocalHosts } from '../stores/kubernetes/no-local-hosts.ts';
+import { FollowerProbe } from './follower-probe.ts';
 
 interface StandbyOptions {
   readonly feed: GroupFeed;
@@ -14,19 +13,13 @@ interface StandbyOptions {
   readonly isStoreReachable: () => boolean;
 }
 
-interface Probe {
-  /** The group and secrets that `looker` was connected with. */
-  readonly version: string;
-  readonly looker: Promise<Looker>;
-  isBusy: boolean;
-}
-
 const everyMs = 1_000;
 
 /** Feeds the web UI of a standby replica. Like `status --watch` it probes read-only, and only while a page is open. */
 export class StandbyPage {
   readonly #options: StandbyOptions;
-  readonly #probes = new Map<string, Probe>();
+  readonly #probes = new Map<string, FollowerProbe>();
+  readonly #busy = new Set<FollowerProbe>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: StandbyOptions) {
@@ -53,43 +46,31 @@ export class StandbyPage {
   }
 
   async #show(key: string): Promise<void> {
-    const { feed, find, secrets } = this.#options;
-    const document = find(key);
-    if (document === undefined) return;
-    const version = JSON.stringify([document.group, secrets.version(document.group)]);
-    if (this.#probes.get(key)?.version !== version) this.#drop(key);
-    const probe = this.#probes.get(key) ?? { version, looker: this.#connect(key, document), isBusy: false };
+    const { feed, find, store, secrets, isStoreReachable } = this.#options;
+    const [stored, document] = [store.get(key), find(key)];
+    if (stored === undefined || document === undefined) return;
+    if (this.#probes.get(key)?.fits(stored.group) === false) this.#drop(key);
+    const probe = this.#probes.get(key) ?? new FollowerProbe({ secrets });
     this.#probes.set(key, probe);
-    if (probe.isBusy) return;
-    probe.isBusy = true;
+    if (this.#busy.has(probe)) return;
+    this.#busy.add(probe);
     try {
-      const look = await (await probe.looker).look();
+      refuseLocalHosts(document.group);
+      const look = await probe.look(document, stored, isStoreReachable());
       if (this.#probes.get(key) === probe) feed.show(key, look);
-      probe.isBusy = false;
     } catch (cause) {
       if (this.#probes.get(key) !== probe) return;
       this.#drop(key);
       feed.note({ kind: 'fault', key, cause });
+    } finally {
+      this.#busy.delete(probe);
+      // It may have been dropped while it was still connecting.
+      if (this.#probes.get(key) !== probe) probe.close();
     }
   }
 
-  async #connect(key: string, document: Look['document']): Promise<Looker> {
-    const { store, secrets, isStoreReachable } = this.#options;
-    refuseLocalHosts(document.group);
-    const { generation = 0 } = document.group.metadata;
-    return Looker.connect({
-      ...document,
-      secrets,
-      record: async () => ({ generation, status: store.get(key)?.status ?? {} }),
-      isControllerRunning: async () => isStoreReachable(),
-    });
-  }
-
   #drop(key: string): void {
-    this.#probes.get(key)?.looker.then(
-      (looker) => looker.close(),
-      () => undefined,
-    );
+    this.#probes.get(key)?.close();
     this.#probes.delete(key);
   }
 }

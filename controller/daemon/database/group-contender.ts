@@ -22,7 +22,7 @@ import { type Member, Roster } from '../../stores/postgres/roster.ts';
 import { RowLease } from '../../stores/postgres/row-lease.ts';
 import { describeFault, EventLog } from '../../telemetry/event-log.ts';
 import type { Log } from '../../telemetry/log.ts';
-import { FollowerProbe } from './follower-probe.ts';
+import { FollowerProbe } from '../follower-probe.ts';
 import { expectingSilence, keepingLogins } from './leader-nodes.ts';
 import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
 
@@ -55,6 +55,7 @@ export class GroupContender {
   readonly #key: string;
   readonly #options: ContenderOptions;
   readonly #secrets: FileSecrets;
+  /** A follower probes too, so that a broken one is known before it is needed. */
   readonly #probe: FollowerProbe;
   readonly #sightings = new Sightings();
   readonly #roster: Roster;
@@ -67,7 +68,7 @@ export class GroupContender {
     this.#options = options;
     const { env } = process;
     this.#secrets = new FileSecrets({ folder: '/', env, masker: options.log.masker }, env.RUNTIME_DIRECTORY);
-    this.#probe = new FollowerProbe(this.#secrets);
+    this.#probe = new FollowerProbe({ secrets: this.#secrets, hasPeers: true });
     this.#roster = new Roster(options.mirror, key);
   }
 

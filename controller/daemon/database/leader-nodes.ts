@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import { closeNodes } from '../../operations/connect-nodes.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { HostPort } from '../../ports/host.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
+import type { FollowerNodes } from '../follower-probe.ts';
 
 const firstProbeMs = 100;
 
@@ -18,13 +18,6 @@ export const withoutLocalHosts =
     const message = `spec.nodes[${index}].local would be another host for each controller. Use ssh.`;
     throw new UnderstudyError('NotSupported', message);
   };
-
-/** The connections that a controller probed over while it followed. */
-export interface FollowerNodes {
-  readonly nodes: readonly GroupNode[];
-  /** Whether they were made for this spec and the current secrets. */
-  readonly fit: (group: FailoverGroup) => boolean;
-}
 
 /**
  * A new leader keeps its SSH logins to the nodes that answered: the primary's lease is running out, and a new login can

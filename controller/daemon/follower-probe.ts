@@ -1,16 +1,27 @@
-import type { FailoverGroup } from '../../../crd/failover-group.ts';
-import { commandTimeoutMs } from '../../connect-group.ts';
-import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
-import { Looker } from '../../operations/look.ts';
-import type { GroupNode } from '../../ports/group-nodes.ts';
-import type { SecretsPort } from '../../ports/secrets.ts';
-import type { StoredGroup } from '../../ports/store.ts';
-import type { GroupDocument, Look } from '../../render/look.ts';
-import type { FollowerNodes } from './leader-nodes.ts';
+import type { FailoverGroup } from '../../crd/failover-group.ts';
+import { commandTimeoutMs } from '../connect-group.ts';
+import { closeNodes, connectNodes } from '../operations/connect-nodes.ts';
+import { Looker } from '../operations/look.ts';
+import type { GroupNode } from '../ports/group-nodes.ts';
+import type { SecretsPort } from '../ports/secrets.ts';
+import type { StoredGroup } from '../ports/store.ts';
+import type { GroupDocument, Look } from '../render/look.ts';
 
-/** Probes a group read-only while another controller leads it, so that a broken follower is known before it is needed. */
+/** The connections that a controller probed over while it followed. */
+export interface FollowerNodes {
+  readonly nodes: readonly GroupNode[];
+  /** Whether they were made for this spec and the current secrets. */
+  readonly fit: (group: FailoverGroup) => boolean;
+}
+
+interface FollowerOptions {
+  readonly secrets: Pick<SecretsPort, 'read' | 'version'>;
+  readonly hasPeers?: boolean;
+}
+
+/** Probes a group read-only while another controller leads it. Reconnects when the group or its secrets change. */
 export class FollowerProbe {
-  readonly #secrets: SecretsPort;
+  readonly #options: FollowerOptions;
   #looker: Looker | undefined;
   #nodes: readonly GroupNode[] = [];
   /** The group and secrets that the looker was connected with. */
@@ -18,8 +29,8 @@ export class FollowerProbe {
   #stored: StoredGroup | undefined;
   #hasLeader = false;
 
-  constructor(secrets: SecretsPort) {
-    this.#secrets = secrets;
+  constructor(options: FollowerOptions) {
+    this.#options = options;
   }
 
   /** One call at a time. Throws UnderstudyError. */
@@ -31,8 +42,7 @@ export class FollowerProbe {
     this.#version = version;
     const source = {
       ...document,
-      hasPeers: true,
-      secrets: this.#secrets,
+      ...this.#options,
       record: async () => ({
         generation: group.metadata.generation ?? 0,
         status: this.#stored?.status ?? {},
@@ -44,6 +54,11 @@ export class FollowerProbe {
       this.#looker = new Looker(source, this.#nodes);
     }
     return this.#looker.look();
+  }
+
+  /** Whether the last probe was for this spec and the current secrets. */
+  fits(group: FailoverGroup): boolean {
+    return this.#versionOf(group) === this.#version;
   }
 
   /** Gives up its connections, which the caller must close. */
@@ -58,6 +73,6 @@ export class FollowerProbe {
   }
 
   #versionOf(group: FailoverGroup): string {
-    return JSON.stringify([group, this.#secrets.version(group)]);
+    return JSON.stringify([group, this.#options.secrets.version(group)]);
   }
 }
