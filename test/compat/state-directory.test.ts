@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parse } from 'yaml';
 import { KeptText } from '../../controller/stores/file/group-file.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { until } from '../support/redis/until.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { defaultLocations } from './default-locations.ts';
 import { Deployment } from './deployment.ts';
 import { lostLeaves } from './json-leaves.ts';
@@ -29,8 +29,7 @@ for (const release of releasesWith('state-directory'))
 
     // The spec counts only if it still has the hash in the status, which a new default changes.
     test('still supplies the last valid spec', async (context) => {
-      const folder = await mkdtemp(join(tmpdir(), 'understudy-kept-'));
-      context.after(() => rm(folder, { recursive: true }));
+      const folder = temporaryFolder(context);
       await cp(join(recording, 'state'), join(folder, 'state'), { recursive: true });
       const kept = new KeptText(join(folder, 'group.yaml'), { current: join(folder, 'state'), previous: [] });
       const group = await kept.lastValid();

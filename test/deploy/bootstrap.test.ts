@@ -1,19 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import {
-  chmodSync,
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const script = join(import.meta.dirname, '../../deploy/bootstrap.sh');
 /** What the script itself runs, where nothing is to be installed. */
@@ -27,8 +18,7 @@ interface Machine {
 
 /** A machine of root's that has none of the programs. */
 function bareMachine(context: TestContext): Machine {
-  const bin = mkdtempSync(join(tmpdir(), 'understudy-bare-'));
-  context.after(() => rmSync(bin, { recursive: true }));
+  const bin = temporaryFolder(context);
   const log = join(bin, 'asked');
   writeFileSync(log, '');
   for (const name of standard) symlinkSync(whereIs(name), join(bin, name));

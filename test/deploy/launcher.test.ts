@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync, type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { shippedFile } from '../../controller/ports/shipped-files.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const installed = 'node_modules/understudy-redis';
 
@@ -14,8 +14,7 @@ function launch(
   root: string,
   files: Readonly<Record<string, string>>,
 ): SpawnSyncReturns<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'understudy launcher-'));
-  context.after(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(context, 'understudy launcher-');
   const bin = join(folder, 'bin');
   const launcher = join(folder, root, 'deploy/understudy');
   cpSync(shippedFile('deploy/understudy'), launcher);

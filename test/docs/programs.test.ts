@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseFailoverGroup } from '../../crd/parse.ts';
 import { until } from '../support/redis/until.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { codeBlocks } from './code-blocks.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/programs.md'), 'utf8');
@@ -56,8 +56,7 @@ for (const [language, command] of Object.entries(runners))
       .find((row) => row.startsWith(`| ${language} |`))
       ?.split('`')[1];
     assert.ok(line);
-    const folder = mkdtempSync(join(tmpdir(), 'understudy-gate-'));
-    t.after(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = temporaryFolder(t);
     const gate = join(folder, 'gate');
     execFileSync('mkfifo', [gate]);
     const [program, ...words] = command(line);

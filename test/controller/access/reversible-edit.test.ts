@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
@@ -8,6 +7,7 @@ import { parse, stringify } from 'yaml';
 import { editFromOriginal } from '../../../controller/access/file/reversible-edit.ts';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import type { SpecEdit } from '../../../controller/ports/group-access.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const groupText = (primary = 'a', paused = ''): string => `# Zürich $&
 apiVersion: understudy.dev/v1alpha1
@@ -61,8 +61,7 @@ const edits = fc.array(
 );
 
 test('edits that lead back to the first values restore the bytes, in any form and encoding', async (t) => {
-  const stateDir = await mkdtemp(join(tmpdir(), 'understudy-edit-'));
-  t.after(() => rm(stateDir, { recursive: true }));
+  const stateDir = temporaryFolder(t);
   const file = join(stateDir, 'group.yaml');
   const property = fc.asyncProperty(savedFile, edits, async (bytes, chosen) => {
     await writeFile(file, bytes);

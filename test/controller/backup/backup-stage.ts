@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { type Copy, findCopy } from '../../../controller/backup/find-copy.ts';
 import type { KeyNames } from '../../../controller/backup/keys/compare-keys.ts';
@@ -18,15 +16,10 @@ import { parseFailoverGroup } from '../../../crd/parse.ts';
 import { RealGroup } from '../../e2e/servers/real-group.ts';
 import { putRedisOnPath, redisBinary } from '../../support/redis/redis-binary.ts';
 import { until } from '../../support/redis/until.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const secrets = { read: (): never => assert.fail('the group has no secrets') };
 const ignore = (): void => undefined;
-
-export async function temporaryFolder(t: TestContext): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-backups-'));
-  t.after(() => rm(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 export function setEnv(t: TestContext, name: string, value: string): void {
   const before = process.env[name];
@@ -59,7 +52,7 @@ export class BackupStage {
       config: { all: [...debug, 'repl-diskless-sync no', ...config] },
       spec: {
         redis: { config: { 'repl-diskless-sync-delay': '0' } },
-        backup: { keep: 2, schedule: '0 0 29 2 *', to: { directory: await temporaryFolder(t) } },
+        backup: { keep: 2, schedule: '0 0 29 2 *', to: { directory: temporaryFolder(t) } },
       },
       hosts: true,
     });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { oneChunk } from '../../../controller/backup/chunks.ts';
 import { DirectoryStore } from '../../../controller/backup/directory-store.ts';
-import { temporaryFolder } from './backup-stage.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const skip = process.getuid?.() !== 0 && 'needs root';
 
@@ -14,7 +14,7 @@ for (const [name, uid, mode, isShared, folders, file] of [
   ["stays private outside the spec's directory", 900, 0o770, false, '0:0 700', '0:0 400'],
 ] as const)
   test(`a backup made by root ${name}`, { skip }, async (t) => {
-    const parent = await temporaryFolder(t);
+    const parent = temporaryFolder(t);
     await chown(parent, uid, 901);
     await chmod(parent, mode);
     await new DirectoryStore(join(parent, 'backups/group'), { isShared }).write('file', oneChunk('data'));

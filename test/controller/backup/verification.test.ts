@@ -17,11 +17,12 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { until } from '../../support/redis/until.ts';
-import { BackupStage, setEnv, temporaryFolder } from './backup-stage.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { BackupStage, setEnv } from './backup-stage.ts';
 
 test('a backup is verified and restored where no server can load it', async (t) => {
   const stage = await BackupStage.start(t, ['rdbchecksum no']);
-  const folder = await temporaryFolder(t);
+  const folder = temporaryFolder(t);
   await writeFile(join(folder, 'redis-server'), `#!/bin/sh\necho "Can't handle RDB format version 10"`, {
     mode: 0o755,
   });
@@ -86,7 +87,7 @@ test('a node is checked for the version, databases and modules that a file needs
 for (const moment of ['unpacking', 'serving'])
   test(`a process that is killed while ${moment} data leaves no temporary file`, async (t) => {
     putRedisOnPath();
-    const folder = await temporaryFolder(t);
+    const folder = temporaryFolder(t);
     const program = `
       import { withTemporaryServer } from '${import.meta.resolve('../../../controller/backup/temporary-server.ts')}';
       const reach = (now) => now === '${moment}' && process.kill(process.pid, 'SIGKILL');

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { chmod, lstat, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, lstat, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { editGroupFile } from '../../../controller/access/file/edit-group-file.ts';
 import { setSpecPrimary } from '../../../crd/yaml/edit.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const text = `# my group
 apiVersion: understudy.dev/v1alpha1
@@ -17,14 +17,8 @@ spec:
     - { name: b, redis: { host: 127.0.0.1, port: 2 } }
 `;
 
-async function folder(t: TestContext): Promise<string> {
-  const made = await mkdtemp(join(tmpdir(), 'understudy-edit-'));
-  t.after(() => rm(made, { recursive: true, force: true }));
-  return made;
-}
-
 test('an edit keeps comments, mode and the link that leads to the file, and leaves nothing behind', async (t) => {
-  const where = await folder(t);
+  const where = temporaryFolder(t);
   const [target, link] = [join(where, 'real.yaml'), join(where, 'group.yaml')];
   await writeFile(target, text);
   await chmod(target, 0o660);
@@ -37,7 +31,7 @@ test('an edit keeps comments, mode and the link that leads to the file, and leav
 });
 
 test('an edit that changes nothing writes nothing', async (t) => {
-  const file = join(await folder(t), 'group.yaml');
+  const file = join(temporaryFolder(t), 'group.yaml');
   await writeFile(file, text);
   const { ino } = await stat(file);
   assert.equal(await editGroupFile(file, (before) => setSpecPrimary(before, 'a')), false);
@@ -45,7 +39,7 @@ test('an edit that changes nothing writes nothing', async (t) => {
 });
 
 test('an edit that would make the file invalid is refused', async (t) => {
-  const file = join(await folder(t), 'group.yaml');
+  const file = join(temporaryFolder(t), 'group.yaml');
   await writeFile(file, text);
   const edit = editGroupFile(file, (before) => setSpecPrimary(before, 'nobody'));
   await assert.rejects(edit, { code: 'EditFailed' });
@@ -53,7 +47,7 @@ test('an edit that would make the file invalid is refused', async (t) => {
 });
 
 test('an edit gives way to somebody who wrote the file meanwhile', async (t) => {
-  const where = await folder(t);
+  const where = temporaryFolder(t);
   const file = join(where, 'group.yaml');
   await writeFile(file, text);
   const other = text.replace('# my group', '# our group');

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Condition, Status } from '../../../crd/status.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { GroupStage } from './group-stage.ts';
 
 const alive = ({ conditions }: Status): Condition | undefined =>
@@ -14,8 +14,7 @@ const patience = { timeoutMs: 40_000 };
 const limits = 'staleAfterSeconds: 15, startupSeconds: 0';
 
 test('a program that hangs is noticed by its heartbeat, and restarted where it is', async (t) => {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-heartbeat-'));
-  t.after(() => rm(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(t);
   const [script, pid, sign] = ['bot.sh', 'pid', 'alive'].map((name) => join(folder, name)) as [
     string,
     string,
@@ -50,8 +49,7 @@ test('a program that hangs is noticed by its heartbeat, and restarted where it i
 test('a database that is away says nothing about the programs, and moves nothing', async (t) => {
   const server = await PostgresServer.start();
   t.after(() => server.stop());
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-heartbeat-'));
-  t.after(() => rm(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(t);
   const url = join(folder, 'url');
   await writeFile(url, `${server.url}\n`, { mode: 0o600 });
   const source = `postgres: { connectionFrom: { file: ${url} }, query: "SELECT 1" }`;

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -9,6 +8,7 @@ import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { type Arrival, newKey, say } from '../hosts/ssh/ssh-server.ts';
 import { startServer } from '../hosts/ssh/ssh-stage.ts';
 
@@ -20,8 +20,7 @@ async function stage(context: TestContext, installer: (arrival: Arrival) => void
         ? say(arrival.channel, 'understudy-node 2\nmode forced\ndone\n')
         : installer(arrival),
   });
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-node-'));
-  context.after(() => rm(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(context);
   const file = (name: string) => join(folder, name);
   await writeFile(file('key'), server.clientKey.private);
   await writeFile(file('known_hosts'), server.knownHosts);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { withGroup } from '../../../controller/access/open-group.ts';
@@ -10,6 +9,7 @@ import type { Terminal } from '../../../controller/cli/terminal.ts';
 import { FileStore } from '../../../controller/stores/file/file-store.ts';
 import { optionsForFile, serviceFolder } from '../../../controller/stores/file/options-for-file.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 for (const name of ['bot@eu\\x2dwest.service', 'two words', `it's "so"`, '$HOME *', '-n', '--x=1', '~'])
   test(`a command with the name ${name} reaches the program unchanged through a shell`, () => {
@@ -23,8 +23,7 @@ for (const name of ['bot@eu\\x2dwest.service', 'two words', `it's "so"`, '$HOME 
   });
 
 test('a command names its group only as far as a bare command would not find it', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'pasted-'));
-  t.after(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   t.after(() => delete process.env.UNDERSTUDY_FILE);
   const example = readFileSync(join(import.meta.dirname, '../../../crd/examples/local.yaml'), 'utf8');
   const file = join(folder, 'local.yaml');

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { sentinelSide } from '../../../controller/daemon/sentinel-side.ts';
 import { Directory } from '../../../controller/serve/clients/directory.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 test('an empty file is no password: anybody could log in, and move the primary', async (context) => {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-sentinel-'));
-  context.after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder(context);
   const file = join(folder, 'password');
   await writeFile(file, '\n');
   const directory = new Directory({ store: { keys: () => [], get: () => undefined } });

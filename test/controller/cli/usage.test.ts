@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCommand } from '../../support/controller/controller-process.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const goodGroup = (name: string, more = '') => `apiVersion: understudy.dev/v1alpha1
 kind: FailoverGroup
@@ -16,8 +16,7 @@ spec:
 ${more}`;
 
 async function folderWith(t: TestContext, files: Readonly<Record<string, string>>): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-usage-'));
-  t.after(() => rm(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(t);
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
   return folder;
 }

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const source = new URL('../../../controller/stores/file/state-disk.ts', import.meta.url).href;
 
@@ -27,8 +25,7 @@ const skip = spawnSync('unshare', [...unshare, 'true']).status !== 0 && 'needs a
 test('a filling disk is reported before it is full, without flapping, and a command sees it unrecorded', {
   skip,
 }, (t) => {
-  const dir = mkdtempSync(join(tmpdir(), 'understudy-disk-'));
-  t.after(() => rmSync(dir, { recursive: true }));
+  const dir = temporaryFolder(t);
   const shell =
     'mount -t tmpfs -o size=10m tmpfs "$1" && exec "$2" --no-warnings --input-type=module -e "$3" "$1"';
   const out = execFileSync('unshare', [...unshare, 'sh', '-c', shell, 'sh', dir, process.execPath, script]);

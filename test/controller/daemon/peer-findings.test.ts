@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
@@ -11,6 +10,7 @@ import {
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import type { Member } from '../../../controller/stores/postgres/roster.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const both = { redis: ['a', 'b'], hosts: ['a', 'b'] };
 const only = (node: string) => ({ redis: [node], hosts: [node] });
@@ -97,8 +97,7 @@ const usual = { key: 'private key', password: 'hunter2', hook: 'https://example.
 
 /** The report of a machine with these files. */
 async function reportOf(t: TestContext, files: Readonly<Record<string, string>>) {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-secrets-'));
-  t.after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
   const from = (name: string) => ({ file: join(folder, name) });
   const spec = {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { executeAction } from '../../../controller/execute/execute-action.ts';
@@ -12,10 +11,10 @@ import { monotonicClock } from '../../../controller/time/monotonic-clock.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { includedDetail, unsavedDetail } from '../../../reconcilers/plan/settings/config-files.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 async function folder(context: TestContext): Promise<string> {
-  const made = await mkdtemp(join(tmpdir(), 'understudy-config-'));
-  context.after(() => rm(made, { recursive: true }));
+  const made = temporaryFolder(context);
   return made;
 }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Command } from 'commander';
@@ -11,6 +10,7 @@ import { processTerminal } from '../../../controller/cli/terminal.ts';
 import { resolveSecret } from '../../../controller/secrets/resolve-secret.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import { marker, pastedSecrets, pastedValues } from '../../support/pasted-secrets.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
 
 /** What the process's own terminal writes meanwhile. The test runner reports in buffers, which pass. */
@@ -47,8 +47,7 @@ const checkedOptions = (command: Command, path: readonly string[] = []): string[
 
 for (const [kind, secret] of Object.entries(pastedValues))
   test(`no command repeats ${kind} from its arguments`, async (t) => {
-    const folder = mkdtempSync(join(tmpdir(), 'masked-'));
-    t.after(() => rmSync(folder, { recursive: true }));
+    const folder = temporaryFolder(t);
     const file = [
       '--file',
       join(import.meta.dirname, '../../../crd/examples/local.yaml'),
@@ -123,8 +122,7 @@ test('status and notifications hold no secret, and a group at rest writes nothin
 });
 
 test('a command masks the secrets that it has read for its group', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'masked-'));
-  t.after(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   const [file, passwordFile] = [join(folder, 'group.yaml'), join(folder, 'password')];
   writeFileSync(file, readFileSync(join(import.meta.dirname, '../../../crd/examples/local.yaml')));
   writeFileSync(passwordFile, 'Zq9-resolved\n');

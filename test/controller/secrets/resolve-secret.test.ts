@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { resolveSecret, usable, withoutNewline } from '../../../controller/secrets/resolve-secret.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const file = '/run/credentials/other.service/redis-password';
 const place = { field: 'spec.redis.auth.passwordFrom', isPassword: true };
@@ -22,8 +22,7 @@ test('a bad copy of a secret is corrected where systemd copied it from', () => {
 });
 
 test('a command of a person reads it where systemd copies it from, while the service is stopped', async (t) => {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-secret-'));
-  t.after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   const origin = join(folder, 'password');
   await writeFile(origin, 'geheim\n');
   const unit = `# /etc/systemd/system/understudy.service

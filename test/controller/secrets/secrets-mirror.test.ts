@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -11,7 +10,6 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { FileSecrets } from '../../../controller/secrets/file-secrets.ts';
@@ -19,10 +17,10 @@ import { readablePath } from '../../../controller/secrets/secret-path.ts';
 import { syncMirror } from '../../../controller/secrets/secrets-mirror.ts';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function folders(context: TestContext): Record<'top' | 'source' | 'mirror', string> {
-  const top = mkdtempSync(join(tmpdir(), 'understudy-mirror-'));
-  context.after(() => rmSync(top, { recursive: true }));
+  const top = temporaryFolder(context);
   mkdirSync(join(top, 'etc'));
   return { top, source: join(top, 'etc'), mirror: join(top, 'files') };
 }

@@ -1,18 +1,17 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { packagedUnit } from '../../../deploy/release/debian-package.ts';
 import { run, source, write } from '../../../deploy/release/project.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const unit = 'etc/systemd/system/understudy.service';
 const shipped = source('deploy/systemd/understudy.service');
 
 /** Migrates a machine with these files, twice, and returns a reader for the result. */
 function migrated(context: TestContext, files: Readonly<Record<string, string>>): (path: string) => string {
-  const root = mkdtempSync(join(tmpdir(), 'understudy-migration-'));
-  context.after(() => rmSync(root, { recursive: true }));
+  const root = temporaryFolder(context);
   write(join(root, 'lib/systemd/system/understudy.service'), packagedUnit('understudy.service'));
   write(join(root, 'usr/lib/understudy/deploy/systemd/understudy.service'), shipped);
   for (const [path, text] of Object.entries(files)) write(join(root, path), text);

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { PatchType } from '../../../controller/stores/kubernetes/kube-access.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { ApiServer } from './api-server.ts';
 import { FailoverStage } from './failover-stage.ts';
 
@@ -21,8 +19,7 @@ after(() => server.stop());
 test('the leader runs backup, notify test and doctor, which reports a space after the password', async (t) => {
   const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig });
   t.after(() => stage.dispose());
-  const directory = await mkdtemp(join(tmpdir(), 'understudy-tasks-'));
-  t.after(() => rm(directory, { recursive: true }));
+  const directory = temporaryFolder(t);
   const sink = createServer((_request, response) => response.end('thanks'));
   t.after(() => sink.close());
   await once(sink.listen(0, '127.0.0.1'), 'listening');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import {
   ackedKeys,
   type BotRecord,
@@ -116,8 +116,7 @@ test('the gap of a move is that of the slowest bot, and unknown until all have a
 });
 
 test('records are read from the disks of hosts, and a bot that never ran has none', (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'bot-log-'));
-  t.after(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   mkdirSync(join(folder, 'n27/var/lib/quantshift'), { recursive: true });
   writeFileSync(join(folder, 'n27/var/lib/quantshift/equity.log'), log('1 start 7'));
   const records = readBotRecords({ disk: (node) => join(folder, node) }, ['n27', 'n28'], ['equity']);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryFolder } from '../temporary-folder.ts';
 import { acted } from './controller-log.ts';
 import { ControllerProcess, runCommand, shippedCommand } from './controller-process.ts';
 
@@ -16,8 +16,7 @@ test('a command runs behind its wrapper and with its environment', async () => {
 });
 
 test('the log is parsed and written to its file, and a frozen process can be stopped', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'understudy-launcher-'));
-  t.after(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   const logFile = join(folder, 'log');
   const line = '{"msg":"acted","action":"promote","outcome":"done"}';
   const controller = new ControllerProcess([], { ...script(`echo '${line}' >&2; exec sleep 100`), logFile });

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { PulledSnapshots } from '../../../../controller/hosts/local/pulled-snapshots.ts';
 import { until } from '../../../support/redis/until.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 async function storeOf(t: TestContext, content: () => AsyncIterable<Buffer>, reserveBytes = 0) {
-  const stateDir = await mkdtemp(join(tmpdir(), 'understudy-pulled-'));
-  t.after(() => rm(stateDir, { recursive: true, force: true }));
+  const stateDir = temporaryFolder(t);
   const open = async () => ({ replicationId: 'a1', offset: 17, content: content() });
   const options = { stateDir, group: 'g', node: 'b', recorded: [], open, reserveBytes };
   const store = new PulledSnapshots(options);

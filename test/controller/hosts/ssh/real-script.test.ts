@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { NodeScript } from '../../../../controller/hosts/ssh/node-script.ts';
 import { Secret } from '../../../../controller/ports/secret.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { hostAt, startServer } from './ssh-stage.ts';
 
 /** Units are files that hold their state; what else systemd does, the script does not need here. */
@@ -36,8 +36,7 @@ for word; do case $word in --unit=*) echo active >"$UNDERSTUDY_ROOT/units/\${wor
 
 /** A machine on which deploy/understudy-node runs as it is, with the machine's own shell. */
 async function machine(context: TestContext) {
-  const root = await mkdtemp(join(tmpdir(), 'understudy-script-'));
-  context.after(() => rm(root, { recursive: true, force: true }));
+  const root = temporaryFolder(context);
   const tools = join(root, 'tools');
   for (const folder of ['tools', 'units', 'var/lib', 'run'])
     await mkdir(join(root, folder), { recursive: true });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { openSession } from '../../../../controller/hosts/ssh/transport/open-session.ts';
 import { SshSession } from '../../../../controller/hosts/ssh/transport/ssh-session.ts';
 import { until } from '../../../support/redis/until.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { type SshServer, type SshServerOptions, say } from './ssh-server.ts';
 import { startServer } from './ssh-stage.ts';
 
@@ -110,8 +110,7 @@ const echo = (file: string) => `while read -r n q; do
   done`;
 
 async function heldBy(context: TestContext, options: SshServerOptions = {}) {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-held-'));
-  context.after(() => rm(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(context);
   const { server, session } = await open(context, options);
   const release = join(folder, 'release');
   const ask = async (question: string, limitMs = 20_000) => {

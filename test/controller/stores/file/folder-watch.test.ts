@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { FolderWatch } from '../../../../controller/stores/file/folder-watch.ts';
 import { until } from '../../../support/redis/until.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const watches = (): number =>
   process.getActiveResourcesInfo().filter((kind) => kind === 'FSEventWrap').length;
 
 test('a watch that is closed while it looks where to watch leaves nothing behind', async (context) => {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-watch-'));
-  context.after(() => rm(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(context);
   const watch = new FolderWatch(() => undefined);
   await watch.follow([join(folder, 'one.yaml')]);
   assert.equal(watches(), 1);
@@ -25,8 +24,7 @@ test('a watch that is closed while it looks where to watch leaves nothing behind
 });
 
 test('a link is followed to its new target once the file behind it is another', async (context) => {
-  const root = await mkdtemp(join(tmpdir(), 'understudy-watch-'));
-  context.after(() => rm(root, { recursive: true, force: true }));
+  const root = temporaryFolder(context);
   let moves = 0;
   const watch = new FolderWatch(() => {
     moves += 1;

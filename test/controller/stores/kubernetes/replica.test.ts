@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { KubeConfig } from '@kubernetes/client-node';
@@ -18,6 +17,7 @@ import { Metrics } from '../../../../controller/telemetry/metrics.ts';
 import { ControllerProcess, mainFile } from '../../../support/controller/controller-process.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 /** A claimed group of which nothing is on record yet. Nobody listens at its nodes. */
 const group: KubeObject = {
@@ -141,8 +141,7 @@ async function fallsSilent(context: TestContext): Promise<string> {
 
 /** A controller on such a server, and what its /readyz comes to say. */
 async function startReplica(context: TestContext, ...more: readonly string[]) {
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-readyz-'));
-  context.after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder(context);
   const kubeconfig = join(folder, 'kubeconfig');
   const config = new KubeConfig();
   const cluster = { name: 'one', server: await fallsSilent(context), skipTLSVerify: true };

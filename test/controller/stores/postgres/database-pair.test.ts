@@ -1,21 +1,20 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Database } from '../../../../controller/stores/postgres/database.ts';
 import { PostgresServer } from '../../../support/postgres/postgres-server.ts';
 import { until } from '../../../support/redis/until.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 test('a connection string names a pair of servers', async (t) => {
   const first = await PostgresServer.start();
   t.after(() => first.stop());
   const second = await first.startStandby();
   t.after(() => second.stop());
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-database-'));
-  t.after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   /** Returns a function that asks which server answers. */
   const connect = async (ports: readonly number[], mustWrite: boolean) => {
     const file = join(folder, ports.join('-'));

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import dns from 'node:dns';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Database } from '../../../../controller/stores/postgres/database.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 test('a refused database whose name has two addresses is reported with an address and its port', async (t) => {
   const port = await freePort();
@@ -17,8 +17,7 @@ test('a refused database whose name has two addresses is reported with an addres
   t.mock.method(dns, 'lookup', (_name: string, _options: object, found: Found) =>
     setImmediate(found, null, addresses),
   );
-  const folder = await mkdtemp(join(tmpdir(), 'understudy-database-'));
-  t.after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder(t);
   const file = join(folder, 'url');
   await writeFile(file, `postgres://user@localhost:${port}/db`, { mode: 0o600 });
   const database = new Database(file, 20_000);
