@@ -191,3 +191,9 @@ export const openSwitchover = (change: Partial<Transition> = {}): Status => ({
     ...change,
   },
 });
+
+/** A machine that has been silent for so long, and that no replica has acknowledged to since. */
+export const cutOff = (seconds: number): NodeTerms => {
+  const { memory, ...rest } = silentFor(seconds);
+  return { ...rest, memory: { ...memory, aloneSince: now - seconds * 1000 } };
+};

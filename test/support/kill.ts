@@ -7,3 +7,11 @@ export async function killAndWait(pid: number): Promise<void> {
   process.kill(pid, 'SIGKILL');
   await until(`process ${pid} to exit`, async () => !victim || livingProcess(victim) === undefined);
 }
+
+export function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

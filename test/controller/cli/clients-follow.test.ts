@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Redis } from 'ioredis';
 import { freePort } from '../../support/redis/free-port.ts';
+import { isReady } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { GroupStage } from './group-stage.ts';
 
@@ -16,9 +17,7 @@ before(async () => {
   const httpPort = await freePort();
   http = `http://127.0.0.1:${httpPort}`;
   stage.startController('--sentinel', `127.0.0.1:${sentinel.port}`, '--http', String(httpPort));
-  await stage.untilStatus('the group to be ready', ({ conditions }) =>
-    conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
-  );
+  await stage.untilStatus('the group to be ready', isReady);
 });
 after(async () => {
   for (const client of opened) client.disconnect();

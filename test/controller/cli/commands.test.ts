@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { Announcement, announcedStateDir } from '../../../controller/stores/file/announcement.ts';
 import { type Ended, runCommand } from '../../support/controller/controller-process.ts';
+import { isReady } from '../../support/redis/redis-stage.ts';
 import { GroupStage } from './group-stage.ts';
 
 /** The last line of stdout, which is the one document of --json. */
@@ -122,9 +123,7 @@ test('a running controller carries out what the commands ask for', async (t) => 
     assert.equal(ended.code, 4, ended.err);
     assert.equal(documentOf(ended).outcome, 'timeout');
     await stage.untilStatus('the request to be met', (status) => status.lastTransition?.to === 'a');
-    await stage.untilStatus('all to be well', ({ conditions }) =>
-      conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
-    );
+    await stage.untilStatus('all to be well', isReady);
   });
 
   await t.test('Ctrl-C ends the command, not the switchover, and it says so', async () => {
@@ -156,9 +155,7 @@ test('a running controller carries out what the commands ask for', async (t) => 
         assert.match(out, /this is what\s+(it|the\s+running\s+controller)\s+recorded/i);
         assert.match(err, /group\.yaml:6:3 spec\.primray|spec\.redis\.auth\.passwordFrom/);
       }
-      await stage.untilStatus('all to be well', ({ conditions }) =>
-        conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
-      );
+      await stage.untilStatus('all to be well', isReady);
     },
   );
 
@@ -212,9 +209,7 @@ test('after a failover, failback brings the primary back', async (t) => {
   const refused = await stage.command('failback', '--json');
   assert.equal(refused.code, 3, refused.err);
   await stage.pair.primary.restart();
-  await stage.untilStatus('the rejoin', ({ conditions }) =>
-    conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
-  );
+  await stage.untilStatus('the rejoin', isReady);
   const status = await stage.command('status');
   assert.match(status.out, /b is primary after a failover/);
   const ended = await stage.command('failback', '--json');

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { GroupStage } from './group-stage.ts';
 
 test('a node is drained, switched off, and back: the primary and its program are never there meanwhile', async (t) => {
@@ -31,9 +32,7 @@ test('a node is drained, switched off, and back: the primary and its program are
   const undrained = await stage.command('undrain', 'a');
   assert.equal(undrained.code, 0, undrained.err);
   assert.match(undrained.out, /may take over again\. To make it primary again, run: .*failback/);
-  await stage.untilStatus('a to be in sync', ({ conditions = [] }) =>
-    conditions.some(({ type, status }) => type === 'FailoverReady' && status === 'True'),
-  );
+  await stage.untilStatus('a to be in sync', (status) => isTrue(status, 'FailoverReady'));
   const back = await stage.command('failback');
   assert.equal(back.code, 0, back.err);
   assert.equal((await stage.status()).currentPrimary, 'a');

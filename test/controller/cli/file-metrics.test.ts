@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { freePort } from '../../support/redis/free-port.ts';
+import { isReady } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { GroupStage } from './group-stage.ts';
 
@@ -15,9 +16,7 @@ test('a page that cannot be served does not keep the controller from its work', 
   t.after(() => other.close());
   const { port } = other.address() as AddressInfo;
   stage.startController('--http', `127.0.0.1:${port}`);
-  await stage.untilStatus('a healthy group', ({ conditions = [] }) =>
-    conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
-  );
+  await stage.untilStatus('a healthy group', isReady);
   assert.match(stage.log, /EADDRINUSE/);
 });
 

@@ -123,3 +123,5 @@ export function verdictOf(look: Look): { readonly headline: string; readonly rea
   const { headline, ready } = lookReport(look, { columns: 80, paint: plainPaint }).document;
   return { headline: String(headline), ready };
 }
+
+export const ago = (seconds: number): string => new Date(now - seconds * 1000).toISOString();

@@ -1,8 +1,6 @@
 import type { Look } from '../../../controller/render/look.ts';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
-import { healthyNodes, lookAt, machine, now, primary, replicaOf, settledStatus } from './look-fixture.ts';
-
-const ago = (seconds: number): string => new Date(now - seconds * 1000).toISOString();
+import { ago, healthyNodes, lookAt, machine, primary, replicaOf, settledStatus } from './look-fixture.ts';
 
 const failover: TransitionRecord = {
   kind: 'Failover',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { GroupStage } from './group-stage.ts';
 
 test('understudy rehearse runs the checks on the standby, and fails when it could not take over', async (t) => {
@@ -12,9 +13,7 @@ test('understudy rehearse runs the checks on the standby, and fails when it coul
     writeFile(unit, `[Service]\nType=oneshot\nExecStart=/bin/sh -c '${script}'\n`);
   await write('exit 0');
   await stage.runController();
-  await stage.untilStatus('the first check', ({ conditions }) =>
-    conditions?.some(({ type, status }) => type === 'FailoverReady' && status === 'True'),
-  );
+  await stage.untilStatus('the first check', (status) => isTrue(status, 'FailoverReady'));
 
   const passed = await stage.command('rehearse');
   assert.equal(passed.code, 0, passed.err);

@@ -4,9 +4,8 @@ import { changeSections } from '../../../controller/render/sections.ts';
 import { LagHistory } from '../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../controller/serve/page/page-view.ts';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
-import { lookAt, now, settledStatus } from '../cli/look-fixture.ts';
+import { ago, lookAt, now, settledStatus } from '../cli/look-fixture.ts';
 
-const ago = (seconds: number): string => new Date(now - seconds * 1000).toISOString();
 const linesOf = (title: string, status: Status) =>
   changeSections(status, { now }).find((section) => section.title === title)?.lines ?? [];
 

@@ -15,6 +15,7 @@ import type { Status } from '../../../crd/status.ts';
 import { info } from '../../support/redis/info.ts';
 import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
+import { isReady } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';
 
 const user = 'understudy';
@@ -189,15 +190,17 @@ class Stage {
   }
 }
 
-const isReady = ({ conditions = [] }: Status): boolean =>
-  conditions.find(({ type }) => type === 'Ready')?.status === 'True';
+async function settledStage(context: TestContext): Promise<Stage> {
+  const stage = await Stage.raise(context);
+  await stage.begin();
+  await stage.settled('a');
+  return stage;
+}
 
 const fresh = (): string => randomBytes(12).toString('hex');
 
 test('a password that is edited is taken up by both nodes, without a restart and without a broken link', async (context) => {
-  const stage = await Stage.raise(context);
-  await stage.begin();
-  await stage.settled('a');
+  const stage = await settledStage(context);
   const [old, syncs] = [stage.password, await stage.syncs()];
   await stage.keep(fresh());
   await stage.rotated();
@@ -241,9 +244,7 @@ test('the former password is taken for as long as the group says, by servers tha
 });
 
 test('what cannot be a password changes nothing, is told, and does not take the place of the former one', async (context) => {
-  const stage = await Stage.raise(context);
-  await stage.begin();
-  await stage.settled('a');
+  const stage = await settledStage(context);
   const old = stage.password;
   for (const garbage of ['ENC[AES256_GCM,data:Zm9v]', '{{ .Values.password }}', '', 'first\nsecond']) {
     await stage.keep(garbage);
@@ -259,9 +260,7 @@ test('what cannot be a password changes nothing, is told, and does not take the 
 });
 
 test('switchovers go on through rotations, and none fails', async (context) => {
-  const stage = await Stage.raise(context);
-  await stage.begin();
-  await stage.settled('a');
+  const stage = await settledStage(context);
   for (const primary of ['b', 'a', 'b', 'a', 'b']) {
     // At once: the request comes before, between or after the stages.
     await Promise.all([stage.keep(fresh()), stage.ask(primary)]);
@@ -273,9 +272,7 @@ test('switchovers go on through rotations, and none fails', async (context) => {
 });
 
 test('a node that was away takes the new password when it is back, and only then the old one goes', async (context) => {
-  const stage = await Stage.raise(context);
-  await stage.begin();
-  await stage.settled('a');
+  const stage = await settledStage(context);
   const [primary, replica] = stage.servers;
   const old = stage.password;
   await replica.kill('SIGTERM');
@@ -291,9 +288,7 @@ test('a node that was away takes the new password when it is back, and only then
 });
 
 test('a node that was away for two changes of the password is let back in', async (context) => {
-  const stage = await Stage.raise(context);
-  await stage.begin();
-  await stage.settled('a');
+  const stage = await settledStage(context);
   const [primary, replica] = stage.servers;
   await replica.kill('SIGTERM');
   for (const next of [fresh(), fresh()]) {
@@ -306,9 +301,7 @@ test('a node that was away for two changes of the password is let back in', asyn
 });
 
 test('a controller that begins in mid-rotation, and knows only the new password, ends it', async (context) => {
-  const stage = await Stage.raise(context);
-  await stage.begin();
-  await stage.settled('a');
+  const stage = await settledStage(context);
   const old = stage.password;
   await stage.servers[1].kill('SIGTERM');
   await stage.keep(fresh());
@@ -324,9 +317,7 @@ test('a controller that begins in mid-rotation, and knows only the new password,
 });
 
 test('a password that is taken back in mid-rotation is taken nowhere any more', async (context) => {
-  const stage = await Stage.raise(context);
-  await stage.begin();
-  await stage.settled('a');
+  const stage = await settledStage(context);
   const [primary, replica] = stage.servers;
   const old = stage.password;
   await replica.kill('SIGTERM');

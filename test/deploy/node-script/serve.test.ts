@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { isRunning } from '../../support/kill.ts';
 import { until } from '../../support/redis/until.ts';
 import type { HeldNode } from './held-node.ts';
 import { bootId, group, verdict } from './node-stage.ts';
@@ -137,11 +138,3 @@ onShells('the held channel', (stage) => {
     await held.ended();
   });
 });
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-}

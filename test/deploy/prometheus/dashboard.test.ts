@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { z } from 'zod';
 import { GroupStage } from '../../controller/cli/group-stage.ts';
 import { freePort } from '../../support/redis/free-port.ts';
+import { isReady } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { PrometheusServer } from './prometheus-server.ts';
 
@@ -92,9 +93,7 @@ test('no panel is without data, as Prometheus reads it from a real controller', 
   stage.startController('--http', place);
   const prometheus = await PrometheusServer.start(place);
   t.after(() => prometheus.stop());
-  await stage.untilStatus('a healthy group', ({ conditions }) =>
-    conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
-  );
+  await stage.untilStatus('a healthy group', isReady);
   assert.equal((await stage.command('switchover', 'b')).code, 0);
   for (const { title, targets } of dashboard.panels)
     for (const { expr } of targets)

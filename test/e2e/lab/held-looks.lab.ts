@@ -3,35 +3,17 @@
  * root, 1 minute.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { LabHostStage } from '../../controller/hosts/ssh/lab-host-stage.ts';
 import { until } from '../../support/redis/until.ts';
 import { Lab } from './lab.ts';
-import { LabPaths } from './lab-paths.ts';
+import { enclosingLab, runInsideLab } from './run-inside.ts';
 
-const inside = process.env.UNDERSTUDY_LAB_INSIDE;
-
-// The hosts are reached from the controller's place in the network only: this file runs itself there.
-if (inside === undefined)
-  test('looks on real hosts cost one call of sudo', async (context) => {
-    const folder = join(LabPaths.shared, `held-looks-${process.pid}`);
-    const lab = new Lab({ folder, say: console.error });
-    context.after(() => lab.clean());
-    await lab.up();
-    const { NODE_TEST_CONTEXT: _, ...environment } = process.env;
-    const [program = '', ...words] = lab.enter([process.execPath, '--test', import.meta.filename]);
-    const child = spawn(program, words, {
-      stdio: ['ignore', 'inherit', 'inherit'],
-      env: { ...environment, UNDERSTUDY_LAB_INSIDE: folder },
-    });
-    assert.deepEqual(await once(child, 'exit'), [0, null]);
-  });
+if (enclosingLab === undefined)
+  test('looks on real hosts cost one call of sudo', (context) => runInsideLab(context, import.meta.filename));
 else {
-  const lab = new Lab({ folder: inside });
+  const lab = new Lab({ folder: enclosingLab });
   /** Without the network. */
   const on = async (command: string) => (await lab.console('n28', ['sh', '-c', command])).stdout.trim();
   const held = () => on('pgrep -f "[u]nderstudy-node --forced"');

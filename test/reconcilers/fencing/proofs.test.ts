@@ -9,13 +9,8 @@ import {
   proofsElsewhere,
 } from '../../../reconcilers/fencing/proofs.ts';
 import type { GroupTerms } from '../group-of.ts';
-import { ago, groupOf, machine, now, silentFor } from '../group-of.ts';
+import { ago, cutOff, groupOf, machine, now, silentFor } from '../group-of.ts';
 
-/** Silent for so long, and no replica was attached to it since. */
-const cutOff = (seconds: number) => {
-  const { memory, ...rest } = silentFor(seconds);
-  return { ...rest, memory: { ...memory, aloneSince: now - seconds * 1000 } };
-};
 const fence = (proof: Fence['proof']): Fence => ({ node: 'ct100', proof, epoch: 3, time: ago(60) });
 const confirmed = (epoch: number) => ({ confirmedFenced: { node: 'ct100', epoch } });
 

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Effect } from '../../../reconcilers/action.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { ago, crashed, type GroupTerms, groupOf, machine, primaryView, replicaOf } from '../group-of.ts';
-
-const words = (action: Effect): string => ('node' in action ? `${action.kind} ${action.node}` : action.kind);
+import { actionLabel } from './action-label.ts';
 
 const twice = { ct101: { host: machine('running') } };
 const sentinel = { ct101: { ...twice.ct101, redis: replicaOf('ct100', { otherAgent: true }) } };
@@ -51,7 +49,7 @@ const cases: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
 for (const [what, terms, expected] of cases)
   test(`${expected.join(', ') || 'nothing'} is planned when ${what}`, () => {
     const group = groupOf(terms);
-    assert.deepEqual(planFor(group, decidePrimary(group)).actions.map(words), expected);
+    assert.deepEqual(planFor(group, decidePrimary(group)).actions.map(actionLabel), expected);
   });
 
 test('a paused group opens a closed primary too, but only the lift of a write fence may precede the record', () => {
@@ -137,6 +135,6 @@ for (const [name, terms, expected] of stops)
   test(name, () => {
     const group = groupOf(terms);
     const { actions } = planFor(group, decidePrimary(group));
-    const told = actions.map((action) => ('node' in action ? `${action.kind} ${action.node}` : action.kind));
+    const told = actions.map(actionLabel);
     assert.deepEqual(told, expected);
   });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Effect } from '../../../reconcilers/action.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
 import { arrangeAround } from '../../../reconcilers/plan/steady-state.ts';
@@ -16,8 +15,8 @@ import {
   silentFor,
   withFences,
 } from '../group-of.ts';
+import { actionLabel } from './action-label.ts';
 
-const words = (action: Effect): string => ('node' in action ? `${action.kind} ${action.node}` : action.kind);
 const around = (terms: GroupTerms, primary = 'ct100'): Plan => {
   const group = groupOf(terms);
   return arrangeAround(group, nodeOf(group, primary));
@@ -85,12 +84,12 @@ const cases: readonly (readonly [string, GroupTerms, readonly string[]])[] = [
 
 for (const [what, terms, expected] of cases)
   test(`${expected.join(', ') || 'nothing'} is planned when ${what}`, () =>
-    assert.deepEqual(around(terms).actions.map(words), expected));
+    assert.deepEqual(around(terms).actions.map(actionLabel), expected));
 
 test('after a switchover by a process that died, the old primary is released before the programs start, and roles are written after that', () => {
   const nodes = { ct100: { redis: replicaOf('ct101'), ...idle }, ct101: { redis: primaryView(), ...idle } };
   const { actions } = around({ nodes, status: openSwitchover() }, 'ct101');
-  assert.deepEqual(actions.map(words), ['repoint ct100', 'startUnits ct101', 'persistRole ct101']);
+  assert.deepEqual(actions.map(actionLabel), ['repoint ct100', 'startUnits ct101', 'persistRole ct101']);
 });
 
 test('programs that wait for a silent node hold nothing else up, and the plan says why and when to look again', () => {
@@ -98,7 +97,7 @@ test('programs that wait for a silent node hold nothing else up, and the plan sa
   const memory = { ...silent.memory, aloneSince: now - 5_000 };
   const nodes = { ct100: idle, ct101: { ...silent, memory }, ct102: { redis: replicaOf('ct101') } };
   const plan = around({ nodes });
-  assert.deepEqual(plan.actions.map(words), ['repoint ct102']);
+  assert.deepEqual(plan.actions.map(actionLabel), ['repoint ct102']);
   assert.equal(plan.unitsBlocked?.reason, 'WaitingForLease');
   assert.equal(plan.blocked, undefined);
   assert.equal(plan.retryInMs, 17_000);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Effect } from '../../../reconcilers/action.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { switchover } from '../../../reconcilers/plan/switchover.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
@@ -8,8 +7,8 @@ import { plainUnit } from '../../support/node/plain-unit.ts';
 import { units } from '../../support/world/sim-group.ts';
 import type { GroupTerms } from '../group-of.ts';
 import { groupOf, machine, now } from '../group-of.ts';
+import { actionLabel } from './action-label.ts';
 
-const words = (action: Effect): string => ('node' in action ? `${action.kind} ${action.node}` : action.kind);
 const tellsReady = units.map((name) => ({ ...plainUnit(name, 'stopped'), tellsReady: true }));
 const stopping = {
   host: machine('stopping', {
@@ -68,5 +67,5 @@ for (const [what, nodes = {}, expected] of cases)
   test(`a switchover ${typeof expected === 'string' ? `waits (${expected})` : 'has its steps in this order'} when ${what}`, () => {
     const group = groupOf({ nodes });
     const found = switchover(group, nodeOf(group, 'ct100'), nodeOf(group, 'ct101'));
-    assert.deepEqual('reason' in found ? found.reason : found.actions.map(words), expected);
+    assert.deepEqual('reason' in found ? found.reason : found.actions.map(actionLabel), expected);
   });

@@ -3,19 +3,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { livingProcess, processStat } from '../../../../controller/hosts/local/process-stat.ts';
 import { killAndWait } from '../../../support/kill.ts';
 import { until } from '../../../support/redis/until.ts';
 import { UnitFolderStage } from './unit-folder-stage.ts';
 
 const script = join(import.meta.dirname, '../../../../deploy/local-unit.sh');
-
-async function set(context: TestContext): Promise<UnitFolderStage> {
-  const stage = await UnitFolderStage.set();
-  context.after(() => stage.strike());
-  return stage;
-}
 
 const isThere = (pid: number) => {
   const stat = processStat(pid);
@@ -32,7 +26,7 @@ async function pidsIn(file: string, count: number): Promise<number[]> {
 }
 
 test('a stop ends the children that left the group, the session, or lost their environment', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const pids = join(stage.directory, '..', 'pids');
   const child = `sh -c 'echo $$$$ >>${pids}; exec sleep 600'`;
   await stage.writeShell('bot.service', `setsid ${child} & env -i ${child} & ${child} & wait`);
@@ -45,7 +39,7 @@ test('a stop ends the children that left the group, the session, or lost their e
 });
 
 test('a crashed main process takes the children in its group with it', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const pids = join(stage.directory, '..', 'pids');
   await stage.writeShell('bot.service', `sh -c 'echo $$$$ >>${pids}; exec sleep 600' & wait`);
   const host = stage.host();
@@ -60,7 +54,7 @@ test('a crashed main process takes the children in its group with it', async (co
 });
 
 test('a child that outlived a crash is ended before the unit is started again', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const pids = join(stage.directory, '..', 'pids');
   await stage.writeShell('bot.service', `setsid sh -c 'echo $$$$ >>${pids}; exec sleep 600' & wait`);
   const host = stage.host();
@@ -77,7 +71,7 @@ test('a child that outlived a crash is ended before the unit is started again', 
 });
 
 test('without its supervisor a unit is seen, not started twice, and stopped', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exec sleep 600');
   const host = stage.host();
   await host.startUnits(['bot.service'], 1);
@@ -94,21 +88,19 @@ test('without its supervisor a unit is seen, not started twice, and stopped', as
 });
 
 test('a unit that ended with nobody to see why has failed, and says that it is not known', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exec sleep 600');
   const host = stage.host();
   await host.startUnits(['bot.service'], 1);
   await killAndWait(await stage.pidOf('bot.service', 'supervisor'));
-  const main = await stage.pidOf('bot.service');
-  process.kill(main, 'SIGKILL');
-  await until('it is gone', async () => !isThere(main));
+  await killAndWait(await stage.pidOf('bot.service'));
   const view = await host.observe();
   assert.ok(view.state === 'answers');
   assert.deepEqual([view.units[0]?.state, view.units[0]?.result], ['failed', 'unrecorded']);
 });
 
 test('a supervisor whose controller died before it said go has started nothing', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exec sleep 600');
   await stage.host().observe();
   const record = stage.recordFile('bot.service');
@@ -123,7 +115,7 @@ test('a supervisor whose controller died before it said go has started nothing',
 });
 
 test('a record of an earlier boot, or of a pid that is another process now, is nobody', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exec sleep 600');
   const host = stage.host();
   await host.startUnits(['bot.service'], 1);
@@ -149,7 +141,7 @@ test('a record of an earlier boot, or of a pid that is another process now, is n
 });
 
 test('a unit that crashes again and again is left alone after five runs', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exit 1', 'Restart=always', 'RestartSec=0');
   const host = stage.host();
   await host.startUnits(['bot.service'], 1);

@@ -14,7 +14,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { holdingFolder } from '../../../../controller/hosts/local/folder-lock.ts';
 import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
 import { startUnit } from '../../../../controller/hosts/local/unit-start.ts';
@@ -22,12 +22,6 @@ import type { HostView, UnitView } from '../../../../reconcilers/facts/observati
 import { stopUnit } from '../../../support/redis/stop-unit.ts';
 import { until } from '../../../support/redis/until.ts';
 import { UnitFolderStage } from './unit-folder-stage.ts';
-
-async function set(context: TestContext): Promise<UnitFolderStage> {
-  const stage = await UnitFolderStage.set();
-  context.after(() => stage.strike());
-  return stage;
-}
 
 async function answer(host: LocalHost): Promise<Extract<HostView, { state: 'answers' }>> {
   const view = await host.observe();
@@ -42,7 +36,7 @@ async function bot(host: LocalHost): Promise<UnitView | undefined> {
 const epochFile = (stage: UnitFolderStage) => join(stage.directory, '.understudy', 'epoch');
 
 test('a folder that is not there is unusable, and what is asked of it is refused', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const host = new LocalHost({
     directory: join(stage.directory, 'none'),
     units: ['bot.service'],
@@ -56,7 +50,7 @@ test('a folder that is not there is unusable, and what is asked of it is refused
 });
 
 test('a folder may be reached over a link: it is the same one', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exec sleep 600');
   const link = join(stage.directory, '..', 'link');
   await symlink(stage.directory, link);
@@ -68,7 +62,7 @@ test('a folder may be reached over a link: it is the same one', async (context) 
 });
 
 test('an epoch file that holds no epoch is never taken for 0', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const host = stage.host();
   await host.stopUnits([], 5);
   assert.equal(await readFile(epochFile(stage), 'utf8'), '5\n');
@@ -79,14 +73,14 @@ test('an epoch file that holds no epoch is never taken for 0', async (context) =
 });
 
 test('what is no number is no epoch', async (context) => {
-  const host = (await set(context)).host();
+  const host = (await UnitFolderStage.during(context)).host();
   const outcome = await host.stopUnits([], Number.NaN);
   assert.equal(outcome.kind === 'refused' && outcome.reason, 'EpochTooOld');
   assert.equal((await answer(host)).epoch, 0);
 });
 
 test('an epoch that is accepted already is not written again', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const host = stage.host();
   await host.stopUnits([], 5);
   const before = (await stat(epochFile(stage), { bigint: true })).ctimeNs;
@@ -95,7 +89,7 @@ test('an epoch that is accepted already is not written again', async (context) =
 });
 
 test('looking and looking again writes nothing', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exec sleep 600');
   const host = stage.host();
   await host.startUnits(['bot.service'], 1);
@@ -114,7 +108,7 @@ test('looking and looking again writes nothing', async (context) => {
 });
 
 test('a unit gets its own environment and folder, and nothing of the controller', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const out = join(stage.directory, '..', 'environment');
   const variables = join(stage.directory, '..', 'variables');
   await writeFile(variables, '# a file\nFROM_FILE="in quotes"\nBOTH=file\n');
@@ -138,7 +132,7 @@ test('a unit gets its own environment and folder, and nothing of the controller'
 });
 
 test('KillSignal= is what a unit gets first', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const out = join(stage.directory, '..', 'signal');
   await stage.writeShell(
     'bot.service',
@@ -154,7 +148,7 @@ test('KillSignal= is what a unit gets first', async (context) => {
 });
 
 test('a command that a program runs in order to shut down is left to finish', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const out = join(stage.directory, '..', 'saved');
   // The child that exits after 0.2 s makes the stop list the unit's processes again, while the command runs.
   const lingering = `(trap 'sleep 0.2; exit 0' TERM; NOTE; while :; do sleep 0.05; done) &`;
@@ -170,7 +164,7 @@ test('a command that a program runs in order to shut down is left to finish', as
 });
 
 test('Redis is started and stopped while a program is still stopping', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const [asked, release] = [join(stage.directory, 'asked'), join(stage.directory, 'release')];
   const wait = `until [ -e ${release} ]; do sleep 0.05; done`;
   await stage.writeShell('bot.service', `trap 'touch ${asked}' TERM; NOTE; ${wait}`, 'TimeoutStopSec=20');
@@ -188,7 +182,7 @@ test('Redis is started and stopped while a program is still stopping', async (co
 });
 
 test('a program that cannot be run is refused, and a spoilt file is told', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const host = stage.host();
   const start = () => host.startUnits(['bot.service'], 1);
   await stage.write('bot.service', 'ExecStart=/not/there');
@@ -211,7 +205,7 @@ test('a program that cannot be run is refused, and a spoilt file is told', async
 });
 
 test('a unit whose file was spoilt or removed while it ran is still seen, and stopped', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'exec sleep 600');
   const host = stage.host();
   await host.startUnits(['bot.service'], 1);
@@ -224,7 +218,7 @@ test('a unit whose file was spoilt or removed while it ran is still seen, and st
 });
 
 test('what a unit prints is kept, and a log that has grown is put aside at the next start', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   await stage.writeShell('bot.service', 'echo hello; exec sleep 600');
   const log = join(stage.directory, '.understudy', 'logs', 'bot.service.log');
   await startUnit(stage.directory, 'bot.service');
@@ -237,7 +231,7 @@ test('what a unit prints is kept, and a log that has grown is put aside at the n
 });
 
 test('what a unit prints wakes nobody', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const host = stage.host();
   await stage.writeShell('bot.service', 'while :; do echo noise; sleep 0.01; done');
   await stage.writeShell('second.service', 'exec sleep 600');
@@ -255,7 +249,7 @@ test('what a unit prints wakes nobody', async (context) => {
 });
 
 test('only one process at a time holds the folder, and its death releases it', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const held = join(stage.directory, '..', 'held');
   const code = `
     import { writeFileSync } from 'node:fs';
@@ -287,7 +281,7 @@ test('only one process at a time holds the folder, and its death releases it', a
 });
 
 test('those who wait for the folder come in one after the other', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   let inside = 0;
   let most = 0;
   const work = async () => {
@@ -301,7 +295,7 @@ test('those who wait for the folder come in one after the other', async (context
 });
 
 test('half a copy is never left where copies are kept', async (context) => {
-  const stage = await set(context);
+  const stage = await UnitFolderStage.during(context);
   const host = stage.host();
   // A folder cannot be copied as a file.
   const reply = await host.copyAside({

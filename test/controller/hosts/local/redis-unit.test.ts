@@ -31,8 +31,7 @@ async function redis(stage: UnitFolderStage, port: number) {
 const ended = (socket: Socket) => new Promise<void>((resolve) => socket.once('close', () => resolve()));
 
 test('whoever saw the connection of a killed Redis end is told of the crash at the first look', async (context) => {
-  const stage = await UnitFolderStage.set();
-  context.after(() => stage.strike());
+  const stage = await UnitFolderStage.during(context);
   const port = await freePort();
   for (let round = 0; round < 5; round += 1) {
     const { host, socket } = await redis(stage, port);
@@ -47,8 +46,7 @@ test('whoever saw the connection of a killed Redis end is told of the crash at t
 });
 
 test('a Redis that was told to stop has stopped with success', async (context) => {
-  const stage = await UnitFolderStage.set();
-  context.after(() => stage.strike());
+  const stage = await UnitFolderStage.during(context);
   const { host, socket } = await redis(stage, await freePort());
   const closed = ended(socket);
   process.kill(await stage.pidOf('redis.service'), 'SIGTERM');
@@ -59,8 +57,7 @@ test('a Redis that was told to stop has stopped with success', async (context) =
 });
 
 test('a Redis that has written its title over its environment, and lost its supervisor, is stopped', async (context) => {
-  const stage = await UnitFolderStage.set();
-  context.after(() => stage.strike());
+  const stage = await UnitFolderStage.during(context);
   const { host, socket } = await redis(stage, await freePort());
   await killAndWait(await stage.pidOf('redis.service', 'supervisor'));
   const closed = ended(socket);
@@ -69,8 +66,7 @@ test('a Redis that has written its title over its environment, and lost its supe
 });
 
 test('a Redis unit starts as its start record says, and as its config file says once that is deleted', async (context) => {
-  const stage = await UnitFolderStage.set();
-  context.after(() => stage.strike());
+  const stage = await UnitFolderStage.during(context);
   const server = await RedisServer.prepare();
   context.after(() => server.stop());
   await stage.write('redis.service', `ExecStart=${server.binary} ${server.configFile}`);

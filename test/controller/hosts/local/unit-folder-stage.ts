@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestContext } from 'node:test';
 import { LocalHost } from '../../../../controller/hosts/local/local-host.ts';
 import { stopUnit } from '../../../support/redis/stop-unit.ts';
 
@@ -23,6 +24,13 @@ export class UnitFolderStage {
     // One level down, so that what tests write beside the units is removed with them.
     await mkdir(join(folder, 'units'));
     return new UnitFolderStage(join(folder, 'units'));
+  }
+
+  /** A stage that is struck after the test. */
+  static async during(context: TestContext): Promise<UnitFolderStage> {
+    const stage = await UnitFolderStage.set();
+    context.after(() => stage.strike());
+    return stage;
   }
 
   host(): LocalHost {

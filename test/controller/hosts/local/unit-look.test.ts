@@ -11,8 +11,7 @@ for (const [code, restart, result, state] of [
   [75, 'on-failure', 'success', 'stopped'],
 ] as const)
   test(`an exit with ${code} under Restart=${restart} is known as ${result} when the unit is ${state}`, async (context) => {
-    const stage = await UnitFolderStage.set();
-    context.after(() => stage.strike());
+    const stage = await UnitFolderStage.during(context);
     const once = `mkdir ${stage.directory}/once && exit ${code}; exec sleep 600`;
     await stage.writeShell('bot.service', once, `Restart=${restart}`, 'SuccessExitStatus=TEMPFAIL 3');
     const host = stage.host();

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import type { SshHost } from '../../../../controller/hosts/ssh/ssh-host.ts';
 import { group, NodeStage } from '../../../deploy/node-script/node-stage.ts';
-import { killAndWait } from '../../../support/kill.ts';
+import { isRunning, killAndWait } from '../../../support/kill.ts';
 import { until } from '../../../support/redis/until.ts';
 import { forcedNode } from './forced-node.ts';
 import { hostAt, startServer } from './ssh-stage.ts';
@@ -187,11 +187,3 @@ test('an order whose script was killed is not sent again: it may have been carri
   await until('a look shows it', async () => (await look(host)).units[0]?.state === 'running');
   assert.equal(await stage.get('state/hangs'), '\n');
 });
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-}

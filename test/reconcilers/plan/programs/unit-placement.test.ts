@@ -12,17 +12,11 @@ import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { units } from '../../../support/world/sim-group.ts';
 import type { GroupTerms } from '../../group-of.ts';
-import { ago, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../../group-of.ts';
+import { ago, cutOff, groupOf, machine, now, primaryView, replicaOf, silentFor } from '../../group-of.ts';
 
 const [first = '', second = ''] = units;
 const unitsAs = (change: Partial<UnitView>) =>
   units.map((name) => ({ ...plainUnit(name, 'stopped'), ...change }));
-
-/** A machine that has been silent for so long, and that no replica has acknowledged to since. */
-const cutOff = (seconds: number) => {
-  const { memory, ...rest } = silentFor(seconds);
-  return { ...rest, memory: { ...memory, aloneSince: now - seconds * 1000 } };
-};
 
 /** Its programs were asked to stop so long ago, and systemd kills them after 90 s (and 5 s for the kill). */
 const stoppingFor = (seconds: number) => ({
