@@ -2,8 +2,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
 import type { HostPort } from '../../../controller/ports/host.ts';
+import { UnderstudyError } from '../../../controller/ports/understudy-error.ts';
+import { wrapPort } from '../../../controller/ports/wrap-port.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
-import { HostDouble } from '../../support/fakes/host-double.ts';
 
 /** As long as this file is there, the machine of the node does not answer. */
 export const awayFile = (folder: string, node: string): string => join(folder, node, 'away');
@@ -22,12 +23,19 @@ export function withMachinesAway(folder: string, connect: ConnectGroup): Connect
 function awayHost(inner: HostPort, isAway: () => boolean): HostPort {
   const message = 'The machine does not answer.';
   const lost = { kind: 'unknown', reason: 'OutcomeUnknown', message } as const satisfies Outcome;
-  const played: Partial<HostPort> = {
-    observe: async (lease) => (isAway() ? { state: 'silent' } : inner.observe(lease)),
-    startUnits: async (units, epoch) => (isAway() ? lost : inner.startUnits(units, epoch)),
-    stopUnits: async (units, epoch) => (isAway() ? lost : inner.stopUnits(units, epoch)),
-    order: async (order, epoch) => (isAway() ? lost : inner.order(order, epoch)),
-    copyAside: async (order) => (isAway() ? lost : inner.copyAside(order)),
-  };
-  return Object.assign(new HostDouble(inner), played);
+  const reached = (): HostPort | undefined => (isAway() ? undefined : inner);
+  return wrapPort(inner, {
+    direct: ['startHook', 'onChange', 'close'],
+    intercept: async (send) => (isAway() ? lost : send()),
+    replaced: {
+      observe: async (lease) => reached()?.observe(lease) ?? { state: 'silent' },
+      reaches: async (peer) => reached()?.reaches?.(peer) ?? false,
+      configLeftovers: async (file) => reached()?.configLeftovers?.(file),
+      // Left out: both lead to reads of redis.conf, whose processes would slow down every run.
+      roleAtStart: async () => undefined,
+      recordStart: async () => undefined,
+      // A snapshot that can be read is deleted as redundant, and the end state would not show that it was preserved.
+      readCopy: () => Promise.reject(new UnderstudyError('NotSupported', 'This host gives no copies.')),
+    },
+  });
 }

@@ -1,13 +1,12 @@
-import assert from 'node:assert/strict';
 import type { ConnectGroup } from '../../../controller/loop/connected-groups.ts';
-import type { FencePort } from '../../../controller/ports/fence.ts';
+import { type FencePort, fenceReads } from '../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
-import type { HostPort, LeaseTerms } from '../../../controller/ports/host.ts';
-import type { Endpoint, RedisNodePort } from '../../../controller/ports/redis-node.ts';
+import { type HostPort, hostReads, type LeaseTerms } from '../../../controller/ports/host.ts';
+import { type RedisNodePort, redisReads } from '../../../controller/ports/redis-node.ts';
 import type { StorePort } from '../../../controller/ports/store.ts';
+import { wrapPort } from '../../../controller/ports/wrap-port.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { HostView, RedisView } from '../../../reconcilers/facts/observation.ts';
-import { HostDouble } from '../../support/fakes/host-double.ts';
 import type { Seams } from './open-controller.ts';
 import { recordName } from './record-name.ts';
 
@@ -42,12 +41,11 @@ function nodeThrough(between: Between, node: GroupNode): GroupNode {
 
 /** Not only the order: it is over when the other machine has confirmed it. */
 function fenceThrough(between: Between, name: string, inner: FencePort): FencePort {
-  return {
-    powerOff: (withinMs) => between.effect(`fence ${name} powerOff`, () => inner.powerOff(withinMs)),
-    isOff: () => inner.isOff(),
-    powerOn: () => between.effect(`fence ${name} powerOn`, () => inner.powerOn()),
-    close: () => inner.close(),
-  };
+  return wrapPort(inner, {
+    direct: fenceReads,
+    intercept: (send, method) => between.effect(`fence ${name} ${method}`, send),
+    replaced: {},
+  });
 }
 
 /** Tells the looks of the loop from those of an action: the loop asks a node's Redis and host at once, an action only its Redis. */
@@ -61,39 +59,23 @@ function redisThrough(
 ): RedisNodePort {
   const effect = <T extends { readonly kind: string }>(what: string, act: () => Promise<T>): Promise<T> =>
     between.effect(`redis ${name} ${what}`, act);
-  return {
-    observe: async (): Promise<RedisView> => {
-      // The question to the host comes in the same turn.
-      await Promise.resolve();
-      const ask = () => inner.observe();
-      return looking.now ? between.look(`redis ${name}`, ask) : ask();
+  return wrapPort(inner, {
+    direct: redisReads,
+    intercept: (send, method) => effect(method, send),
+    replaced: {
+      observe: async (): Promise<RedisView> => {
+        // The question to the host comes in the same turn.
+        await Promise.resolve();
+        const ask = () => inner.observe();
+        return looking.now ? between.look(`redis ${name}`, ask) : ask();
+      },
+      // The adapter sends one after the other, too.
+      setConfig: (settings) =>
+        oneByOne(Object.entries(settings), ([key, value]) =>
+          effect(`setConfig ${key} ${value}`, () => inner.setConfig({ [key]: value })),
+        ),
     },
-    claim: (epoch) => effect('claim', () => inner.claim(epoch)),
-    position: () => inner.position(),
-    pauseWrites: (milliseconds) => effect('pauseWrites', () => inner.pauseWrites(milliseconds)),
-    resumeWrites: (heldBy) => effect('resumeWrites', () => inner.resumeWrites(heldBy)),
-    follow: (primary: Endpoint) => effect('follow', () => inner.follow(primary)),
-    promote: () => effect('promote', () => inner.promote()),
-    dropClients: () => effect('dropClients', () => inner.dropClients()),
-    persistConfig: () => effect('persistConfig', () => inner.persistConfig()),
-    admitReplicas: (replicas, runId) => effect('admitReplicas', () => inner.admitReplicas(replicas, runId)),
-    setGuard: (on) => effect('setGuard', () => inner.setGuard(on)),
-    setReplicationLogin: () => effect('setReplicationLogin', () => inner.setReplicationLogin()),
-    acceptPassword: () => effect('acceptPassword', () => inner.acceptPassword()),
-    setPasswordHash: (hash, isAccepted) =>
-      effect('setPasswordHash', async () => inner.setPasswordHash?.(hash, isAccepted) ?? assert.fail()),
-    retirePassword: () => effect('retirePassword', () => inner.retirePassword()),
-    // The adapter sends one after the other, too.
-    setConfig: (settings) =>
-      oneByOne(Object.entries(settings), ([key, value]) =>
-        effect(`setConfig ${key} ${value}`, () => inner.setConfig({ [key]: value })),
-      ),
-    endScript: () => effect('endScript', () => inner.endScript()),
-    startSave: () => effect('startSave', () => inner.startSave()),
-    savedFile: () => inner.savedFile(),
-    onLost: (listener) => inner.onLost(listener),
-    close: () => inner.close(),
-  };
+  });
 }
 
 function hostThrough(
@@ -102,23 +84,25 @@ function hostThrough(
 ): HostPort {
   const effect = <T extends { readonly kind: string }>(what: string, act: () => Promise<T>): Promise<T> =>
     between.effect(`host ${name} ${what}`, act);
-  const played: Partial<HostPort> = {
-    observe: async (lease?: LeaseTerms): Promise<HostView> => {
-      looking.now = true;
-      queueMicrotask(() => {
-        looking.now = false;
-      });
-      return between.look(`host ${name}`, () => inner.observe(lease));
+  return wrapPort(inner, {
+    // Every pass repeats recordStart without waiting for it, and a local host has no start hook.
+    direct: [...hostReads, 'recordStart', 'startHook'],
+    intercept: (send, method) => effect(method, send),
+    replaced: {
+      observe: async (lease?: LeaseTerms): Promise<HostView> => {
+        looking.now = true;
+        queueMicrotask(() => {
+          looking.now = false;
+        });
+        return between.look(`host ${name}`, () => inner.observe(lease));
+      },
+      startUnits: (units, epoch) =>
+        oneByOne(units, (unit) => effect(`startUnits ${unit}`, () => inner.startUnits([unit], epoch))),
+      stopUnits: (units, epoch) =>
+        oneByOne(units, (unit) => effect(`stopUnits ${unit}`, () => inner.stopUnits([unit], epoch))),
+      order: (order, epoch) => effect(order, () => inner.order(order, epoch)),
     },
-    startUnits: (units, epoch) =>
-      oneByOne(units, (unit) => effect(`startUnits ${unit}`, () => inner.startUnits([unit], epoch))),
-    stopUnits: (units, epoch) =>
-      oneByOne(units, (unit) => effect(`stopUnits ${unit}`, () => inner.stopUnits([unit], epoch))),
-    beginStop: (units, epoch) => effect('beginStop', () => inner.beginStop(units, epoch)),
-    order: (order, epoch) => effect(order, () => inner.order(order, epoch)),
-    copyAside: (order) => effect('copyAside', () => inner.copyAside(order)),
-  };
-  return Object.assign(new HostDouble(inner), played);
+  });
 }
 
 /** A controller may die between any two of them. */

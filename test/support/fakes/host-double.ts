@@ -4,67 +4,55 @@ import type { HostOrder, Outcome } from '../../../reconcilers/action.ts';
 import type { HostView } from '../../../reconcilers/facts/observation.ts';
 
 /**
- * What every double of a host is made of. It passes all on to the host that it stands before; without one, an order that the
- * double does not play is refused by its name. A new method of HostPort is added here, and only to the doubles that play it. A
- * new one of `hostOrders` needs nothing here: the worlds in memory do it without a trace.
- * roleAtStart is left out: a host without it is one of an older version.
+ * The base of every double of a host. A command that the double does not play is refused by its name, and optional methods are
+ * absent. A new one of `hostOrders` needs nothing here: the worlds in memory do it without a trace.
  */
 export class HostDouble implements HostPort {
-  readonly #inner: HostPort | undefined;
-
-  constructor(inner?: HostPort) {
-    this.#inner = inner;
+  async observe(_lease?: LeaseTerms): Promise<HostView> {
+    return { state: 'silent' };
   }
 
-  async observe(lease?: LeaseTerms): Promise<HostView> {
-    return this.#inner?.observe(lease) ?? { state: 'silent' };
+  async startUnits(_units: readonly string[], _epoch: number): Promise<Outcome> {
+    return notPlayed('startUnits');
   }
 
-  async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#inner?.startUnits(units, epoch) ?? notPlayed('startUnits');
-  }
-
-  async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#inner?.stopUnits(units, epoch) ?? notPlayed('stopUnits');
+  async stopUnits(_units: readonly string[], _epoch: number): Promise<Outcome> {
+    return notPlayed('stopUnits');
   }
 
   /** A world in memory stops a unit, or begins to, in no time. */
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#inner?.beginStop(units, epoch) ?? this.stopUnits(units, epoch);
+    return this.stopUnits(units, epoch);
   }
 
-  async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#inner?.warmUp(units, epoch) ?? notPlayed('warmUp');
+  async warmUp(_units: readonly string[], _epoch: number): Promise<Outcome> {
+    return notPlayed('warmUp');
   }
 
-  async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#inner?.shutOut(units, epoch) ?? notPlayed('shutOut');
+  async shutOut(_units: readonly string[], _epoch: number): Promise<Outcome> {
+    return notPlayed('shutOut');
   }
 
-  async kill(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#inner?.kill(units, epoch) ?? notPlayed('kill');
+  async kill(_units: readonly string[], _epoch: number): Promise<Outcome> {
+    return notPlayed('kill');
   }
 
   /** The worlds in memory have no checks to run. */
-  async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#inner?.runChecks(units, epoch) ?? { kind: 'done' };
+  async runChecks(_units: readonly string[], _epoch: number): Promise<Outcome> {
+    return { kind: 'done' };
   }
 
-  async order(order: HostOrder, epoch: number): Promise<Outcome> {
-    return this.#inner?.order(order, epoch) ?? notPlayed(order);
+  async order(order: HostOrder, _epoch: number): Promise<Outcome> {
+    return notPlayed(order);
   }
 
-  async copyAside(order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
-    return this.#inner?.copyAside(order) ?? notPlayed('copyAside');
+  async copyAside(_order: CopyOrder): Promise<Reply<CopiedFile | 'underway'>> {
+    return notPlayed('copyAside');
   }
 
-  onChange(listener: () => void): void {
-    this.#inner?.onChange(listener);
-  }
+  onChange(_listener: () => void): void {}
 
-  close(): void {
-    this.#inner?.close();
-  }
+  close(): void {}
 }
 
 const notPlayed = (order: string): Exclude<Outcome, { kind: 'done' }> => ({
