@@ -57,7 +57,7 @@ test('a paused group opens a closed primary too, but only the lift of a write fe
     const redis = primaryView({ config: { 'min-replicas-to-write': replicas } });
     const group = groupOf({ spec: paused, nodes: { ct100: { redis } } });
     const { actions, lift } = planFor(group, decidePrimary(group));
-    return { actions: actions.map(words), isLift: lift !== undefined };
+    return { actions: actions.map(actionLabel), isLift: lift !== undefined };
   };
   assert.deepEqual(planned('1'), { actions: ['applyConfig ct100'], isLift: true });
   assert.deepEqual(planned('1000'), { actions: ['applyConfig ct100'], isLift: false });
