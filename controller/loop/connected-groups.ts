@@ -8,6 +8,7 @@ import { unconnectedStatus } from '../../reconcilers/report/unconnected.ts';
 import type { Rest } from '../../reconcilers/rest/skip-pass.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
+import { closeNode } from '../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../ports/heartbeat.ts';
 import type { NotifierPort } from '../ports/notifier.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
@@ -234,13 +235,6 @@ export class ConnectedGroups {
     if (node !== undefined)
       void Promise.all([dismissWatch(node, epoch), dismissGuard(node, epoch)]).finally(() => closeNode(node));
   }
-}
-
-export function closeNode({ redis, host, pulled, fence }: GroupNode): void {
-  redis.close();
-  host?.close();
-  pulled?.close();
-  fence?.close();
 }
 
 function unconnected(cause: unknown): Finding {

@@ -2,6 +2,7 @@ import type { Status } from '../../crd/status.ts';
 import { connectGroups } from '../connect-group.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
+import { closeNode } from '../ports/group-nodes.ts';
 
 type Source = Pick<GroupAccess, 'group' | 'secrets' | 'hasPeers' | 'isRemote' | 'stateDir'>;
 
@@ -21,12 +22,7 @@ export async function connectNodes(
 }
 
 export function closeNodes(nodes: readonly GroupNode[]): void {
-  for (const { redis, host, pulled, fence } of nodes) {
-    redis.close();
-    host?.close();
-    pulled?.close();
-    fence?.close();
-  }
+  for (const node of nodes) closeNode(node);
 }
 
 /** Connects for the duration of `use`. */

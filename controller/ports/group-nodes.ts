@@ -75,3 +75,10 @@ export function holderOf(
   const found = nodes.find(({ name }) => name === node);
   return onController === true ? found?.pulled : found?.host;
 }
+
+export function closeNode({ redis, host, pulled, fence }: GroupNode): void {
+  redis.close();
+  host?.close();
+  pulled?.close();
+  fence?.close();
+}
