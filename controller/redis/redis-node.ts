@@ -30,7 +30,7 @@ import { HeldConnection } from './transport/held-connection.ts';
  * `commandTimeoutMs` plus `allowanceMs()`, including a new connection and a repeated claim if needed. Its command is never
  * sent twice. Outcomes give a reason of RedisReason; `refused` with NotConnected or NotClaimed means that nothing was sent.
  */
-export class RedisNode implements RedisNodePort {
+export class RedisNode implements Required<RedisNodePort> {
   readonly #held: HeldConnection;
   readonly #claim: EpochClaim;
   readonly #controllers: ControllerList;
