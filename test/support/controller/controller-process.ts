@@ -14,8 +14,11 @@ export const mainFile: string = join(checkout, 'controller/main.ts');
 /** The shell script that operators run. It sets Node's flags and the compile cache. */
 export const shippedCommand: string = join(checkout, 'deploy/understudy');
 
-/** Caches compiled code where the shipped command does. Compiling is most of what a start costs. */
-export const compileCache: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: join(checkout, '.cache/node-compile') };
+/** For tests and their own entry points. Without it, each process strips the types of the same modules again. */
+export const compileCache: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: join(checkout, '.cache/test-compile') };
+
+/** The command sets V8 flags, so in a shared cache it and the tests would reject and overwrite each other's code. */
+const commandCache: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: join(checkout, '.cache/node-compile') };
 
 export interface LaunchOptions {
   /** What runs in place of `node controller/main.ts`: `[shippedCommand]`, an installed command, another entry point. */
@@ -54,7 +57,8 @@ export class ControllerProcess {
     const argv = [...(options.command ?? [process.execPath, mainFile]), ...args];
     const [program = '', ...rest] = options.wrap?.(argv) ?? argv;
     const file = options.logFile === undefined ? undefined : openSync(options.logFile, 'a');
-    const env = { ...(options.command === undefined && compileCache), ...process.env, ...options.env };
+    const isCommand = argv.includes(mainFile) || argv.includes(shippedCommand);
+    const env = { ...process.env, ...options.env, ...(isCommand && commandCache) };
     this.child = spawn(program, rest, { stdio: ['ignore', 'pipe', 'pipe'], env, ...options.spawn });
     reapOnExit(this.child);
     const { stdout, stderr } = this.child;
