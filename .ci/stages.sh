@@ -37,10 +37,10 @@ list_stages() {
 
 hung_after() { echo $(((${minutes_of[$1]} * 3 + 5) * 60)); }
 
-start_stage() { # NAME LOG SECONDS
+start_stage() { # NAME LOG SECONDS [WRAPPER]
   echo "$1: started, usually ${minutes_of[$1]} min, log in $2" >&2
   UNDERSTUDY_LAB=ci-$1 PATH=$PWD/node_modules/.bin:$PATH:$PWD/.cache/bin \
-    timeout --kill-after 60 "$3" bash -ec "${command_of[$1]}" </dev/null >"$2" 2>&1 &
+    "${@:4}" timeout --kill-after 60 "$3" bash -ec "${command_of[$1]}" </dev/null >"$2" 2>&1 &
   running[$!]=$1 begun_at[$1]=$SECONDS
 }
 

@@ -2,11 +2,28 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scratchCheckout } from './scratch-checkout.ts';
 
-const rows = ['lab real 1 echo lab >>$RAN', 'model simulated 1 sleep 0.3; echo model >>$RAN'];
+const rows = ['lab real 1 echo lab >>$RAN', 'model simulated 1 echo model >>$RAN'];
 
-test('simulated stages have ended before a stage on real servers starts', (t) => {
-  const { status, ran } = scratchCheckout(t, 'proof', rows).run();
-  assert.deepEqual([status, ran], [0, ['model', 'lab']]);
+/** A command that logs `own`, and fails unless another stage logs `other` while it runs. */
+const meeting = (own: string, other: string): string =>
+  `echo ${own} >>$RAN; timeout 120 sh -c 'until grep -q ${other} $RAN; do sleep 0.1; done'`;
+
+test('a simulated stage runs beside a real one at idle priority, and a benchmark after both', (t) => {
+  const { status, ran } = scratchCheckout(t, 'proof', [
+    'rest bench 1 echo rest >>$RAN',
+    `lab real 1 ${meeting('lab', 'model')}`,
+    `model simulated 1 ${meeting('model', 'lab')}; sleep 0.5; chrt -p $$ | grep -o SCHED_IDLE >>$RAN`,
+  ]).run();
+  assert.deepEqual([status, ran.slice(2)], [0, ['SCHED_IDLE', 'rest']]);
+});
+
+test('a third real stage waits until one of two has ended', (t) => {
+  const { status, ran } = scratchCheckout(t, 'proof', [
+    `one real 1 ${meeting('one', 'two')}; sleep 0.5; echo ended >>$RAN`,
+    `two real 1 ${meeting('two', 'three')}`,
+    'three real 1 echo three >>$RAN',
+  ]).run();
+  assert.deepEqual([status, ran.slice(2)], [0, ['ended', 'three']]);
 });
 
 test('a change of prose repeats nothing, of a block that tests run the real stages, and of source all', (t) => {
@@ -19,7 +36,7 @@ test('a change of prose repeats nothing, of a block that tests run the real stag
   append('docs/guide.md', '```sh\n# on the controller\nunderstudy setup\n```\n');
   assert.deepEqual(run().ran, ['lab']);
   append('controller/main.ts', '\n');
-  assert.deepEqual(run().ran, ['model', 'lab']);
+  assert.deepEqual(run().ran.sort(), ['lab', 'model']);
 });
 
 test('a failed stage turns the gate red, stops no other, and is the only one to be repeated', (t) => {
@@ -32,9 +49,9 @@ test('a failed stage turns the gate red, stops no other, and is the only one to 
 
 test('with --fail-fast the first failure stops the running stages and starts no more', (t) => {
   const slow = 'slow simulated 1 sleep 60; echo slow >>$RAN';
-  const { status, ran, stdout } = scratchCheckout(t, 'proof', ['bad simulated 1 false', slow, ...rows]).run(
-    '--fail-fast',
-  );
+  const later = ['model simulated 1 echo model >>$RAN', 'rest bench 1 echo rest >>$RAN'];
+  const { run } = scratchCheckout(t, 'proof', ['bad simulated 1 false', slow, ...later]);
+  const { status, ran, stdout } = run('--fail-fast');
   assert.deepEqual([status, ran], [1, []]);
   assert.match(stdout, /not run slow/);
 });

@@ -17,7 +17,7 @@ const rowsOf = (table: string) =>
     });
 
 for (const [table, kinds] of [
-  ['proof', read('.ci/proof').match(/(?<=^run_kind )\w+/gm) ?? []],
+  ['proof', read('.ci/proof').match(/(?<=^run_kinds .*)\w+/gm) ?? []],
   ['soak', /kind: \[(.*)\]/.exec(read('.github/workflows/soak.yml'))?.[1]?.split(', ') ?? []],
 ] as const)
   test(`each stage of the ${table} has a name of its own and a kind that is run`, () => {
