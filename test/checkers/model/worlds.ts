@@ -160,7 +160,7 @@ export const worlds: readonly SmallWorld[] = [
   },
 ];
 
-/** What is part of `npm test`. */
+/** What is part of `test:all`. */
 export const reducedWorlds: readonly SmallWorld[] = [
   {
     nodes: 2,

@@ -1,21 +1,21 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { availableParallelism } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, Command, Option } from 'commander';
-import { filesOf, type Part, partOf, parts, repository, type Tier, tiers } from './tiers.ts';
+import { compileCache } from '../controller/controller-process.ts';
+import { entryPoints } from './shared-processes.ts';
+import { paces, parts, repository, type Selection, selectedFiles, type Tier, tiers } from './tiers.ts';
 
 async function runFiles(files: readonly string[], options: readonly string[]): Promise<number> {
-  const env = {
-    UNDERSTUDY_PROPERTY_RUNS: '500',
-    // Without the cache, each test process strips the types of the same modules again.
-    NODE_COMPILE_CACHE: join(repository, '.cache/node-compile'),
-    ...process.env,
-  };
-  const args = ['--test', ...options, ...files];
+  const env = { UNDERSTUDY_PROPERTY_RUNS: '500', ...compileCache, ...process.env };
+  const folder = mkdtempSync(join(tmpdir(), 'understudy-tiers-'));
+  const args = ['--test', ...options, ...entryPoints(files, folder)];
   const child = spawn(process.execPath, args, { cwd: repository, env, stdio: 'inherit' });
-  process.once('SIGTERM', () => child.kill());
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => child.kill(signal));
   const [code] = await once(child, 'exit');
+  rmSync(folder, { recursive: true });
   return code ?? 1;
 }
 
@@ -24,13 +24,16 @@ await new Command('tiers')
   .addArgument(new Argument('<tier>').choices(tiers))
   .argument('[option...]', 'passed to node --test')
   .option('--list', 'print the files instead of running them')
-  .addOption(new Option('--part <part>', 'run only the simulated checkers, or only the rest').choices(parts))
+  .addOption(new Option('--part <part>', 'run only the simulated tests, or only the rest').choices(parts))
+  .addOption(
+    new Option('--pace <pace>', 'run only the files of CI, or only those of the gate').choices(paces),
+  )
   .allowUnknownOption()
-  .action(async (tier: Tier, options: string[], flags: { list?: boolean; part?: Part }, command: Command) => {
-    const files = filesOf(tier).filter((file) => flags.part === undefined || partOf(file) === flags.part);
+  .action(async (tier: Tier, options: string[], flags: Selection & { list?: boolean }, command: Command) => {
+    const files = selectedFiles(tier, flags);
     if (files.length === 0) command.error(`${tier} has no test files`);
-    // Many fast tests wait for a server. The checkers of the other tiers each keep a core busy.
-    const concurrency = availableParallelism() + (tier === 'test' ? 1 : 0);
+    // Tests on real servers wait much of the time. Simulated ones each keep a core busy.
+    const concurrency = availableParallelism() + (tier === 'test' || flags.part === 'real' ? 1 : 0);
     if (flags.list === true) process.stdout.write(`${files.join('\n')}\n`);
     else process.exitCode = await runFiles(files, [`--test-concurrency=${concurrency}`, ...options]);
   })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { filesOf, parts, repository, tiers } from './tiers.ts';
+import { filesOf, paces, parts, repository, selectedFiles, tiers } from './tiers.ts';
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
 
@@ -19,16 +19,20 @@ test('npm test keeps the convergence property and the commands on real Redis', (
     assert.ok(files.includes(`test/${name}.test.ts`), name);
 });
 
-test('every tier has its npm script, which CI runs once', () => {
+test('every tier has its npm script, and CI and the gate together run each of its files once', () => {
   const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
-  const called = [
-    ...read('.ci/run')
-      .replaceAll(/^\s*#.*/gm, '')
-      .matchAll(/npm (?:run )?([\w:]+)(?: -- --part (\w+))?/g),
-  ];
+  const commands = (read('.ci/run') + read('.ci/proof.stages')).replaceAll(/^\s*#.*/gm, '');
+  const called = [...commands.matchAll(/npm (?:run )?([\w:]+)([\w -]*)/g)];
   for (const tier of tiers) {
     assert.ok(scripts[tier]?.endsWith(`test/support/tiers/main.ts ${tier}`), tier);
-    const covered = called.flatMap(([, name, part]) => (name === tier ? (part ?? parts) : []));
-    assert.deepEqual(covered.sort(), [...parts].sort(), tier);
+    const covered = called
+      .filter(([, name]) => name === tier)
+      .flatMap(([command]) =>
+        selectedFiles(tier, {
+          part: parts.find((part) => command.includes(`--part ${part}`)),
+          pace: paces.find((pace) => command.includes(`--pace ${pace}`)),
+        }),
+      );
+    assert.deepEqual(covered.sort(), filesOf(tier), tier);
   }
 });

@@ -5,7 +5,11 @@ import { join, matchesGlob } from 'node:path';
 export const tiers = ['test', 'test:all', 'test:compat', 'test:package'] as const;
 export type Tier = (typeof tiers)[number];
 
-/** Patterns below test/, without `.test.ts`. The first match decides; a file that matches none is in `test:all`. */
+/** A pattern names files below test/, without `.test.ts`. */
+export const matches = (file: string, pattern: string): boolean =>
+  matchesGlob(file.slice('test/'.length, -'.test.ts'.length), pattern);
+
+/** The first match decides; a file that matches none is in `test:all`. */
 const rules: readonly (readonly [Tier, string])[] = [
   ['test:compat', 'compat/**'],
   ['test:package', 'e2e/package/**'],
@@ -18,7 +22,10 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'controller/stores/kubernetes/{http-version,rotated-authority}'],
   ['test:all', 'controller/stores/postgres/**'],
   ['test:all', 'controller/telemetry/metrics'],
-  // `npm test` needs only Redis, no root, and about three minutes on two cores.
+  // These play hours of simulated time, or one story many times.
+  ['test:all', 'reconcilers/{drill/*,plan/repeated-actions,primary/{failed,hung}-programs}'],
+  ['test:all', 'reconcilers/{report/{downtime/outage,primary-sight},requests/exclusions,rollout/rollout}'],
+  // `npm test` needs only Redis, no root, and about two minutes on two cores.
   ['test', '{architecture,crd,reconcilers}/**'],
   ['test', 'controller/{execute,heartbeats,leadership,loop,ports,redis,secrets,stores,telemetry,time}/**'],
   ['test', 'controller/serve/{clients,sentinel}/**'],
@@ -33,8 +40,7 @@ const rules: readonly (readonly [Tier, string])[] = [
 ];
 
 function tierOf(file: string): Tier {
-  const name = file.slice('test/'.length, -'.test.ts'.length);
-  return rules.find(([, pattern]) => matchesGlob(name, pattern))?.[0] ?? 'test:all';
+  return rules.find(([, pattern]) => matches(file, pattern))?.[0] ?? 'test:all';
 }
 
 export const repository: string = join(import.meta.dirname, '../../..');
@@ -47,8 +53,38 @@ export function filesOf(tier: Tier): string[] {
 }
 
 export const parts = ['simulated', 'real'] as const;
-export type Part = (typeof parts)[number];
+type Part = (typeof parts)[number];
 
 /** Simulated tests have their own clock, so they can run on the CPU time that other jobs leave over. */
-export const partOf = (file: string): Part =>
-  matchesGlob(file, 'test/{properties,checkers/{fields,model,simulator}}/**') ? 'simulated' : 'real';
+const partOf = (file: string): Part =>
+  matches(file, '{properties,reconcilers,checkers/{fields,model,simulator}}/**') ? 'simulated' : 'real';
+
+/** .ci/run has the quick files, and .ci/proof the slow ones. */
+export const paces = ['quick', 'slow'] as const;
+type Pace = (typeof paces)[number];
+
+/** No test that reads the docs belongs here: the gate repeats nothing after a change of prose. */
+const slow: readonly string[] = [
+  'checkers/{fields/fields,model/model,simulator/{node-scenarios,requests,simulator}}',
+  'properties/{failover-ready,killed-anywhere,notices,ordinary-days,skipped-passes,views}',
+  'checkers/crash-points/crash-points',
+  'controller/{access/postgres-commands,git/run-git,serve/page/page,tasks/other-user,traffic/traffic}',
+  'controller/cli/{doctor-backups,drain,hung-program,rehearse,rollout}',
+  'controller/restore/{killed,private-store}',
+  'controller/stores/{kubernetes/rotated-authority,postgres/two-controllers}',
+  'deploy/{image,node-script/{address,broken-commands,install}}',
+  'e2e/servers/!(documented-acl|resync-guard|returning-standby|start-hook)',
+];
+
+const paceOf = (file: string): Pace => (slow.some((pattern) => matches(file, pattern)) ? 'slow' : 'quick');
+
+export interface Selection {
+  readonly part?: Part | undefined;
+  readonly pace?: Pace | undefined;
+}
+
+export function selectedFiles(tier: Tier, { part, pace }: Selection): string[] {
+  return filesOf(tier)
+    .filter((file) => part === undefined || partOf(file) === part)
+    .filter((file) => pace === undefined || paceOf(file) === pace);
+}

@@ -1,0 +1,33 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { matches, repository } from './tiers.ts';
+
+/**
+ * The files of a row run in one process, because loading and warming up the planner costs more than most of their tests.
+ * They must have no top-level hook, and leave the process as they found it. The first match decides.
+ */
+const rows: readonly string[] = [
+  'controller/{secrets/*,stores/file/!(folder-watch|full-disk|request-files|state-dir)}',
+  'reconcilers/{drill,plan,primary}/**',
+  'reconcilers/**',
+  'properties/{convergence,steady-state,switchover}',
+  '{architecture,checkers/{excuses,mutation,restarts},crd}/**',
+  'controller/{{execute,leadership,ports}/*,loop/!(own-machine),redis/!(distant-redis|late-orders|redis-tls)}',
+  'checkers/simulator/!(*scenarios|requests|simulator)',
+];
+
+const rowOf = (file: string): number => rows.findIndex((pattern) => matches(file, pattern));
+
+export const sharesProcess = (file: string): boolean => rowOf(file) !== -1;
+
+/** What `node --test` is given for these files: a module in `folder` for each shared process, and the other files. */
+export function entryPoints(files: readonly string[], folder: string): string[] {
+  const shared = [...Map.groupBy(files.filter(sharesProcess), rowOf)].map(([row, members]) => {
+    const entry = join(folder, `shared-${row}.mjs`);
+    const urls = members.map((file) => pathToFileURL(join(repository, file)));
+    writeFileSync(entry, urls.map((url) => `import ${JSON.stringify(url)};\n`).join(''));
+    return entry;
+  });
+  return [...shared, ...files.filter((file) => !sharesProcess(file))];
+}
