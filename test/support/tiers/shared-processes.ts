@@ -8,12 +8,16 @@ import { matches, repository } from './tiers.ts';
  * They must have no top-level hook, and leave the process as they found it. The first match decides.
  */
 const rows: readonly string[] = [
+  // Alone, and first, because it takes longest.
+  'controller/cli/commands',
   'controller/{secrets/*,stores/file/!(folder-watch|full-disk|request-files|state-dir)}',
   'reconcilers/{drill,plan,primary}/**',
   'reconcilers/**',
-  'properties/{convergence,steady-state,switchover}',
+  'properties/{answers,convergence,drain,kept-data,lease,slow-copies,steady-state,switchover}',
   '{architecture,checkers/{excuses,mutation,restarts},crd}/**',
   'controller/{{execute,leadership,ports}/*,loop/!(own-machine),redis/!(distant-redis|late-orders|redis-tls)}',
+  'controller/stores/kubernetes/!(http-version|kube-library|password-store|replica|rotated-authority|shards)',
+  'controller/{cli/{action-text,edit-group-file,move-verdict,rendering,wrap},serve/sentinel/{glob,groups}}',
   'checkers/simulator/!(*scenarios|requests|simulator)',
 ];
 

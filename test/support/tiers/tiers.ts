@@ -14,7 +14,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:compat', 'compat/**'],
   ['test:package', 'e2e/package/**'],
   // These need root, PostgreSQL, openssl or promtool.
-  ['test:all', 'controller/heartbeats/postgres-*'],
+  ['test:all', 'controller/heartbeats/{postgres-*,stalled-database}'],
   ['test:all', 'controller/loop/own-machine'],
   ['test:all', 'controller/redis/{distant-redis,late-orders,redis-tls}'],
   ['test:all', 'controller/serve/sentinel/server'],
@@ -22,6 +22,8 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'controller/stores/kubernetes/{http-version,rotated-authority}'],
   ['test:all', 'controller/stores/postgres/**'],
   ['test:all', 'controller/telemetry/metrics'],
+  // These start many real controllers.
+  ['test:all', 'controller/{secrets/saved-password,stores/{file/state-dir,kubernetes/replica}}'],
   // These play hours of simulated time, or one story many times.
   ['test:all', 'reconcilers/{drill/*,plan/repeated-actions,primary/{failed,hung}-programs}'],
   ['test:all', 'reconcilers/{report/{downtime/outage,primary-sight},requests/exclusions,rollout/rollout}'],
@@ -29,7 +31,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test', '{architecture,crd,reconcilers}/**'],
   ['test', 'controller/{execute,heartbeats,leadership,loop,ports,redis,secrets,stores,telemetry,time}/**'],
   ['test', 'controller/serve/{clients,sentinel}/**'],
-  ['test', 'properties/{convergence,steady-state,switchover}'],
+  ['test', 'properties/convergence'],
   ['test', 'controller/cli/{action-text,edit-group-file,move-verdict,pasted-commands,rendering,wrap}'],
   ['test', 'deploy/launcher'],
   ['test', 'checkers/{excuses,mutation,restarts}/**'],
