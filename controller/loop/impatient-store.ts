@@ -1,6 +1,6 @@
 import { type Outcome, unknown } from '../../reconcilers/action.ts';
+import type { Timers } from '../ports/clock.ts';
 import type { StorePort } from '../ports/store.ts';
-import type { Timers } from '../ports/timers.ts';
 
 interface Terms {
   readonly timers: Timers;

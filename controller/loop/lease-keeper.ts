@@ -1,6 +1,6 @@
+import type { Timers } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { LeaseTerms } from '../ports/host.ts';
-import type { Timers } from '../ports/timers.ts';
 
 /** Renews leases while a pass does something that takes long, such as a copy or the start of a slow unit. */
 export class LeaseKeeper {

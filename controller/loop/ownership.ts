@@ -1,10 +1,10 @@
 import type { Observation } from '../../reconcilers/facts/observation.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { otherController, recordedRival } from '../../reconcilers/report/unconnected.ts';
+import type { Timers } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { type ControllerConnection, expiredSeconds, isLive, type PresencePort } from '../ports/presence.ts';
 import type { StoredGroup } from '../ports/store.ts';
-import type { Timers } from '../ports/timers.ts';
 
 /** Keeps our connections from looking expired during a long action, a backoff or a long probe interval. */
 const touchMs = 2_500;

@@ -1,8 +1,8 @@
 import { emptyMemory } from '../../reconcilers/facts/memory.ts';
 import { statusAtExit } from '../../reconcilers/report/primary-sight.ts';
+import type { Timers } from '../ports/clock.ts';
 import { closeNode } from '../ports/group-nodes.ts';
 import type { StoredGroup } from '../ports/store.ts';
-import type { Timers } from '../ports/timers.ts';
 import type { ConnectedGroups, Connecting } from './connected-groups.ts';
 import type { GroupOwners } from './ownership.ts';
 import { endWatch, hasSameRedis, releaseGuards, takeWritesAlone, withoutLeases } from './retire.ts';

@@ -1,6 +1,6 @@
 import { type Action, type Outcome, unknown } from '../../reconcilers/action.ts';
+import type { Timers } from '../ports/clock.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
-import type { Timers } from '../ports/timers.ts';
 
 /** An action under its epoch, and when it began (ms). */
 export interface Begun {

@@ -1,4 +1,4 @@
-import type { Timers } from '../ports/timers.ts';
+import type { Timers } from '../ports/clock.ts';
 
 /** A failure that lasts longer than this (ms) is waiting for something other than the processor. */
 const precedenceMs = 1_000;

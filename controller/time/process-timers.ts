@@ -1,4 +1,4 @@
-import type { Timers } from '../ports/timers.ts';
+import type { Timers } from '../ports/clock.ts';
 
 /** The timers of this process. */
 export const processTimers: Timers = {

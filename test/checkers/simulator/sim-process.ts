@@ -1,5 +1,4 @@
-import type { Clock } from '../../../controller/ports/clock.ts';
-import type { Timers } from '../../../controller/ports/timers.ts';
+import type { Clock, Timers } from '../../../controller/ports/clock.ts';
 import type { SimTime } from './sim-time.ts';
 
 /**

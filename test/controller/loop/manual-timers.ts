@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import type { Timers } from '../../../controller/ports/timers.ts';
+import type { Timers } from '../../../controller/ports/clock.ts';
 
 /** Timers on a clock that the test moves. */
 export class ManualTimers implements Timers {
