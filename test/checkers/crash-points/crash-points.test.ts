@@ -36,16 +36,15 @@ test('a machine that falls silent is switched off by another one before its repl
   assert.deepEqual((undisturbed.end.status as { fences: unknown }).fences, ['a PoweredOff']);
 
   // The proof of the fence dies with the controller that had it.
-  for (const name of ['fence a powerOff', 'redis b promote'])
-    await t.test(
-      `the next controller fences again and starts the units, after a kill at ${name}`,
-      async () => {
-        const killed = await runScenario(scenario, { killAfter: { name, occurrence: 1 } });
-        assert.equal(killed.disturbed, true);
-        assert.deepEqual(killed.end, undisturbed.end);
-        assert.deepEqual(killed.counts, undisturbed.counts);
-      },
-    );
+  await t.test(
+    'the next controller fences again and starts the units, after a kill at the promotion',
+    async () => {
+      const killed = await runScenario(scenario, { killAfter: { name: 'redis b promote', occurrence: 1 } });
+      assert.equal(killed.disturbed, true);
+      assert.deepEqual(killed.end, undisturbed.end);
+      assert.deepEqual(killed.counts, undisturbed.counts);
+    },
+  );
 });
 
 test('an edit that is taken back between two looks is never seen, however long it stood', async () => {

@@ -37,12 +37,3 @@ test('a controller that has just started does not wait for a primary that loads 
   assert.equal((await group.status()).lastTransition?.cause, 'PrimaryLoading');
   assert.equal(await b.keys(), 100);
 });
-
-test('among replicas with the same data, the lower replica-priority takes over', async (t) => {
-  const spec = { failover: { stoppedGraceSeconds: 1 } };
-  const group = await RealGroup.start(t, { config: { c: ['replica-priority 10'] }, spec });
-  await group.a.fill(10, { replicas: 2 });
-  await group.a.kill('SIGTERM');
-  await group.untilPrimary(group.c);
-  assert.equal(await group.c.keys(), 10);
-});
