@@ -22,7 +22,7 @@ const rules: readonly (readonly [Tier, string])[] = [
   ['test:all', 'controller/stores/kubernetes/{http-version,rotated-authority}'],
   ['test:all', 'controller/stores/postgres/**'],
   ['test:all', 'controller/telemetry/metrics'],
-  // These start many real controllers.
+  // These mostly wait for processes and timeouts.
   ['test:all', 'controller/{secrets/saved-password,stores/{file/state-dir,kubernetes/replica}}'],
   // These play hours of simulated time, or one story many times.
   ['test:all', 'reconcilers/{drill/*,plan/repeated-actions,primary/{failed,hung}-programs}'],
