@@ -1,6 +1,7 @@
 import type { Disturbance } from './disturbances.ts';
 import { disturbances, isDestructive } from './disturbances.ts';
 import { isBookkeeping, isOfChange } from './record-name.ts';
+import { referenceRun } from './reference-run.ts';
 import type { EffectId } from './reports.ts';
 import type { Run } from './run-scenario.ts';
 import { runScenario, runSteady } from './run-scenario.ts';
@@ -39,7 +40,7 @@ interface NotAgain {
 /** Every scenario, disturbed at each of its effects in turn; each row beside the undisturbed run. */
 export async function crashPoints(options: CrashPointOptions): Promise<CrashPoints> {
   const prepared = await inTurn(options.jobs, options.scenarios, async (scenario) => {
-    const run = await runScenario(scenario);
+    const run = await referenceRun(() => runScenario(scenario));
     options.tell(`${scenario.name}: ${run.effects.length} effects, ${JSON.stringify(run.counts)}`);
     return jobsOf(scenario, run, options.disturbances);
   });
