@@ -38,7 +38,7 @@ const moves: readonly Impossible[] = [
       world.get('c').process = 'stopped';
     },
     restore: (world) => {
-      world.wake('c');
+      world.get('c').process = 'running';
     },
   },
   {
