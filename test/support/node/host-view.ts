@@ -18,7 +18,8 @@ export function hostView(stage: Stage, node: string, asked?: readonly string[]):
     units: units.map(([name, unit]) => unitView(name, unit, stage.now)),
     epoch: machine.epoch,
     lease: leaseView(stage.watched(node)),
-    freeDiskBytes: 1e12,
+    // With room on a failing disk the controller would retry saves, whose failure the server does not model.
+    ...(stage.server(node).isDiskFailing ? {} : { freeDiskBytes: 1e12 }),
     ...(machine.copies.length === 0 ? {} : { copies: machine.copies.map(({ file }) => file) }),
     ...(machine.copying === undefined ? {} : { copying: { state: 'running' } }),
     ...(machine.leaving === undefined ? {} : { leaving: machine.leaving }),
