@@ -95,6 +95,6 @@ function isLook({ command, from }: Effect): boolean {
   if (looks.has(name) || looks.has(`${name}|${sub}`)) return true;
   // It ends a connection of its own that it has lost sight of, so that nothing comes late by that.
   if (name === 'client' && sub === 'kill' && command.includes(` ADDR ${from}:`)) return true;
-  // A name without an epoch claims nothing.
-  return name === 'client' && sub === 'setname' && !/:\d+$/.test(value);
+  // A name without an epoch claims nothing, nor does the tripwire's :00 (controller/redis/controller-list.ts).
+  return name === 'client' && sub === 'setname' && !/:(?!00$)\d+$/.test(value);
 }
