@@ -105,6 +105,8 @@ async function takeNetworkAway(): Promise<void> {
   const chains = ['input', 'output'].map(
     (hook) => `chain ${hook} { type filter hook ${hook} priority 0; ${rules} };`,
   );
+  // Linux sends no keepalive while a reply is unacknowledged, and delays an ACK by up to 200 ms.
+  await delay(500);
   await run(['nft', `table ip gap { ${chains.join(' ')} }`]);
   await delay(10_000);
   await run(['nft', 'delete table ip gap']);
