@@ -17,6 +17,8 @@ export const hostOrders = {
   stopRedis: 'stop-redis',
   /** Starts Redis's own unit again; done when it runs. */
   startRedis: 'start-redis',
+  /** Tells the host of a replaced primary that its Redis must accept no write after a start. Redis may be down. */
+  assignStandby: 'assign-standby',
   /** Lets a Redis stop that waits there until another node is primary. */
   allowStop: 'allow-stop',
   /** Holds the clients' address ready, for the moment when Redis there becomes the primary. */
@@ -138,6 +140,7 @@ export type Effect =
   | { readonly kind: 'saveSnapshot'; readonly node: string }
   /** Starts a Redis that has crashed, or that a fence of ours stopped. */
   | { readonly kind: 'startRedis'; readonly node: string }
+  | { readonly kind: 'assignStandby'; readonly node: string }
   /** Redis is about to stop there, and waits for another primary: it need not wait any more. */
   | { readonly kind: 'allowStop'; readonly node: string }
   /** Of a drill: ends units without warning (SIGKILL). */

@@ -112,6 +112,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     // The next probe shows what became of these.
     case 'admitReplicas':
     case 'allowStop':
+    case 'assignStandby':
     case 'cutPower':
     case 'expectAddress':
     case 'kill':

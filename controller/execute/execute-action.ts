@@ -83,6 +83,7 @@ export async function executeAction(
       return saveSnapshot(node, epoch);
     case 'endScript':
       return node.redis.endScript();
+    case 'assignStandby':
     case 'startRedis':
     case 'allowStop':
     case 'expectAddress':

@@ -7,6 +7,12 @@ import type { PrimaryView, ServerView } from './observation.ts';
  */
 export const closedToWrites = { 'min-replicas-to-write': '1001' } as const;
 
+/** Only a start sets this value, so a server that has it has accepted no write since then (deploy/node/start/hooks.sh). */
+export const closedAtStart = { 'min-replicas-to-write': '1002' } as const;
+
+export const isClosedSinceStart = ({ config }: ServerView): boolean =>
+  config['min-replicas-to-write'] === closedAtStart['min-replicas-to-write'];
+
 export function isClosedToWrites({ config }: ServerView): boolean {
   return Number(config['min-replicas-to-write'] ?? 0) >= Number(closedToWrites['min-replicas-to-write']);
 }

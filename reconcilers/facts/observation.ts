@@ -1,6 +1,7 @@
 import type { SourceStatus } from '../../crd/git-source.ts';
 import type { RestoreJob } from '../../crd/requests/restore-request.ts';
 import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
+import type { Journal } from '../lineage/journal.ts';
 import type { Finding } from '../reasons.ts';
 import type { GuardView } from './replication/resync-guard.ts';
 import type { LastDue } from './schedule-in-force.ts';
@@ -286,6 +287,10 @@ export type HostView =
       readonly addressTaken?: string;
       /** Nothing rewrites the config file of its Redis. */
       readonly hasStartHook?: boolean;
+      /** What its Redis is at its next start, and since which epoch. Absent: the host takes no `assignStandby`. */
+      readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
+      /** Absent: the host keeps none. */
+      readonly journal?: Journal;
       /** How long ago (s) that watch last stopped units that ran. */
       readonly stoppedByWatchSeconds?: number;
     }

@@ -68,6 +68,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   shutOut: { onNode: [], is: ['urgent', 'disruptive'] },
   beginStop: { onNode: [], is: ['disruptive'] },
   // These bring a node back, or let it go.
+  assignStandby: { onNode: [], is: [] },
   startRedis: { onNode: [], is: [] },
   endScript: { onNode: [], is: [] },
   switchOn: { onNode: [], is: [] },

@@ -82,6 +82,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'allowStop':
     case 'applyConfig':
     case 'askWhetherOff':
+    case 'assignStandby':
     case 'beginStop':
     case 'cutPower':
     case 'disconnectClients':

@@ -175,6 +175,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       case 'startRedis':
         return this.#start('redis', [this.#options.redisUnit], epoch);
       // Nothing waits here before Redis stops, and such a node has no address of its own.
+      case 'assignStandby':
       case 'allowStop':
       case 'expectAddress':
         return { kind: 'done' };

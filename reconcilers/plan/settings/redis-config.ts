@@ -2,7 +2,12 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
-import { closedToWrites, isClosedToWrites } from '../../facts/closed-to-writes.ts';
+import {
+  closedAtStart,
+  closedToWrites,
+  isClosedSinceStart,
+  isClosedToWrites,
+} from '../../facts/closed-to-writes.ts';
 import { conditionOf } from '../../facts/condition-of.ts';
 import { hasNoHeir } from '../../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -83,7 +88,8 @@ export function managedSettings(spec: FailoverGroupSpec): string[] {
 function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
   if (node.primary === undefined) return '0';
   // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
-  if (node.name !== primary.name) return closedToWrites[alone];
+  if (node.name !== primary.name)
+    return (isClosedSinceStart(node.primary) ? closedAtStart : closedToWrites)[alone];
   return canRefuse && shouldRefuseAlone(node, node.primary) ? '1' : '0';
 }
 

@@ -51,6 +51,8 @@ export function actionText(action: Action): string {
       return `Retry the failed snapshot on ${action.node} (BGSAVE).`;
     case 'endScript':
       return `Stop the script that blocks Redis on ${action.node} (SCRIPT KILL).`;
+    case 'assignStandby':
+      return `Tell the host of ${action.node} that its Redis is no longer the primary.`;
     case 'startRedis':
       return `Start Redis on ${action.node} again.`;
     case 'kill':
