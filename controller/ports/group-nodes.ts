@@ -12,6 +12,8 @@ import type { RdbStream } from './rdb-stream.ts';
 import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
 
 export interface ComparisonOrder {
+  /** The replica has become a primary, whose keys keep changing. None is read, and the result is `different`. */
+  readonly isPromoted?: boolean;
   readonly replicaRunId: string;
   readonly primaryRunId: string;
   readonly signal: AbortSignal;

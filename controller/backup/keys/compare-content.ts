@@ -13,12 +13,12 @@ import { relativeSlackMs } from './live-primary.ts';
 export async function compareContent(
   replicaNode: Pick<GroupNode, 'direct' | 'bulk'>,
   primaryNode: GroupNode,
-  { replicaRunId, primaryRunId, signal }: ComparisonOrder,
+  { replicaRunId, primaryRunId, isPromoted, signal }: ComparisonOrder,
 ): Promise<ContentResult> {
   const [replica, primary] = [new LiveKeys(replicaNode, signal), new LiveKeys(primaryNode, signal)];
   try {
     const counts = await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
-    const isEqual = haveSameCounts(...counts) && (await hasSameKeys(replica, primary));
+    const isEqual = isPromoted !== true && haveSameCounts(...counts) && (await hasSameKeys(replica, primary));
     if (!isEqual) return { state: 'different', isPrimaryUnchanged: !(await primary.hasRunWrites()) };
     await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
     return { state: 'equal' };

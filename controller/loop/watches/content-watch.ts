@@ -1,22 +1,25 @@
-import type { NodeObservation, Observation } from '../../../reconcilers/facts/observation.ts';
+import type { NodeObservation, Observation, PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import { compare } from '../../../reconcilers/lineage/compare.ts';
 import type { ContentComparison, ContentResult } from '../../../reconcilers/lineage/content.ts';
 import type { Ledger } from '../../../reconcilers/lineage/history.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
-/** A disconnected replica and its primary, whose histories do not show how their data relates. */
+/** A disconnected or promoted replica and its primary, whose histories do not show how their data relates. */
 export interface Pair {
   readonly replica: string;
   readonly primary: string;
   readonly replicaRunId: string;
   readonly primaryRunId: string;
-  /** The replica's replication ID and offset. */
+  /** The replica's replication ID and, unless it is promoted, its offset. */
   readonly position: string;
+  readonly isPromoted?: boolean;
 }
 
 interface Job {
   readonly pair: Pair;
   readonly abort: AbortController;
+  /** The primary's count of changes when the job began. */
+  readonly changes: number | undefined;
   result: ContentResult;
 }
 
@@ -39,10 +42,13 @@ export class ContentWatch {
     for (const node of seen.nodes) {
       const pair = pairOf(node, { seen, nodes, ledger });
       const known = this.#jobs.get(node.name);
-      const isSame = known !== undefined && JSON.stringify(known.pair) === JSON.stringify(pair);
+      const isSame =
+        known !== undefined &&
+        JSON.stringify(known.pair) === JSON.stringify(pair) &&
+        !isOutdated(known, seen);
       // A comparison may have failed because one of the two was away.
       if (!isSame && (pair !== undefined || known?.result.state !== 'different')) this.#end(node.name);
-      const job = isSame ? known : pair && this.#begin(pair, nodes);
+      const job = isSame ? known : pair && this.#begin(pair, nodes, seen);
       if (job !== undefined)
         comparisons.push({ ...job.result, replica: node.name, primary: job.pair.primary });
     }
@@ -58,10 +64,11 @@ export class ContentWatch {
     this.#jobs.delete(replica);
   }
 
-  #begin(pair: Pair, nodes: ReadonlyMap<string, GroupNode>): Job | undefined {
+  #begin(pair: Pair, nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Job | undefined {
     const [compareWith, primary] = [nodes.get(pair.replica)?.compareWith, nodes.get(pair.primary)];
     if (compareWith === undefined || primary === undefined) return undefined;
-    const job: Job = { pair, abort: new AbortController(), result: { state: 'running' } };
+    const changes = changesOf(pair.primary, seen);
+    const job: Job = { pair, changes, abort: new AbortController(), result: { state: 'running' } };
     const { signal } = job.abort;
     const finish = (result: ContentResult): void => {
       job.result = result;
@@ -71,6 +78,17 @@ export class ContentWatch {
     this.#jobs.set(pair.replica, job);
     return job;
   }
+}
+
+function changesOf(node: string, seen: Observation): number | undefined {
+  const redis = seen.nodes.find(({ name }) => name === node)?.redis;
+  return redis?.state === 'answers' ? redis.unsavedChanges : undefined;
+}
+
+/** Between two primaries, a write counts whenever it comes. */
+function isOutdated({ pair, result, changes }: Job, seen: Observation): boolean {
+  const wasUnchanged = result.state === 'different' && result.isPrimaryUnchanged;
+  return pair.isPromoted === true && wasUnchanged && changes !== changesOf(pair.primary, seen);
 }
 
 interface Surroundings {
@@ -83,7 +101,9 @@ export function pairOf(
   { name, redis }: NodeObservation,
   { seen, nodes, ledger }: Surroundings,
 ): Pair | undefined {
-  if (redis.state !== 'answers' || redis.role !== 'replica' || redis.link !== 'down') return undefined;
+  if (redis.state !== 'answers') return undefined;
+  if (redis.role === 'primary') return promotedPair(name, redis, { seen, nodes, ledger });
+  if (redis.link !== 'down') return undefined;
   const source = seen.nodes.find((other) => {
     const endpoint = nodes.get(other.name)?.endpoint;
     return endpoint?.host === redis.of.host && endpoint.port === redis.of.port;
@@ -99,4 +119,16 @@ export function pairOf(
     primaryRunId: source.redis.runId,
     position: `${redis.replicationId}@${redis.offset}`,
   };
+}
+
+/** A primary that has restarted from an AOF names no previous history, so its offset does not show whether it has run writes. */
+function promotedPair(replica: string, own: PrimaryView, { seen, ledger }: Surroundings): Pair | undefined {
+  if (own.previousReplicationId === undefined) return undefined;
+  for (const { name: primary, redis } of seen.nodes) {
+    if (redis.state !== 'answers' || redis.role !== 'primary') continue;
+    if (redis.previousReplicationId !== undefined || compare(ledger, own, redis).kind !== 'unknown') continue;
+    const { runId: replicaRunId, replicationId: position } = own;
+    return { replica, primary, replicaRunId, primaryRunId: redis.runId, position, isPromoted: true };
+  }
+  return undefined;
 }

@@ -9,11 +9,11 @@ import type { SimProcess } from './sim-process.ts';
 export async function compareContent(
   { network, process }: { network: Network; process: SimProcess },
   [replicaName, primaryName]: readonly [string, string],
-  { replicaRunId, primaryRunId }: ComparisonOrder,
+  { replicaRunId, primaryRunId, isPromoted }: ComparisonOrder,
 ): Promise<ContentResult> {
   const { stage } = network;
   const [replica, primary] = [stage.server(replicaName), stage.server(primaryName)];
-  await process.clock.sleep(replica.saveMs / 3);
+  await process.clock.sleep(isPromoted ? 1 : replica.saveMs / 3);
   const answers = ({ name, incarnation, process: state }: Server, runId: string): boolean =>
     state === 'running' && `${name}#${incarnation}` === runId && network.reaches(process.name, name);
   if (!answers(replica, replicaRunId) || !answers(primary, primaryRunId)) return { state: 'failed' };
@@ -21,7 +21,8 @@ export async function compareContent(
     const shared = commonEnd(data, other);
     return data.offset - shared > stage.log.pingsAfter(data, shared);
   };
-  if (!hasMore(replica.data, primary.data) && !hasMore(primary.data, replica.data)) return { state: 'equal' };
+  if (!isPromoted && !hasMore(replica.data, primary.data) && !hasMore(primary.data, replica.data))
+    return { state: 'equal' };
   const { segment, offset } = primary.data;
   const isFromStart = segment.id.startsWith(`${primaryName}-`);
   return { state: 'different', isPrimaryUnchanged: isFromStart && offset === segment.parentEnd };

@@ -96,3 +96,11 @@ test('there is no result for another process, after an abort, or without access 
   await b.call('ACL', 'SETUSER', 'default', 'resetkeys');
   await assert.rejects(compared(), /DUMP was refused/);
 });
+
+test('a promoted node never counts as equal, and a rejected write leaves the primary unchanged', async (t) => {
+  await a.restart();
+  t.after(() => a.call('CONFIG', 'SET', 'min-replicas-to-write', '0'));
+  await a.call('CONFIG', 'SET', 'min-replicas-to-write', '1002');
+  await assert.rejects(a.call('SET', 'key:1', 'late'), /NOREPLICAS/);
+  assert.deepEqual(await compared({ isPromoted: true }), { state: 'different', isPrimaryUnchanged: true });
+});

@@ -68,3 +68,20 @@ test('a difference outlasts a missed probe, since later writes would blur a seco
   assert.equal(await stateAt({ state: 'silent' }, disconnected), undefined);
   assert.equal(await stateAt(restarted, disconnected), 'different');
 });
+
+const promoted = primaryView({
+  replicationId: 'id-3',
+  previousReplicationId: disconnected.replicationId,
+  previousEndOffset: 1,
+});
+
+test('beside a promoted node, a restarted primary is asked for writes until it has run one', async () => {
+  const { jobs, stateAt } = watched();
+  assert.equal(await stateAt(primaryView(), promoted), undefined);
+  assert.equal(await stateAt(restarted, promoted), 'running');
+  jobs[0]?.resolve({ state: 'different', isPrimaryUnchanged: true });
+  assert.equal(await stateAt(restarted, { ...promoted, offset: 9_000 }), 'different');
+  assert.equal(await stateAt({ ...restarted, unsavedChanges: 1 }, promoted), 'running');
+  jobs[1]?.resolve({ state: 'different', isPrimaryUnchanged: false });
+  assert.equal(await stateAt({ ...restarted, unsavedChanges: 2 }, promoted), 'different');
+});

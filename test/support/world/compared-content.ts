@@ -13,9 +13,9 @@ export function comparedContent(
   const comparisons = seen.nodes.flatMap((node): ContentComparison[] => {
     const pair = pairOf(node, { seen, nodes, ledger: noLedger });
     if (pair === undefined) return [];
-    const { replica, primary } = pair;
+    const { replica, primary, isPromoted } = pair;
     const [own, theirs] = [contentOf(replica), contentOf(primary)];
-    if (own.log.join() === theirs.log.join()) return [{ replica, primary, state: 'equal' }];
+    if (!isPromoted && own.log.join() === theirs.log.join()) return [{ replica, primary, state: 'equal' }];
     return [{ replica, primary, state: 'different', isPrimaryUnchanged: theirs.offset === 0 }];
   });
   return comparisons.length === 0 ? {} : { comparisons };
