@@ -59,7 +59,7 @@ Wants=understudy-redis-$group.service understudy-config-$group.service
 [Service]
 ExecStartPre=-+/bin/rm -f /run/understudy/$group/redis-options
 ExecStartPre=-+/bin/sh $script before-redis-start $group $arguments
-Environment=UNDERSTUDY_REDIS_ROOT= UNDERSTUDY_REDIS_OPTIONS=
+Environment=UNDERSTUDY_REDIS_ROOT= UNDERSTUDY_REDIS_OPTIONS= UNDERSTUDY_REDIS_SERVER=$1
 EnvironmentFile=-/run/understudy/$group/redis-options
 ExecStart=
 ExecStart=$1 \${UNDERSTUDY_REDIS_ROOT}$arguments \$UNDERSTUDY_REDIS_OPTIONS

@@ -39,6 +39,9 @@ $1 != "-" && $4 == "user" && $5 ~ /^understudy-replica-/ {
   if (ENVIRON["GUARD"] == "-" ? ($5 in recorded) : tolower($0 " ") ~ / on /) { differs = 1; next }
 }
 $4 == "user" { declared[$5] = 1 }
+$4 == "loadmodule" && $5 ~ /^\// {
+  for (at = 4; at <= NF; at++) out["modules"] = out["modules"] spelled($at) (at < NF ? " " : "\n")
+}
 $1 != "-" && $4 != "include" && NF > 3 {
   line = $4
   for (at = 5; at <= NF; at++) line = line " " spelled($at)

@@ -3,6 +3,7 @@
 # $staging, which Redis can read, holds:
 #   own.conf  settings and passwords, included after everything else
 #   copy/     only if the files have a line that no option undoes: their directives without it
+#   trial/    the working directory of trial.sh
 #   root      a link to copy/ while Redis starts, and then to /. So CONFIG REWRITE and INFO lead to the real file.
 
 find_staging() { staging=$root/run/understudy-redis/$group; }
@@ -13,7 +14,7 @@ stage_config() { # CONFIG_FILE
   find_staging
   { IFS= read -r login && IFS= read -r password; } 2>/dev/null <"$lib/start/login" || return 1
   passwords=$(state_of_passwords)
-  rm -rf "$staging" && (umask 022 && mkdir -p "$staging") && own_lines >"$staging/own.conf" || return 1
+  rm -rf "$staging" && (umask 022 && mkdir -p "$staging") && own_lines "$1" 3>&1 >"$staging/own.conf" || return 1
   give_to_redis "$staging/own.conf" "$1" || return 1
   options="--include $staging/own.conf $options"
   copy=$(merge_config copy) && [ -n "$copy" ] && (umask 022 && mkdir -p "$staging/copy${1%/*}") &&
@@ -28,11 +29,11 @@ give_to_redis() { # FILE CONFIG_FILE
   [ ! -e "$root/sys/fs/selinux/enforce" ] || chcon --reference="$root$2" "$1"
 }
 
-own_lines() {
-  local keepalive
+own_lines() { # CONFIG_FILE
+  local keepalive lines
   keepalive=$(own_keepalive "$directives")
   case $keepalive in *' overridden') echo "tcp-keepalive ${keepalive% *}" ;; esac
-  merge_config own || return 1
+  lines=$(merge_config own) && accepted_lines "$lines" "$1" || return 1
   [ "$own_user" != - ] || printf 'masteruser %s\n' "$(quoted "$login")"
   [ "$passwords" != outdated ] || [ -n "$login" ] || printf 'requirepass %s\n' "$(quoted "$password")"
   [ "$passwords" != new ] || [ -z "$(merge_config masterauth)" ] || return 0

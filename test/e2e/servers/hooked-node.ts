@@ -54,7 +54,7 @@ export class HookedNode {
   async start(more: readonly string[] = []): Promise<void> {
     const options = `root/run/understudy/${group}/redis-options`;
     await this.host.put(options, '');
-    await this.hook('before-redis-start');
+    await this.hook('before-redis-start', { UNDERSTUDY_REDIS_SERVER: this.redis.binary });
     const [added = '', root = ''] = (await this.host.get(options))?.match(/(?<==).*/g) ?? [];
     this.redis.configRoot = root;
     await this.redis.start([...more, ...(added.match(/\S+/g) ?? [])]);

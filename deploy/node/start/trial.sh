@@ -1,0 +1,64 @@
+# Leaves out what the installed server rejects of the start record, which another release may have filled.
+# Redis cannot check a config without starting, so a trial process reads the lines in an empty folder, without a port.
+
+# Prints the lines that Redis can start with, and logs the others to descriptor 3. Needs $staging and $directives.
+accepted_lines() { # LINES CONFIG_FILE
+  local server="${UNDERSTUDY_REDIS_SERVER-}" rights='' modules line
+  # Without the prefixes of ExecStart.
+  server=${server#"${server%%[!-+:!]*}"}
+  if [ -n "$server" ] && prepare_trial "$2" && fails_trial "$1" && ! fails_trial ''; then
+    modules=$(trial_modules)
+    printf '%s\n' "$1" | while IFS= read -r line; do
+      if ! is_rejected "$line"; then
+        printf '%s\n' "$line"
+      elif [ "${line%% *}" = user ]; then
+        accepted_rules "${line#user }"
+      else
+        log_left_out "the setting ${line%% *}"
+      fi
+    done
+  else
+    printf %s "${1:+$1$newline}"
+  fi
+}
+log_left_out() { printf '%s\n' "Redis starts without $1 from $lib/start/directives, because $server rejects it." >&3; }
+
+accepted_rules() { # "NAME RULE…"
+  local kept="user ${1%% *}" rule
+  # A selector in parentheses is one rule.
+  printf '%s\n' "${1#* }" | grep -oE '\(([^)]|\)[^ ])*\)|[^ ]+' | {
+    while IFS= read -r rule; do
+      is_rejected "$kept $rule" || { kept="$kept $rule" && continue; }
+      log_left_out "the ACL rule $rule of ${1%% *}"
+      # Redis 6.2 cannot deny a subcommand, and the user must not gain it.
+      case $rule in -*'|'*) is_rejected "$kept ${rule%|*}" || kept="$kept ${rule%|*}" ;; esac
+    done
+    printf '%s\n' "$kept"
+  }
+}
+
+prepare_trial() { # CONFIG_FILE
+  mkdir -m 700 "$staging/trial" && give_to_redis "$staging/trial" "$1" || return 1
+  [ "${USER:-root}" = root ] || rights=$(config_rights "$root$1")
+}
+
+# Modules add settings and commands. The trial runs outside the unit's sandbox, so it loads only those that root owns.
+trial_modules() {
+  local path arguments
+  merge_config modules | while read -r _ path arguments; do
+    [ "$(stat -Lc %u -- "$path" 2>/dev/null)" != 0 ] || printf 'loadmodule %s %s\n' "$path" "$arguments"
+  done
+}
+is_rejected() { fails_trial "$1" && { [ -z "$modules" ] || fails_trial "$modules$newline$1"; }; } # LINE
+
+# Only the server's own complaint counts: to leave out appendonly after a timeout would lose data.
+# Redis checks the commands of ACL users last, in order. So the last user makes it exit before it loads or serves anything.
+fails_trial() ( # LINES
+  cd "$staging/trial" || exit 1
+  {
+    printf '%s\n' "$1" | sed -E 's/^((tls|rdma)-port) .*/\1 0/; s/^(tls-(replication|cluster)) .*/\1 no/'
+    printf '%s\n' 'port 0' 'unixsocket socket' 'daemonize no' 'supervised no' 'cluster-enabled no' 'syslog-enabled no' \
+      'loglevel warning' 'user understudy-trial +end-of-trial'
+  } | $limiter 3 $rights "$server" - 2>&1 | grep -v end-of-trial |
+    grep -E 'CONFIG FILE ERROR|(Unresolved|Module) Configuration|Error loading ACL rule' >/dev/null
+)
