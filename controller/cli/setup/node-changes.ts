@@ -188,8 +188,12 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
         asRoot(
           login,
           `umask 022
-          mkdir -p ${shellWord(dropInFolder(group))}
-          printf '%s\\n' ${restartSettings.map(shellWord).join(' ')} >${shellWord(restartDropIn(group))}
+          file=${shellWord(restartDropIn(group))} folder=${shellWord(dropInFolder(group))}
+          mkdir -p "$folder"
+          printf '%s\\n' ${restartSettings.map(shellWord).join(' ')} >"$file.new"
+          sync -d "$file.new"
+          mv "$file.new" "$file"
+          sync -d "$folder" /etc/systemd/system
           systemctl daemon-reload`,
         ),
     });

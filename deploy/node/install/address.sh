@@ -7,7 +7,7 @@ holder_text() {
   cat "$parts/programs/understudy-address.sh"
 }
 put_holder() {
-  mkdir -p "$root${holder%/*}"
+  make_folder "${holder%/*}"
   holder_text >"$root$holder.given"
   put "$holder" 755 <"$root$holder.given"
   rm -f "$root$holder.given"

@@ -1,4 +1,4 @@
-# Writes and removes files atomically.
+# Writes and removes files atomically and durably: a boot after a power loss depends on them.
 
 # Noted in a file and in advance, so that the run after an interrupted one still reloads systemd.
 note_change() { case $1 in /etc/systemd/*) : >"$run/needs-reload" ;; esac; } # FILE
@@ -10,9 +10,16 @@ reload_units() {
 }
 in_conf() { sed -n "s/^$1 //p" "$root$conf" 2>/dev/null || :; } # KIND: its names, as installed now
 
+make_folder() { # FOLDER
+  [ ! -d "$root$1/" ] || return 0
+  make_folder "${1%/*}"
+  mkdir -p "$root$1"
+  durable "$root$(dirname "$1")"
+}
+
 # Writes stdin to a file in one step, unless the file has that content already; $changed says which.
 put() { # FILE MODE
-  mkdir -p "$root${1%/*}"
+  make_folder "${1%/*}"
   # A name with a dot is nothing to sudo, whatever happens now.
   cat >"$root$1.new"
   chmod "$2" "$root$1.new"
@@ -22,7 +29,9 @@ put() { # FILE MODE
     say "unchanged: $1"
   else
     note_change "$1"
+    durable "$root$1.new"
     mv -f "$root$1.new" "$root$1"
+    durable "$root${1%/*}"
     changed=yes
     say "wrote $1"
   fi
@@ -38,11 +47,11 @@ take() { # FILE
   [ -e "$root$1" ] || return 0
   note_change "$1"
   rm -f "$root$1"
+  durable "$root${1%/*}"
   say "removed $1"
 }
 
 put_script() {
-  mkdir -p "$root${script%/*}"
   put "$script" 755 <"$root$script.given"
   rm -f "$root$script.given"
 }

@@ -27,7 +27,9 @@ WantedBy=$redis
 END
   [ $changed = no ] || { label "$handover" && take_wants; }
   reload_units
+  make_folder "/etc/systemd/system/$redis.wants"
   systemd enable --quiet --now -- "${handover##*/}"
+  durable "$root/etc/systemd/system/$redis.wants"
 }
 take_wants() {
   local link

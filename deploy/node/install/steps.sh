@@ -30,7 +30,7 @@ install_all() { # REDISUNIT DATADIR UNIT...
   check_login
   IFS= read -r key || die 'no public key on stdin'
   need key "$key" 'the first line of stdin is not a public key'
-  mkdir -p "$root${script%/*}"
+  make_folder "${script%/*}"
   cat >"$root$script.given"
   if ! grep -q "^protocol='understudy-node " "$root$script.given" || ! sh -n "$root$script.given"; then
     rm -f "$root$script.given"
@@ -38,7 +38,7 @@ install_all() { # REDISUNIT DATADIR UNIT...
   fi
   find_data
   # What --undo takes away.
-  [ -e "$root$conf" ] || { mkdir -p "$root${conf%/*}" && : >"$root$conf.begun"; }
+  [ -e "$root$conf" ] || { make_folder "${conf%/*}" && : >"$root$conf.begun"; }
   put_script
   put_wrapper
   lock_group

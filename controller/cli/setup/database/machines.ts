@@ -60,8 +60,9 @@ export async function writeFiles(machine: Machine, files: ReadonlyMap<string, st
     ([file, content]) => `file=${shellWord(file)}
       mkdir -p "\${file%/*}"
       printf %s '${content}' | base64 -d >"$file.new"
-      sync "$file.new"
-      mv "$file.new" "$file"`,
+      sync -d "$file.new"
+      mv "$file.new" "$file"
+      sync -d "\${file%/*}"`,
   );
   await machine.run(['umask 077', ...steps].join('\n'));
 }
