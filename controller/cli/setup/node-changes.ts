@@ -1,8 +1,14 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
+import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { withGroup } from '../../access/open-group.ts';
-import { installNode, installTried } from '../../hosts/ssh/node-installation.ts';
+import {
+  type Installation,
+  type Installed,
+  installNode,
+  installTried,
+} from '../../hosts/ssh/node-installation.ts';
 import { sshLogins } from '../../hosts/ssh/transport/connect-ssh.ts';
 import type { SshTarget } from '../../hosts/ssh/transport/ssh-login.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
@@ -24,6 +30,8 @@ export interface NodeState {
   /** No setup has been completed on it: it is new to the group, or was rebuilt. */
   readonly isNew: boolean;
   readonly isInstalled: boolean;
+  /** Other groups that are installed on its Redis unit, as after a change of `metadata.name`. */
+  readonly otherGroups: readonly string[];
   /** The restricted login that the installer has created or would create. */
   readonly user: string;
   readonly restartsRedis: boolean;
@@ -79,6 +87,10 @@ export async function inspectNode(
     [ ! -e /etc/understudy/${metadata.name}.conf ] || echo installed
     [ ! -e ${shellWord(restartDropIn(group))} ] || echo drop-in
     sed -n 's/^\\([^ ]*\\) ALL=.*/user \\1/p' /etc/sudoers.d/understudy 2>/dev/null || :
+    redis=$(systemctl show -P Id -- ${shellWord(spec.redis.unit)})
+    for file in $(grep -ls '^redis-unit ' /etc/understudy/*.conf); do
+      [ "$(systemctl show -P Id -- "$(sed -n 's/^redis-unit //p' "$file")")" != "$redis" ] || echo group "$(basename "$file" .conf)"
+    done
     for unit in ${units.map(shellWord).join(' ')}; do
       for fact in $(systemctl show -p LoadState,ActiveState,UnitFileState,Restart -- "$unit"); do printf '%s %s\\n' "$unit" "$fact"; done
     done`;
@@ -92,6 +104,9 @@ export async function inspectNode(
       ? !facts.has('installed')
       : isAdded || login.hostKeys.isReplacement === true,
     isInstalled: facts.has('installed'),
+    otherGroups: [...facts]
+      .flatMap((fact) => /^group ([a-z0-9][a-z0-9.-]*)$/.exec(fact)?.[1] ?? [])
+      .filter((other) => other !== metadata.name),
     user,
     restartsRedis: !facts.has(`${spec.redis.unit} Restart=no`),
     hasRestartDropIn: facts.has('drop-in'),
@@ -134,9 +149,10 @@ const lastingParts = ({ metadata: { name }, spec }: FailoverGroup): string[] =>
 /** Runs `node install`, or with `removal` (more arguments) `node uninstall`. Returns the installer's changes. */
 export function runInstaller(
   choice: GroupChoice,
-  { name, ssh, redis, user, login }: NodeState,
+  node: NodeState,
   removal?: readonly string[],
 ): Promise<string[]> {
+  const { name, ssh, redis, user, login } = node;
   return withGroup(choice, async (access) => {
     const controller = sshLogins(access.group, access.secrets)(ssh);
     const installation = await installationOf(access, removal === undefined ? 'install' : 'remove', {
@@ -144,12 +160,25 @@ export function runInstaller(
       user,
       redisPort: redis.port,
     });
-    const result = await (removal === undefined
-      ? installTried(login, controller, installation)
-      : installNode(login, controller, { ...installation, more: removal }, 'remove'));
-    if (result.kind !== 'done') throw new UnderstudyError('EditFailed', result.message);
-    return result.lines.filter((line) => !line.startsWith('unchanged: '));
+    if (removal === undefined) return changesOf(await installTried(login, controller, installation));
+    const changes: string[] = [];
+    for (const one of removalsOn(node, { ...installation, more: removal }))
+      changes.push(...changesOf(await installNode(login, controller, one, 'remove')));
+    return changes;
   });
+}
+
+function changesOf(result: Installed): string[] {
+  if (result.kind !== 'done') throw new UnderstudyError('EditFailed', result.message);
+  return result.lines.filter((line) => !line.startsWith('unchanged: '));
+}
+
+/** The installation in use goes first, before its lease expires. An outdated start record must not correct redis.conf. */
+export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Installation): Installation[] {
+  const { redis: _access, ...filesOnly } = own;
+  return isInstalled
+    ? [own, ...otherGroups.map((group) => ({ ...filesOnly, group }))]
+    : [...otherGroups.map((group) => ({ ...own, group })), own];
 }
 
 /** The Redis settings that a node gets back when it is no longer managed. */
@@ -168,10 +197,23 @@ export function restartDropInRemoval(
   return hasRestartDropIn ? [{ on, summary: `Delete ${file}`, apply: () => asRoot(login, script) }] : [];
 }
 
+function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): void {
+  const [other] = node.otherGroups;
+  if (other === undefined) return;
+  const remedy = node.isInstalled
+    ? `Remove both before you set one up again: ${operatorCommand({}, 'teardown', '--group', metadata.name)}`
+    : `Use ${other} as metadata.name or --name. To rename the group, then remove it before you set it up again: ${operatorCommand({}, 'teardown', '--group', other)}`;
+  throw new UnderstudyError(
+    'BadUsage',
+    `Nothing was changed: ${spec.redis.unit} on ${node.name} belongs to the group ${other}, so it cannot belong to ${metadata.name} too. ${remedy}`,
+  );
+}
+
 /** Restart=no is optional, so only a node's first setup adds it. */
 export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
   const { file, group, database } = found;
   const { name: on, login, enabledUnits, missingUnits } = node;
+  refuseSecondGroup(group, node);
   if (missingUnits.length > 0)
     throw new UnderstudyError(
       'BadUsage',

@@ -57,3 +57,15 @@ export async function readRecord(group: string, copy?: string): Promise<SetupRec
 
 export const writeRecord = (group: string, record: SetupRecord): Promise<void> =>
   putFile(recordFile(group), `${JSON.stringify(record, null, 2)}\n`, 0o600);
+
+/** Joins the records of a renamed group, the latest first. A later setup found what an earlier one had already changed. */
+export function joinedRecord(records: readonly (SetupRecord | undefined)[]): SetupRecord {
+  const [latest = emptyRecord, ...earlier] = records.filter((one) => one !== undefined);
+  const all = [latest, ...earlier];
+  return {
+    ...latest,
+    enabled: [...new Set(all.flatMap(({ enabled }) => enabled))],
+    disabled: latest.disabled.filter((unit) => earlier.every(({ disabled }) => disabled.includes(unit))),
+    settings: Object.fromEntries(all.flatMap(({ settings }) => Object.entries(settings))),
+  };
+}

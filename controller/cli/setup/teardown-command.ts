@@ -47,7 +47,14 @@ import {
   serviceGroups,
   unfinishedTeardown,
 } from './service-group.ts';
-import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
+import {
+  emptyRecord,
+  joinedRecord,
+  readRecord,
+  recordFile,
+  type SetupRecord,
+  writeRecord,
+} from './setup-record.ts';
 
 interface Removal extends ServiceGroup {
   readonly stateDir: string | undefined;
@@ -60,13 +67,23 @@ interface Removal extends ServiceGroup {
 /** Undoes setup, or an installation made by hand. Every node must be reachable. */
 export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): Promise<ExitCode> {
   checkMachine();
-  const removal = await findRemoval(flags);
-  if (removal === undefined)
+  const found = await findRemoval(flags);
+  if (found === undefined)
     return printOutcome(terminal, flags, done('The service has no group: nothing to undo.', { changes: [] }));
-  const { group, primary, others } = removal;
+  const { group, primary, others } = found;
   const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
-    const logins = await logInToNodes(session, removal, []);
-    const nodes = await inspectNodes(group, logins);
+    const logins = await logInToNodes(session, found, []);
+    // A group on the same Redis unit that the service does not have is this one under a previous name.
+    const isPrevious = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
+    const nodes = (await inspectNodes(group, logins)).map((node) => ({
+      ...node,
+      otherGroups: node.otherGroups.filter(isPrevious),
+    }));
+    const names = [group.metadata.name, ...new Set(nodes.flatMap(({ otherGroups }) => otherGroups))];
+    const removal = {
+      ...found,
+      record: joinedRecord(await Promise.all(names.map((name) => readRecord(name)))),
+    };
     // The primary's watchdog has to go before its lease expires.
     nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
     // An interrupted teardown has dealt with them before it renamed the file.
@@ -86,7 +103,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       release(removal),
       ...nodes.flatMap((node) => nodeRemoval(removal, node)),
       ...(others.length === 0 ? [serviceRemoval()] : []),
-      await fileRemoval(removal),
+      await fileRemoval(removal, names),
     ];
     const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
     return withAdvice(
@@ -124,7 +141,7 @@ async function leaveDatabase(removal: Removal, logins: readonly AdminLogin[]): P
   );
 }
 
-async function findRemoval(given: ChangeFlags): Promise<Removal | undefined> {
+async function findRemoval(given: ChangeFlags): Promise<Omit<Removal, 'record'> | undefined> {
   const flags = { ...given, fileMode: true };
   const { stateDir } = flags;
   const all = await serviceGroups(flags);
@@ -137,7 +154,7 @@ async function findRemoval(given: ChangeFlags): Promise<Removal | undefined> {
     begun === undefined
       ? await checkSettled({ ...choiceOf(found), stateDir })
       : (record.lastPrimary ?? found.group.spec.primary);
-  return { ...found, file, stateDir, record, primary, others: all.filter((one) => one.file !== file) };
+  return { ...found, file, stateDir, primary, others: all.filter((one) => one.file !== file) };
 }
 
 /** Only a stopped controller is certain not to act on the nodes while they are cleaned up. */
@@ -181,6 +198,7 @@ function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState)
       summary: 'Remove the node script and guards, and restore ordinary replication',
       details: [
         ...installedParts(group, node),
+        ...node.otherGroups.map((name) => `the same for the group ${name}, which has the same Redis unit`),
         'the Redis users understudy-replica-NODE',
         ...originalSettings(record, on).map(([name, value]) => `CONFIG SET ${name} ${value}`),
         'edit redis.conf if Redis would start from it with another role, password, replication login or appendonly',
@@ -208,7 +226,10 @@ function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState)
 }
 
 /** The secrets that setup creates, unless the operator keeps them elsewhere or another group uses them. */
-async function fileRemoval({ file, group: { metadata, spec }, others }: Removal): Promise<Change> {
+async function fileRemoval(
+  { file, group: { spec }, others }: Removal,
+  names: readonly string[],
+): Promise<Change> {
   const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, spec.redis.auth?.passwordFrom];
   const inUse = JSON.stringify(others);
   const secrets = (await Promise.all(sources.map(secretFile)))
@@ -216,7 +237,7 @@ async function fileRemoval({ file, group: { metadata, spec }, others }: Removal)
     .filter((secret) => dirname(secret) === secretsFolder && !inUse.includes(`/${basename(secret)}"`))
     .flatMap((secret) => [secret, `${secret}.pub`])
     .filter((secret) => existsSync(secret));
-  const files = [...secrets, recordFile(metadata.name)];
+  const files = [...secrets, ...names.map(recordFile)];
   const apply = async (): Promise<void> => {
     for (const one of files) await rm(one, { force: true });
     await rename(file + removingSuffix, `${file}.removed`);

@@ -37,6 +37,19 @@ need_known() { # UNIT...
       die "systemd has no $unit here: correct the name in the spec, or install the unit first"
   done
 }
+# Two start hooks would overwrite each other's drop-in, and Redis could boot from the outdated record.
+refuse_second_group() {
+  local file other unit
+  set +f
+  set -- "$root"/etc/understudy/*.conf
+  set -f
+  for file; do
+    other=$(basename "$file" .conf)
+    unit=$(sed -n 's/^redis-unit //p' "$file" 2>/dev/null) || continue
+    [ "$other" = "$group" ] || [ -z "$unit" ] || [ "$(property Id "$unit")" != "$(property Id "$redis")" ] ||
+      die "nothing was changed: $redis belongs to the group $other, and can have only one. To remove $other, set metadata.name to it and run: understudy node uninstall --node NODE"
+  done
+}
 # Redis works in its data folder (CONFIG GET dir).
 find_data() {
   [ "$data" = - ] || return 0

@@ -25,6 +25,7 @@ install_all() { # REDISUNIT DATADIR UNIT...
   command -v redis-cli >/dev/null 2>&1 || command -v valkey-cli >/dev/null 2>&1 ||
     die 'redis-cli is missing: install it (apt-get install redis-tools)'
   need_known "$redis" "$@"
+  refuse_second_group
   check_timers "$@"
   check_address
   check_login

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { NodeScript } from '../../../controller/hosts/ssh/node-script.ts';
 import { group } from './node-stage.ts';
@@ -12,6 +12,7 @@ const equity = 'quantshift-equity.service';
 const crypto = 'quantshift-crypto.service';
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEqe+/a= controller@third';
 const words = [group, 'understudy', 'redis-server.service', '/var/lib/redis', equity, crypto];
+const onOtherRedis = ['understudy', 'redis-other.service', '/var/lib/redis-other'];
 const home = 'root/var/lib/understudy-login';
 const keys = `${home}/.ssh/authorized_keys`;
 const conf = `root/etc/understudy/${group}.conf`;
@@ -50,6 +51,7 @@ onShells('the installer', (stage) => {
     await stage().unit(equity, 'active');
     await stage().unit(crypto);
     await stage().unit('other.service');
+    await stage().unit('redis-other.service');
     for (const name of [group, 'other']) await stage().unit(`understudy-keepalive-${name}.service`);
     for (const name of [group, 'other', 'another']) await stage().unit(`understudy-redis-${name}.service`);
     await redisRunsWith(' $UNDERSTUDY_REDIS_OPTIONS');
@@ -126,6 +128,30 @@ onShells('the installer', (stage) => {
     assert.equal(await stage().stateOf(`understudy-redis-${group}.service`), 'active');
     await install(['--remove', ...words]);
     assert.equal(await stage().get(generator), undefined);
+  });
+
+  it('refuses a second group on one Redis unit, also under an alias, until the first is removed', async () => {
+    await set();
+    await stage().unit('redis.service', 'active', { Id: 'redis-server.service' });
+    await install();
+    const before = await files();
+    const renamed = (unit: string) => install(['another', 'understudy', unit, ...words.slice(3)]);
+    for (const unit of ['redis-server.service', 'redis.service'])
+      assert.match((await renamed(unit)).stderr, /belongs to the group quantshift/);
+    assert.deepEqual(await files(), before);
+    await install(['--remove', ...words]);
+    assert.equal((await renamed('redis-server.service')).code, 0);
+  });
+
+  it('syncs each file before its rename and its folder afterwards, and never a whole disk', async () => {
+    await set();
+    await stage().command('sync', `#!/bin/sh\necho "$*" >>${stage().folder}/synced\n`);
+    const written = (await install()).stdout.match(/(?<=^wrote ).*/gm) ?? [];
+    const synced = ((await stage().get('synced')) ?? '').replaceAll(stage().root, '');
+    assert.ok(written.length > 5);
+    for (const file of written) assert.ok(synced.includes(`-d ${file}.new\n-d ${dirname(file)}\n`), file);
+    assert.match(synced, /^-d \/var\/lib\/understudy-login$/m, 'the parent of a new folder');
+    assert.match(synced, /^(-d .*\n)+$/);
   });
 
   it('installs a group without units', async () => {
@@ -241,7 +267,7 @@ onShells('the installer', (stage) => {
     await isStopped();
     await install(warm);
     await waiting();
-    await install(['other', ...warm.slice(1)]);
+    await install(['other', ...onOtherRedis, ...warm.slice(4)]);
     await isStopped();
     await waiting();
     await install(['--remove', ...words.slice(0, 2)]);
@@ -364,7 +390,7 @@ onShells('the installer', (stage) => {
   it('--remove of one group leaves the login to the others', async () => {
     await set();
     await install();
-    await install(['another', ...words.slice(1, 4), 'other.service']);
+    await install(['another', ...onOtherRedis, 'other.service']);
     const { stdout } = await install(['--remove', ...words]);
     assert.match(stdout, /kept: the login understudy/);
     assert.equal(await stage().get(conf), undefined);
