@@ -47,7 +47,7 @@ export interface ConnectOptions {
 export function connectGroups(options: ConnectOptions): ConnectGroup {
   return async (group, status) => {
     const common = {
-      ...(await commonOptions(group, options)),
+      ...(await commonOptions(group, status, options)),
       isRotating: status.passwordRotation !== undefined,
       addedHash: status.newPassword?.step === 'Added' ? status.newPassword.hash : undefined,
     };
@@ -79,14 +79,14 @@ async function sshReach(
   return reachBySsh(group, login, options.secrets);
 }
 
-async function commonOptions(group: FailoverGroup, options: ConnectOptions): Promise<Common> {
+async function commonOptions(group: FailoverGroup, status: Status, options: ConnectOptions): Promise<Common> {
   const { metadata, spec } = group;
   const { auth, tls } = spec.redis;
   const { authority, source, ...passwords } = await readRedisSecrets(group, options.secrets);
   const common: Common = {
     connectionName: `${options.connectionPrefix}:${metadata.name}`,
     triesWrites: options.connectionPrefix === controllerPrefix,
-    managedSettings: managedSettings(spec),
+    managedSettings: managedSettings(spec, status),
     commandTimeoutMs: options.commandTimeoutMs,
     ...passwords,
     ...(auth?.username === undefined ? {} : { username: auth.username }),

@@ -318,6 +318,22 @@ export const statusSchema = z.strictObject({
     .array(nodeName)
     .optional()
     .describe('Nodes whose config file may lack the latest settings'),
+  settings: z
+    .array(
+      z
+        .strictObject({
+          node: nodeName,
+          name: z.string().describe('Name of the Redis setting'),
+          previous: z.string().optional().describe('The value that the spec replaced, if it is known'),
+          leftOver: z
+            .strictObject({ value: z.string().describe('The value that Redis still has'), until: time })
+            .optional()
+            .describe('The setting has left the spec, which is reported until this time'),
+        })
+        .describe('One setting on one node'),
+    )
+    .optional()
+    .describe('The settings of spec.redis.config on each node, kept to report one that leaves the spec'),
   stoppedRedis: z
     .array(nodeName)
     .optional()

@@ -125,6 +125,7 @@ export const catalogue = {
   "ControllerDiskFull": {"title":"The controller's disk is full","severity":"critical"},
   "ActionIneffective": {"title":"An action of the controller has no effect"},
   "ManualChangeUndone": {"title":"A manual change was undone"},
+  "SettingLeftOver": {"title":"A setting has left the spec but still applies"},
   "SplitBrain": {},
   "UnitHeld": {"severity":"info","failsDoctor":true,"inDoctor":{"subject":"held","urgency":3}},
   "Requested": {"title":"A switchover was requested"},

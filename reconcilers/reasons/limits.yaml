@@ -81,6 +81,13 @@ reasons:
     remedy: Use `understudy hold` or `understudy switchover`, or edit the spec.
     repaired:
       fully: the change is already reverted
+  SettingLeftOver:
+    title: A setting has left the spec but still applies
+    meaning: In the last 24 hours a setting was removed from `spec.redis.config`, and Redis still has its value.
+    remedy: Run the command in the message, or keep the value in the spec or in `redis.conf`.
+    repaired:
+      ground: choice
+      detail: an earlier `maxmemory` or `appendonly` could cost data
   SplitBrain:
     meaning: A second node is a primary. It is only a warning once that node refuses writes. The controller preserves its data and demotes it.
     remedy: If it lasts, resume the group or follow the other findings about that node.

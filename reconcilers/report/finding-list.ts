@@ -17,6 +17,7 @@ import { type Found, type Pass, severityOf } from '../findings/reported.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
 import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
+import { leftOverSettings } from '../plan/settings/removed-settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { cooldownFindings } from '../primary/cooldown.ts';
@@ -62,6 +63,7 @@ const checks: readonly Check[] = [
   { find: ({ group, primary }) => splitBrain(group, primary) },
   { find: ({ group, primary }) => failedProgramFindings(group, primary) },
   { find: ({ group }) => unguardedUnits(group) },
+  { find: ({ group }) => leftOverSettings(group) },
   { find: ({ group }) => cooldownFindings(group) },
   { find: ({ group }) => preservedSnapshots(group) },
   { find: ({ group, plan }) => undoneChanges(group, plan.actions) },

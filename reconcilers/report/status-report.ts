@@ -26,6 +26,7 @@ import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
 import type { Plan } from '../plan/plan.ts';
 import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
+import { settingsOnRecord } from '../plan/settings/removed-settings.ts';
 import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { holdsLostData, whyUnverified } from '../primary/stale-primary.ts';
@@ -52,6 +53,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     stoppedRedis: _down,
     configNotSaved: _unwritten,
     passwordRotation: _rotation,
+    settings: _settings,
     preserved: _copies,
     expiredOverrides: before = [],
     heldUnits: _held,
@@ -79,6 +81,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
     ...withWatchStops(group),
     ...pendingAttempt(group, failedAttempt),
     ...passwordRotation(group),
+    ...settingsOnRecord(group),
     ...primarySight(group, verdict.settled ? verdict.current : undefined),
     ...(group.memory.ledger === undefined ? {} : { lineage: [...group.memory.ledger] }),
     observedGeneration: group.generation,

@@ -2224,6 +2224,38 @@ spec:
                   items:
                     description: Name of a node
                     type: string
+                settings:
+                  description: The settings of spec.redis.config on each node, kept to report one that leaves the spec
+                  type: array
+                  items:
+                    description: One setting on one node
+                    type: object
+                    required:
+                      - node
+                      - name
+                    properties:
+                      node:
+                        description: Name of a node
+                        type: string
+                      name:
+                        description: Name of the Redis setting
+                        type: string
+                      previous:
+                        description: The value that the spec replaced, if it is known
+                        type: string
+                      leftOver:
+                        description: The setting has left the spec, which is reported until this time
+                        type: object
+                        required:
+                          - value
+                          - until
+                        properties:
+                          value:
+                            description: The value that Redis still has
+                            type: string
+                          until:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
                 stoppedRedis:
                   description: Nodes whose Redis the controller stopped to fence it. The controller starts it again
                   type: array

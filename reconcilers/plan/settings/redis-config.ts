@@ -1,4 +1,5 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Status } from '../../../crd/status.ts';
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
@@ -73,11 +74,10 @@ export const implicitSettings: readonly string[] = [
 ];
 
 /** The names of all settings that the controller keeps or compares: what a look must report. */
-export function managedSettings(spec: FailoverGroupSpec): string[] {
+export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Status = {}): string[] {
+  const names = [...Object.keys(wantedEverywhere(spec)), ...settings.map(({ name }) => name)];
   const listens = spec.address === undefined ? [] : ['bind'];
-  return [
-    ...new Set([...Object.keys(wantedEverywhere(spec)), alone, ...comparedSettings, ...listens, keepalive]),
-  ];
+  return [...new Set([...names, alone, ...comparedSettings, ...listens, keepalive])];
 }
 
 /**
