@@ -220,7 +220,12 @@ export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind
 
 /** The outcome of an action. `unknown` (a timeout, a lost connection) never counts as `done` or `refused`. */
 export type Outcome =
-  | { readonly kind: 'done'; readonly detail?: Readonly<Record<string, string | number>> }
+  | {
+      readonly kind: 'done';
+      readonly detail?: Readonly<Record<string, string | number>>;
+      /** The history of the primary that the action has promoted. */
+      readonly promoted?: History;
+    }
   | {
       readonly kind: 'refused';
       readonly reason: string;

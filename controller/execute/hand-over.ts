@@ -1,4 +1,5 @@
 import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import type { History } from '../../reconcilers/lineage/history.ts';
 import type { HandOverCommand, HandOverReply } from '../../reconcilers/plan/hand-over.ts';
 import { advanceHandOver, beginHandOver, isEnd } from '../../reconcilers/plan/hand-over.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
@@ -34,15 +35,21 @@ export async function handOver(
   let step = beginHandOver(reach.clock.now(), terms.budgetMs, reserveMs(), terms.history);
   const { knownErrorReplies, knownEvictedKeys } = terms;
   step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
+  let promoted: History | undefined;
   while (!isEnd(step.next)) {
     if (step.state.stage === 'poll' && step.state.polls > busyPolls) await reach.clock.sleep(1);
     if (step.next.run === 'follow') reach.demoting?.(from.name);
     if (step.next.run === 'dropClients') reach.promoted?.(to.name);
     const reply = await run(step.next, from, to, linkMs);
+    promoted ??= reply.promoted;
     step = advanceHandOver({ ...step.state, reserveMs: reserveMs() }, reply, reach.clock.now());
   }
   if (step.next.kind !== 'done') return step.next;
-  return { kind: 'done', detail: { writeGapMs: step.next.writeGapMs, polls: step.next.polls } };
+  return {
+    kind: 'done',
+    detail: { writeGapMs: step.next.writeGapMs, polls: step.next.polls },
+    ...(promoted && { promoted }),
+  };
 }
 
 const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;
@@ -52,7 +59,7 @@ async function run(
   from: GroupNode,
   to: GroupNode,
   linkMs: number,
-): Promise<HandOverReply> {
+): Promise<HandOverReply & { readonly promoted?: History }> {
   const node = command.node === 'from' ? from : to;
   switch (command.run) {
     case 'pauseWrites':
@@ -62,7 +69,7 @@ async function run(
     case 'follow':
       return plain(await node.redis.follow(to.endpoint));
     case 'promote':
-      return plain(await node.redis.promote());
+      return node.redis.promote();
     case 'resumeWrites':
       return plain(await node.redis.resumeWrites());
     case 'dropClients':

@@ -1,6 +1,7 @@
 import { type EffectOf, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
+import { isClosedSinceStart } from '../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
-import { isMovedByPings } from '../../reconcilers/lineage/history.ts';
+import { historyOf, isMovedByPings } from '../../reconcilers/lineage/history.ts';
 import { keepalive } from '../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
@@ -38,9 +39,12 @@ export async function promote(
   // A controller may have paused the node's writes to copy its data, and not resumed them.
   // safeguard: resume-before-promote
   const resumed = await node.redis.resumeWrites();
-  if (resumed.kind !== 'done' || view.role === 'primary') return resumed;
+  if (resumed.kind !== 'done') return resumed;
+  if (view.role === 'primary') return { kind: 'done', promoted: historyOf(view) };
   const promoted = await node.redis.promote();
-  return promoted.kind === 'done' && terms.evenWhileSyncing ? isRescued(node, terms.expectedData) : promoted;
+  if (promoted.kind !== 'done' || !terms.evenWhileSyncing) return promoted;
+  const rescued = await isRescued(node, terms.expectedData);
+  return rescued.kind === 'done' ? promoted : rescued;
 }
 
 /** Checks that the new primary still has the data that it was chosen for: just before, it may have copied a worse data set. */
@@ -146,9 +150,16 @@ async function holdsUnseen(
   const { replicationId, offset } = position.value;
   if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, lookAgeMs)) return done;
+  if (closed === true && (await hasAcceptedNoWrite(node))) return done;
   // The data of a closed node was copied, so its writes stay paused: new ones would not be in the copy.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();
   return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
+}
+
+/** Keys that expire move the offset of a closed primary too. */
+async function hasAcceptedNoWrite({ redis }: GroupNode): Promise<boolean> {
+  const view = await redis.observe();
+  return view.state === 'answers' && view.role === 'primary' && isClosedSinceStart(view);
 }
 
 export async function applyConfig(

@@ -2,7 +2,7 @@ import { type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
-import { type Answer, type Answers, type Command, list } from './answers.ts';
+import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
 import type { ListedClient } from './client-list.ts';
 import { ControllerList } from './controller-list.ts';
 import { EpochClaim, failureOf } from './epoch-claim.ts';
@@ -15,6 +15,7 @@ import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { positionIn, positionQuestions } from './position.ts';
 import { BriefLook } from './probe/brief-look.ts';
+import { historyOfInfo, parseInfo } from './probe/info.ts';
 import { Look } from './probe/look.ts';
 import { WriteTrial } from './probe/write-trial.ts';
 import { RedisReason } from './refusals.ts';
@@ -168,12 +169,16 @@ export class RedisNode implements Required<RedisNodePort> {
     return outcome;
   }
 
-  follow(primary: Endpoint): Promise<Outcome> {
-    return this.#changeRole(primary.host, primary.port, this.#demotion.begin());
+  async follow({ host, port }: Endpoint): Promise<Outcome> {
+    const reply = await this.#send([...this.#demotion.begin(), ['replicaof', host, port]], 'onlyAsLookedAt');
+    return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
-  promote(): Promise<Outcome> {
-    return this.#changeRole('NO', 'ONE');
+  async promote(): Promise<Outcome> {
+    const reply = await this.#send(promotion, 'onlyAsLookedAt');
+    if (reply.kind !== 'done') return reply;
+    const promoted = historyOfInfo(parseInfo(textOf(reply.value[1])));
+    return { kind: 'done', ...(promoted && { promoted }) };
   }
 
   async dropClients(): Promise<Outcome> {
@@ -306,11 +311,6 @@ export class RedisNode implements Required<RedisNodePort> {
     return { kind: 'done', value: run };
   }
 
-  async #changeRole(host: string, port: string | number, prelude: readonly Command[] = []): Promise<Outcome> {
-    const reply = await this.#send([...prelude, ['replicaof', host, port]], 'onlyAsLookedAt');
-    return reply.kind === 'done' ? { kind: 'done' } : reply;
-  }
-
   async #change(...commands: readonly Command[]): Promise<Outcome> {
     const reply = await this.#send(commands);
     return reply.kind === 'done' ? { kind: 'done' } : reply;
@@ -333,6 +333,11 @@ export class RedisNode implements Required<RedisNodePort> {
     return { kind: 'done', value: reply.kind === 'answered' ? reply.answers : [] };
   }
 }
+
+const promotion: readonly Command[] = [
+  ['replicaof', 'NO', 'ONE'],
+  ['info', 'replication'],
+];
 
 const noPassword = refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no password to set.');
 

@@ -5,7 +5,7 @@ import type {
   RedisView,
   ReplicaView,
 } from '../../../reconcilers/facts/observation.ts';
-import { isRedis6 } from '../../../reconcilers/lineage/history.ts';
+import { type History, historyOf, isRedis6 } from '../../../reconcilers/lineage/history.ts';
 import type { ReplicationPosition } from '../../ports/redis-node.ts';
 
 /** The fields that this program reads. `slaveN` and `dbN` are read too. */
@@ -268,6 +268,11 @@ export function positionOfInfo(info: InfoFields): ReplicationPosition | undefine
   if (replicationId === undefined || offset === undefined) return undefined;
   if (wireRole !== 'master' && wireRole !== 'slave') return undefined;
   return { role: wireRole === 'master' ? 'primary' : 'replica', replicationId, offset };
+}
+
+export function historyOfInfo(info: InfoFields): History | undefined {
+  const position = positionOfInfo(info);
+  return position && historyOf({ ...position, ...history(info) });
 }
 
 /** `master_replid2` is all zeros, and `second_repl_offset` -1, when there is no earlier history. */
