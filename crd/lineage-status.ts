@@ -30,6 +30,7 @@ export const lastSeenSchema = z
       .optional()
       .describe('First offset that does not belong to the previous replication ID'),
     keys: z.int().min(0).optional().describe('How many keys it held'),
+    persistentKeys: z.int().min(0).optional().describe('How many of them had no TTL, if some had one'),
     syncedOffset: bytes.optional().describe('Its replication offset when a replica was last in sync'),
     idleFrom: bytes.optional().describe('If it was idle: the offset at which its writes had ended'),
     bytesPerSecond: seconds
@@ -83,6 +84,7 @@ const entrySchema = z
         previousReplicationId: true,
         previousEndOffset: true,
         keys: true,
+        persistentKeys: true,
         aofBytes: true,
         idleFrom: true,
         time: true,

@@ -44,7 +44,7 @@ const conditionSchema = z.strictObject({
 
 const unreplicatedSeconds = seconds
   .optional()
-  .describe('How long the old primary may have accepted writes that the new one did not receive');
+  .describe('How long the old primary may have accepted further writes that the new one did not receive');
 
 const transitionSchema = z
   .strictObject({
@@ -61,7 +61,7 @@ const transitionSchema = z
     lostBytes: bytes
       .optional()
       .describe('Bytes that only the old primary has, counted when it came back during the change'),
-    lostBytesExact: z.boolean().optional().describe('false: lostBytes is an estimate'),
+    lostBytesExact: z.boolean().optional().describe('false: more may be lost'),
   })
   .describe('A change of primary under way; recorded before its first irreversible step');
 
@@ -85,11 +85,14 @@ const transitionRecordSchema = z.strictObject({
   outage: outageSchema.optional().describe('The whole outage of which this change was a part'),
   lastSeen: lastSeenSchema.optional(),
   unreplicatedSeconds,
-  lostBytes: bytes.optional().describe('Bytes of the replication stream that the new primary never had'),
-  lostBytesExact: z
+  lostBytes: bytes
+    .optional()
+    .describe('Bytes of the replication stream that the new primary is known to lack'),
+  lostBytesExact: z.boolean().optional().describe('false: more may be lost, within unreplicatedSeconds'),
+  lostBytesKnown: z
     .boolean()
     .optional()
-    .describe('false: lostBytes is an estimate from how fast the old primary was writing'),
+    .describe('Absent in a failover of an earlier release, whose inexact lostBytes is an upper estimate'),
   lostKeys: z
     .int()
     .min(1)
@@ -159,6 +162,10 @@ const preservedSchema = z
       .optional()
       .describe('The disk is short, so the host deletes this snapshot once it has preserved a new one'),
     comparison: comparisonSchema.optional(),
+    precaution: z
+      .boolean()
+      .optional()
+      .describe('It holds the files of a standby that crashed, and no write is known to be lost'),
     pendingUntil: time
       .optional()
       .describe('The snapshot is not reported before its comparison has ended, or before this time'),

@@ -5,6 +5,7 @@ import { nodeMemory, roleName, withNodeMemory, withRole } from './facts/memory.t
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { isResting, runAsked, runBegun, runRetried } from './facts/programs/unit-run.ts';
 import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
+import { withPromotion } from './lineage/update-ledger.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
 import { acceptConfig, opensToWrites, refuseConfig } from './plan/settings/redis-config.ts';
@@ -25,9 +26,20 @@ export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, de
     const settled = isChangeInDoubt === true ? rest : memory;
     return action.opens === true ? takeUp(settled, action.status.transition, endedAt) : settled;
   }
-  const judged = noteEffect(noteNewerEpoch(memory, action, outcome), action, outcome, endedAt);
+  const judged = noteEffect(
+    noteNewerEpoch(notePromotion(memory, action, outcome), action, outcome),
+    action,
+    outcome,
+    endedAt,
+  );
   const noted = noteRepetition(noteWrite(judged, action, outcome, endedAt), action, outcome, deed);
   return noteProgress(noteSent(noted, action), action, outcome, deed);
+}
+
+function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory {
+  if (outcome.kind !== 'done' || outcome.promoted === undefined) return memory;
+  const node = action.kind === 'handOver' ? action.to : action.node;
+  return { ...memory, ledger: withPromotion(memory.ledger ?? [], node, outcome.promoted) };
 }
 
 /** Takes into memory what an action may have done, whatever its outcome will be. */

@@ -21,3 +21,7 @@ export function isClosedToWrites({ config }: ServerView): boolean {
 export function refusesAlone({ config }: PrimaryView): boolean {
   return Number(config['min-replicas-to-write'] ?? 0) >= 1;
 }
+
+/** Whether its watchdog, its start or the controller has closed it. */
+export const refusesAll = ({ config }: PrimaryView): boolean =>
+  Number(config['min-replicas-to-write']) >= 1000;

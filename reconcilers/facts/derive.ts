@@ -16,6 +16,7 @@ import {
 import { runsOutsideUnit } from './process-evidence.ts';
 import { heldUnits } from './programs/held-units.ts';
 import { integrityAfter } from './replication/integrity.ts';
+import { withOrigin } from './replication/node-journal.ts';
 import { hears, isIdle, isInSync } from './replication/replication-link.ts';
 import { isCurrentOverride, type Situation } from './situation.ts';
 
@@ -29,8 +30,8 @@ const unseen = (name: string): NodeObservation => ({
 /** The facts that one pass uses, each derived once. */
 export function derive(situation: Situation): GroupFacts {
   const { spec, generation, overrides, status, observation, memory, now } = situation;
-  const looks = spec.nodes.map(
-    ({ name }) => observation.nodes.find((node) => node.name === name) ?? unseen(name),
+  const looks = spec.nodes.map(({ name }) =>
+    withOrigin(observation.nodes.find((node) => node.name === name) ?? unseen(name), memory.nodes[name]),
   );
   const seen = looks.map((look, at) =>
     withoutIdleUnit(

@@ -1,7 +1,7 @@
 import type { NodeSpec } from '../../crd/failover-group.ts';
 import type { Fence, FencingProof, LastSeen, NodeStatus } from '../../crd/status.ts';
 import type { ContentComparison } from '../lineage/content.ts';
-import { type Ledger, noLedger } from '../lineage/history.ts';
+import type { Ledger } from '../lineage/history.ts';
 import type { Finding } from '../reasons.ts';
 import type { DrainedNode } from './drained-nodes.ts';
 import type { NodeMemory, Progress } from './memory.ts';
@@ -114,7 +114,7 @@ export function othersThan(nodes: readonly NodeFacts[], { name }: Pick<NodeFacts
 
 /** A new process starts from the ledger in status. */
 export const ledgerOf = ({ memory, status }: Pick<GroupFacts, 'memory' | 'status'>): Ledger =>
-  memory.ledger ?? status.lineage ?? noLedger;
+  memory.ledger ?? status.lineage ?? [];
 
 /**
  * The highest epoch known anywhere: a lost status file must not restart the count. A host shows its epoch at each look,

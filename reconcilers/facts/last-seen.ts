@@ -1,6 +1,7 @@
 import type { LastSeen, Status } from '../../crd/status.ts';
 import { isShortOf } from '../lineage/compare.ts';
-import { entryOf, type History, historyOf } from '../lineage/history.ts';
+import { type History, historyOf } from '../lineage/history.ts';
+import type { Past } from '../lineage/ranking.ts';
 import { idleFrom, type Run } from '../lineage/run.ts';
 import { refusesAlone } from './closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
@@ -51,11 +52,13 @@ export function heldByReplicas(group: Recorded, name: string): LastSeen[] {
     .sort(latestFirst);
 }
 
-/** The best that is known of the recorded primary from before its restart. */
-export function sightBeforeRestart(group: Recorded): LastSeen | undefined {
-  const { currentPrimary = '', primaryReplicationId = '' } = group.status;
-  return entryOf(ledgerOf(group), primaryReplicationId)?.last ?? sightOnRecord(group.status, currentPrimary);
-}
+export const pastOf = (group: GroupFacts): Past => ({
+  ledger: ledgerOf(group),
+  recordedId: group.status.primaryReplicationId,
+  recorded: sightOnRecord(group.status, group.status.currentPrimary ?? ''),
+  maxLagBytes: group.spec.failover.maxLagBytes,
+  now: group.now,
+});
 
 /**
  * The memory of a primary that answers. It ends when the node has copied another primary, unless the node is still on record
@@ -93,10 +96,12 @@ function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<L
 }
 
 export function probeOf(view: ServerView, run: Run | undefined, now: number): LastSeen {
+  const { keys, persistentKeys = keys } = view;
   const idle = idleFrom(run, now);
   return {
     ...historyOf(view),
-    keys: view.keys,
+    keys,
+    ...(persistentKeys === keys ? {} : { persistentKeys }),
     ...(view.aofBytes === undefined ? {} : { aofBytes: view.aofBytes }),
     ...(idle === undefined ? {} : { idleFrom: idle }),
     time: isoTime(now),
@@ -107,13 +112,13 @@ export function probeOf(view: ServerView, run: Run | undefined, now: number): La
 const paceCountsMs = 60_000;
 
 /** Speed is not measured between two looks that are closer together than this (ms). */
-export const shortestMeasureMs = 500;
+const shortestMeasureMs = 500;
 
-/** The highest write speed (bytes/s) measured on any node, in the last minute or ever; undefined when there is none. */
-export function fastestPace(memory: Memory, since: 'lately' | 'ever', now: number): number | undefined {
+/** The highest write speed (bytes/s) measured on any node in the last minute; undefined when there is none. */
+export function fastestPace(memory: Memory, now: number): number | undefined {
   const speeds = Object.values(memory.nodes).flatMap(({ pace }) => {
     const isLate = pace?.measuredAt !== undefined && now - pace.measuredAt <= paceCountsMs;
-    return since === 'ever' || isLate ? (pace?.bytesPerSecond ?? []) : [];
+    return isLate ? (pace?.bytesPerSecond ?? []) : [];
   });
   return speeds.length === 0 ? undefined : Math.max(...speeds);
 }

@@ -23,8 +23,8 @@ export interface Progress {
   readonly detectedAt?: number;
   readonly fencedAt?: number;
   readonly promotedAt?: number;
-  /** The data of the new primary when it was promoted: after a restart it names another history. */
-  readonly promotedWith?: History;
+  /** The replication ID that began with the promotion of a failover. */
+  readonly promotedAs?: string | undefined;
   readonly unitsStoppedAt?: number;
   readonly unitsStartedAt?: number;
   readonly writeGapMs?: number;

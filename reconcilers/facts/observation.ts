@@ -1,6 +1,7 @@
 import type { SourceStatus } from '../../crd/git-source.ts';
 import type { RestoreJob } from '../../crd/requests/restore-request.ts';
 import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
+import type { Server } from '../lineage/history.ts';
 import type { Journal } from '../lineage/journal.ts';
 import type { Finding } from '../reasons.ts';
 import type { GuardView } from './replication/resync-guard.ts';
@@ -28,7 +29,7 @@ export interface Validity {
 }
 
 /** The data of a Redis that answers. Offsets compare only within one replication id. */
-export interface RedisData {
+export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'> {
   readonly runId: string;
   /** The address at which the probe reached it, if the spec has a host name. */
   readonly ip?: string;

@@ -1,5 +1,5 @@
 import { say } from '../facts/advice.ts';
-import { isClosedToWrites } from '../facts/closed-to-writes.ts';
+import { isClosedSinceStart, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
@@ -66,7 +66,7 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
     .filter((copy) => !isPending(copy))
     .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
     .map((snapshot) => {
-      const { node, path, onController, comparison } = snapshot;
+      const { node, path, onController, comparison, precaution } = snapshot;
       // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
       const isReported =
         transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
@@ -79,7 +79,7 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
         : say`${node} had data that the primary may lack. ${stays} To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\n${dismiss}`;
       return {
         reason: Reason.DataPreserved,
-        severity: isReported || comparison?.result === 'Redundant' ? 'info' : 'warning',
+        severity: isReported || precaution || comparison?.result === 'Redundant' ? 'info' : 'warning',
         subject: node,
         ...advice,
       };
@@ -99,7 +99,9 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
 /** Second primaries, except during a change of primary, which demotes them. */
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
-  return extraPrimaries(nodes, primary.name).map(({ name, primary: view }) => {
+  // A closed start is the normal way back for an old primary.
+  const extra = extraPrimaries(nodes, primary.name).filter(({ data }) => data && !isClosedSinceStart(data));
+  return extra.map(({ name, primary: view }) => {
     const isFenced = view !== undefined && (view.writeBlock === 'replicas' || isClosedToWrites(view));
     return {
       reason: Reason.SplitBrain,

@@ -1,4 +1,4 @@
-import { entryOf, type History, type Ledger } from './history.ts';
+import { endOfHistory, entryOf, type History, type Ledger } from './history.ts';
 
 /** How the data of a node relates to that of a reference. `extraBytes`: what only the node has. */
 export type Relation =
@@ -37,6 +37,8 @@ export const extraBytesOf = (relation: Relation): number =>
   'extraBytes' in relation ? relation.extraBytes : 0;
 
 function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
+  const inFiles = node.loaded && bytesBeyond(ledger, node.loaded, reference);
+  if (inFiles === 0 || (inFiles !== undefined && node.loaded?.offset !== endOfHistory)) return inFiles;
   const held = everythingIn(ledger, reference);
   for (const { replicationId, offset } of ancestry(ledger, node)) {
     const end = held.get(replicationId);

@@ -46,22 +46,6 @@ function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   return written <= 0 || written === pingBytes ? 0 : bytes;
 }
 
-type Offset = Pick<History, 'offset'>;
-
-/** Offsets continue through promotions and restarts from an RDB, so they rank related histories that name no common ID. */
-export const seemsFurther = (one: Offset, other: Offset): boolean => one.offset > other.offset;
-
-/** Whether `one` has more than `factor` times the keys of `other`. */
-export const hasMoreKeys = (
-  one: Pick<Holder, 'keys'>,
-  other: Pick<Holder, 'keys'> | undefined,
-  factor = 1,
-): boolean => (one.keys ?? 0) > factor * (other?.keys ?? 0);
-
-/** An AOF does not shrink by a crash. The probe may be from a time without data, so an empty server shows nothing. */
-export const hasWholeAof = ({ aofBytes, keys }: Server, probe: LastSeen | undefined): boolean =>
-  probe?.aofBytes !== undefined && aofBytes !== undefined && aofBytes >= probe.aofBytes && keys > 0;
-
 interface Known {
   readonly ledger: Ledger;
   /** The probe of the primary in status. */

@@ -10,13 +10,21 @@ export interface History {
   readonly offset: number;
   readonly previousReplicationId?: string | undefined;
   readonly previousEndOffset?: number | undefined;
+  /** It has no write beyond this position of its files. Keys that expire still move its own offset. */
+  readonly loaded?: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
+
+/** The offset of data that may reach to the end of its history. */
+export const endOfHistory = Number.MAX_SAFE_INTEGER;
 
 /** What lineage needs to know of a running server. */
 export interface Server extends History {
   readonly runId: string;
   readonly role: 'primary' | 'replica';
   readonly keys: number;
+  readonly persistentKeys?: number;
+  /** The replication ID that its node left by a promotion without the controller. */
+  readonly tookOver?: string | undefined;
   readonly link?: 'up' | 'down' | 'syncing';
   readonly resyncFailed?: boolean;
   readonly linkDownSeconds?: number;
@@ -95,9 +103,6 @@ export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean
 
 /** Where replication IDs came from and how they ended, newest first. Its proofs stay true for good, so an old or lost ledger only knows less. */
 export type Ledger = readonly LineageEntry[];
-
-/** For a comparison by the two IDs that each server names itself. */
-export const noLedger: Ledger = [];
 
 export const entryOf = (ledger: Ledger, id: string): LineageEntry | undefined =>
   ledger.find(({ replicationId }) => replicationId === id);

@@ -1,4 +1,4 @@
-import type { History } from './history.ts';
+import { branchOf, endOfHistory, type History, hasOnlyItsDisk, type Server } from './history.ts';
 
 type Position = Pick<History, 'replicationId' | 'offset'>;
 
@@ -6,6 +6,7 @@ type Position = Pick<History, 'replicationId' | 'offset'>;
 interface Start extends Position {
   readonly event: 'start';
   readonly runId: string;
+  readonly role: 'primary' | 'replica';
   /** It has loaded the very files that the entry before this one, a clean stop, left. */
   readonly isClean: boolean;
   /** The position in the header of the RDB that it has loaded. */
@@ -28,3 +29,43 @@ interface Promotion extends Position {
 
 /** What a node has noted of its own Redis, oldest first (docs/design/start-hook.md#the-journal). */
 export type Journal = readonly (Start | Stop | Promotion)[];
+
+/** The bounds of what a process has loaded. */
+export interface Files {
+  readonly least: Position;
+  readonly most: Position;
+}
+
+export function filesAt(journal: Journal, start: Start): Files | undefined {
+  const { header, isClean } = start;
+  const stop = journal[journal.indexOf(start) - 1];
+  if (!isClean || stop?.event !== 'stop') return header && { least: header, most: header };
+  const { replicationId, offset, role } = stop;
+  const all = { replicationId, offset: endOfHistory };
+  // Nobody but its primary extends a history.
+  return { least: role === 'primary' ? all : (header ?? { replicationId, offset }), most: header ?? all };
+}
+
+export const startOf = (journal: Journal, { runId }: Pick<Server, 'runId'>): Start | undefined =>
+  journal.find((entry): entry is Start => entry.event === 'start' && entry.runId === runId);
+
+/** The most that a server can hold, if it has accepted no write and copied nothing since its start. */
+export function loadedBy(
+  server: Server,
+  isClosedSinceStart: boolean,
+  journal: Journal,
+): Position | undefined {
+  const { role, previousReplicationId, replicationId } = server;
+  if (role === 'primary' ? !isClosedSinceStart : !hasOnlyItsDisk(server)) return undefined;
+  if (role === 'primary' && previousReplicationId !== undefined)
+    return { ...branchOf(server), replicationId: previousReplicationId };
+  const start = startOf(journal, server);
+  if (start?.role !== role || start.replicationId !== replicationId) return undefined;
+  const most = filesAt(journal, start)?.most;
+  // A replica that continues the history of its RDB shows its position itself.
+  return most?.replicationId === replicationId ? undefined : most;
+}
+
+/** The history that the node left at its last promotion without a controller. */
+export const promotedFrom = (journal: Journal): string | undefined =>
+  journal.findLast((entry) => entry.event === 'promotion')?.previousReplicationId;

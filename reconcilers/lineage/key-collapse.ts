@@ -1,6 +1,5 @@
 import type { LastSeen } from '../../crd/status.ts';
 import type { Server } from './history.ts';
-import { hasLostMostKeys } from './restart.ts';
 
 /** Fewer keys than this come and go in normal use. */
 const fewestKeys = 100;
@@ -8,8 +7,6 @@ const fewestKeys = 100;
 const bytesPerDeletion = 7;
 const sampleMs = 60_000;
 const samples = 10;
-
-type Counted = Server & { readonly persistentKeys?: number };
 
 /** A primary's keys without a TTL, once a minute, newest first. */
 export interface KeyCounts {
@@ -19,7 +16,7 @@ export interface KeyCounts {
   readonly counts: readonly number[];
 }
 
-export function keyCountsAfter(before: KeyCounts | undefined, primary: Counted, now: number): KeyCounts {
+export function keyCountsAfter(before: KeyCounts | undefined, primary: Server, now: number): KeyCounts {
   const { replicationId, keys, persistentKeys = keys } = primary;
   const same = before?.replicationId === replicationId ? before : undefined;
   if (same !== undefined && now - same.at < sampleMs) return same;
@@ -33,7 +30,7 @@ export function keyCountsAfter(before: KeyCounts | undefined, primary: Counted, 
 export function keysBeforeCollapse(
   seen: LastSeen,
   counts: KeyCounts | undefined,
-  primary: Counted,
+  primary: Server,
 ): number | undefined {
   if (seen.replicationId !== primary.replicationId || primary.offset < seen.offset) return undefined;
   if (wasFlushed(seen, primary)) return seen.keys;
@@ -41,14 +38,14 @@ export function keysBeforeCollapse(
 }
 
 /** The stream grew too little to name the keys that are gone, so FLUSHALL or FLUSHDB removed them. */
-function wasFlushed(seen: LastSeen, primary: Counted): boolean {
+function wasFlushed(seen: LastSeen, primary: Server): boolean {
   const { keys = 0, offset } = seen;
-  if (keys < fewestKeys || primary.hasNoBacklog === true || !hasLostMostKeys(seen, primary)) return false;
+  if (keys < fewestKeys || primary.hasNoBacklog === true || 2 * primary.keys >= keys) return false;
   return primary.offset - offset < (keys - primary.keys) * bytesPerDeletion;
 }
 
 /** A queue also loses its keys one by one, but its count is not steady before that. */
-function steadyCountLost({ counts }: KeyCounts, seen: LastSeen, { keys }: Counted): number | undefined {
+function steadyCountLost({ counts }: KeyCounts, seen: LastSeen, { keys }: Server): number | undefined {
   const least = Math.min(...counts);
   const wasSteady = counts.length === samples && least >= fewestKeys && Math.max(...counts) <= 2 * least;
   const hasJustHalved = 2 * keys < least && 2 * (seen.keys ?? 0) >= least;

@@ -4,6 +4,7 @@ import { type History, isRedis6, type Server } from './history.ts';
 /** The data of a node at the last probe before a restart. */
 export interface BeforeRestart extends History {
   readonly keys?: number | undefined;
+  readonly persistentKeys?: number | undefined;
   readonly aofBytes?: number | undefined;
   /** The probe may be long before the restart, so the AOF may have been rewritten in between. */
   readonly isOld?: boolean;
@@ -11,10 +12,13 @@ export interface BeforeRestart extends History {
   readonly hadBacklog: boolean;
 }
 
-type Sized = Pick<BeforeRestart, 'offset' | 'keys' | 'aofBytes'>;
+type Sized = Pick<BeforeRestart, 'offset' | 'keys' | 'persistentKeys' | 'aofBytes'>;
 
-export const hasLostMostKeys = ({ keys = 0 }: Sized, { keys: left }: Pick<Server, 'keys'>): boolean =>
-  2 * left < keys;
+/** Keys with a TTL may have expired meanwhile, so their number shows no loss. */
+const lastingKeys = ({ keys, persistentKeys = keys }: Sized): number | undefined => persistentKeys;
+
+export const hasLostMostKeys = (before: Sized, after: Sized): boolean =>
+  2 * (after.keys ?? Number.POSITIVE_INFINITY) < (lastingKeys(before) ?? 0);
 
 /** The size of all its data. The offset of a server that started from an AOF began with 0 then. */
 export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(offset, aofBytes, 1);
@@ -51,7 +55,8 @@ function lostFromFile(before: BeforeRestart, server: Server): number | undefined
 }
 
 function lostByKeys(before: BeforeRestart, server: Server): number {
-  const { keys = server.keys, isOld } = before;
-  if (isOld === true || keys === server.keys) return 0;
-  return Math.ceil((allBytesOf(before) * Math.abs(keys - server.keys)) / Math.max(keys, server.keys));
+  const left = (before.persistentKeys === undefined ? server.keys : lastingKeys(server)) ?? 0;
+  const keys = lastingKeys(before) ?? left;
+  if (before.isOld === true || keys === left) return 0;
+  return Math.ceil((allBytesOf(before) * Math.abs(keys - left)) / Math.max(keys, left));
 }

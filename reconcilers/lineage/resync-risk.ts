@@ -8,9 +8,10 @@ import { branchOf, isOnlyProtocol, type Ledger, mayBeFlushed, pingBytes, type Se
  */
 export function mayLoseData(ledger: Ledger, node: Server, source: Server): boolean {
   // The primary of a history always has all of it. A greater offset elsewhere was only read a moment later.
-  if (source.role === 'primary' && node.replicationId === source.replicationId) return false;
+  const ids = [node.replicationId, node.loaded?.replicationId];
+  if (source.role === 'primary' && ids.includes(source.replicationId)) return false;
   if (node.keys === 0) return holdsDeletions(ledger, node, source);
-  if (node.hasNoBacklog === true) return true;
+  if (node.hasNoBacklog === true && node.loaded === undefined) return true;
   const relation = compare(ledger, node, source);
   if (relation.kind === 'behind') return false;
   // A paused primary may send one more PING between the last check of a handover and its demotion. No write is that short.

@@ -5,7 +5,10 @@ export interface Run {
   readonly runId: string;
   /** When (ms) it first answered. */
   readonly since: number;
+  readonly replicationId?: string;
+  readonly loaded?: History['loaded'];
   readonly keys: number;
+  readonly persistentKeys?: number | undefined;
   readonly aofBytes?: number | undefined;
   readonly unsavedChanges?: number | undefined;
   readonly hasNoBacklog?: boolean | undefined;
@@ -37,7 +40,10 @@ export function processAfter(
     runId,
     startOffset,
     since: same?.since ?? now,
+    replicationId,
+    loaded: server.loaded,
     keys,
+    persistentKeys: server.persistentKeys,
     aofBytes,
     unsavedChanges,
     hasNoBacklog,

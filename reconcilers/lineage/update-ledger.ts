@@ -3,6 +3,7 @@ import type { LastSeen } from '../../crd/status.ts';
 import { compare } from './compare.ts';
 import type { ContentComparison } from './content.ts';
 import { entryOf, type History, type Ledger, type Server } from './history.ts';
+import { filesAt, type Journal } from './journal.ts';
 import { type BeforeRestart, restartOf } from './restart.ts';
 import type { Run } from './run.ts';
 
@@ -12,6 +13,7 @@ const mostIncluded = 4;
 export interface ProbedNode {
   readonly name: string;
   readonly data: Server | undefined;
+  readonly journal?: Journal | undefined;
   /** As of the previous probe. */
   readonly run: Run | undefined;
   /** Its last probe as a primary. */
@@ -22,7 +24,44 @@ export interface ProbedNode {
   readonly onReplica?: LineageEntry['lastOnReplica'];
 }
 
-/** The only writer of the ledger. Returns the same object when a probe shows nothing new. */
+function updated(
+  ledger: Ledger,
+  id: string,
+  node: string,
+  change: (entry: LineageEntry) => LineageEntry,
+): Ledger {
+  const known = entryOf(ledger, id);
+  const blank = known ?? { replicationId: id, node };
+  const entry = change(blank);
+  return entry === blank
+    ? ledger
+    : [entry, ...ledger.filter((other) => other !== known)].slice(0, mostEntries);
+}
+
+/** A new primary may end before a probe sees it, and its files name only its own ID. */
+export const withPromotion = (ledger: Ledger, node: string, history: History): Ledger =>
+  updated(ledger, history.replicationId, node, (entry) => withParent(entry, history));
+
+/** Follows the journal back from this ID. Entries that do not lead to it would only push newer ones out of the ledger. */
+function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replicationId: string): Ledger {
+  let ledger = before;
+  let id: string | undefined = replicationId;
+  for (const noted of journal.toReversed()) {
+    if (noted.replicationId !== id || noted.event === 'stop') continue;
+    if (noted.event === 'promotion') {
+      ledger = withPromotion(ledger, name, { ...noted, previousEndOffset: noted.offset + 1 });
+      id = noted.previousReplicationId;
+      continue;
+    }
+    const least = filesAt(journal, noted)?.least;
+    if (least !== undefined && least.replicationId !== id)
+      ledger = updated(ledger, id, name, (entry) => withIncluded(entry, least, 0));
+    id = least?.replicationId;
+  }
+  return ledger;
+}
+
+/** Returns the same object when a probe shows nothing new. */
 export function ledgerAfter(
   before: Ledger,
   nodes: readonly ProbedNode[],
@@ -34,10 +73,7 @@ export function ledgerAfter(
     node: string,
     change: (entry: LineageEntry) => LineageEntry,
   ): void => {
-    const known = entryOf(ledger, replicationId);
-    const blank = known ?? { replicationId, node };
-    const entry = change(blank);
-    if (entry !== blank) ledger = [entry, ...ledger.filter((other) => other !== known)].slice(0, mostEntries);
+    ledger = updated(ledger, replicationId, node, change);
   };
   for (const node of nodes) {
     const { name, data, run, lastSeen, onReplica } = node;
@@ -48,6 +84,7 @@ export function ledgerAfter(
         lastOnReplica: onReplica,
       }));
     if (data === undefined) continue;
+    ledger = withJournal(ledger, node, data.replicationId);
     if (lastSeen !== undefined) update(lastSeen.replicationId, name, (entry) => withEnd(entry, node, data));
     const equal = comparisons
       .filter(({ state, primary }) => state === 'equal' && primary === name)
@@ -85,11 +122,17 @@ function withRestart(
   return { ...entry, restart: restartOf(before, server) };
 }
 
-const beforeRestart = ({ position, keys, aofBytes, hasNoBacklog }: Run): BeforeRestart | undefined =>
-  position && { ...position, keys, aofBytes, hadBacklog: hasNoBacklog !== true };
+const beforeRestart = ({
+  position,
+  keys,
+  persistentKeys,
+  aofBytes,
+  hasNoBacklog,
+}: Run): BeforeRestart | undefined =>
+  position && { ...position, keys, persistentKeys, aofBytes, hadBacklog: hasNoBacklog !== true };
 
 /** A replica names the offset at which it reconnected, which may be less than where its primary branched. */
-function withParent(entry: LineageEntry, server: Server): LineageEntry {
+function withParent(entry: LineageEntry, server: History): LineageEntry {
   const { previousReplicationId: replicationId, previousEndOffset: end } = server;
   if (replicationId === undefined || end === undefined) return entry;
   const { parent } = entry;

@@ -2,7 +2,6 @@ import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
-import { holdsLostDeletions } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isStill, type Keeping, whatKeeps } from './preserve.ts';
 
@@ -13,9 +12,9 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping 
   // A server loses data only by a restart or as a replica, and neither a restart nor a failover keeps an admission.
   const isAdmitted = node.follows === source.name && admittedBy(source).includes(node.name);
   if (isAdmitted) return undefined;
-  if (node.content?.state === 'running') return { finding: comparing(node, source) };
-  if (!mayLoseData(ledgerOf(group), data, source.data) && !holdsLostDeletions(group, node, source))
-    return undefined;
+  if (node.replica !== undefined && node.content?.state === 'running')
+    return { finding: comparing(node, source) };
+  if (!mayLoseData(ledgerOf(group), data, source.data)) return undefined;
   // safeguard: preserve-before-resync
   return whatKeeps(group, node, source.name);
 }

@@ -1,10 +1,12 @@
 import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
 import { say } from '../facts/advice.ts';
+import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
+import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
@@ -30,6 +32,9 @@ export interface Keeping {
 export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): Keeping | undefined {
   const { name, data: view } = node;
   if (view === undefined || copyHolding(group, view) !== undefined) return undefined;
+  // Its journal may yet prove that it has nothing to lose.
+  if ((isStill(view) || isClosedSinceStart(view)) && isStartPending(group, node))
+    return { finding: copying(group, node, primary), retryInMs: 200 };
   const under = underWay(group, node, view);
   const disk = diskFor(node);
   const why = whyNoCopy(node, view, under);

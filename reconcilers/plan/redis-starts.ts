@@ -9,6 +9,14 @@ const start = (node: string): Effect => ({ kind: 'startRedis', node });
 const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
+/** Assigns each former primary whose Redis is down, so that its host never opens it. A demotion saves the role of the others. */
+export function assignments({ nodes }: GroupFacts, primary: string): Effect[] {
+  return nodes
+    .filter(({ name, data }) => name !== primary && data === undefined)
+    .filter(({ host }) => host.state === 'answers' && host.assignment?.role === 'primary')
+    .map(({ name }) => ({ kind: 'assignStandby', node: name }));
+}
+
 /** Starts each Redis that has crashed. */
 export function crashedRedisStarts(group: GroupFacts): Repairing {
   const repairs = group.nodes

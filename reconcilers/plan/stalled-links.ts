@@ -45,7 +45,7 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   if (refusesAlone(primary)) return undefined;
   // Redis 7 keeps more than `bytes`, but only while the old connection is open.
   const { start, bytes } = primary.backlog;
-  const pace = fastestPace(group.memory, 'lately', group.now) ?? 0;
+  const pace = fastestPace(group.memory, group.now) ?? 0;
   const maxLagBytes = Math.floor(bytes - Math.max(pace * spareSeconds, bytes * spareShare));
   if (replica.offset + 1 < start || lagBytes(replica, primary) > maxLagBytes) return undefined;
   return { kind: 'reconnectReplica', node: name, to: source.name, maxLagBytes };

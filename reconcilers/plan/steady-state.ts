@@ -16,7 +16,7 @@ import { rehearsals } from './programs/rehearsals.ts';
 import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
-import { redisStarts } from './redis-starts.ts';
+import { assignments, redisStarts } from './redis-starts.ts';
 import { backupRetries, saveRetries } from './retries.ts';
 import { unsavedWrites } from './settings/config-files.ts';
 import { newPasswordActions, rotationActions } from './settings/password-rotation.ts';
@@ -40,9 +40,8 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const resumed = resumedWrites(group, primary);
   const unfinished = unfinishedSteps(group, primary);
   const settings = configActions(group, primary, replicas.actions, lift);
-  // A restore leaves the primary closed, and programs must be able to write when they start.
-  const isClosed =
-    group.status.restores !== undefined && primary.data !== undefined && isClosedToWrites(primary.data);
+  // Programs must be able to write when they start.
+  const isClosed = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
   const arranged: readonly Effect[] = [
     ...(isClosed ? settings : []),
     ...reopened(primary, group.now),
@@ -54,6 +53,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
     ...guardActions(group, primary),
     ...replicas.actions /* safeguard: repoint-replicas */,
     ...unfinished.persist,
+    ...assignments(group, primary.name),
     ...revived.actions,
     ...withWaitingRestarted(group, primary, rotationActions(group)),
     ...newPasswordActions(group),

@@ -3,7 +3,7 @@ import { say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
-import { lastSightOf } from '../facts/last-seen.ts';
+import { lastSightOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
@@ -11,15 +11,15 @@ import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { hostTrouble, redisTrouble } from '../facts/why-silent.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
-import { compare, hasReached } from '../lineage/compare.ts';
-import { mayLoseData } from '../lineage/resync-risk.ts';
+import { historyOf } from '../lineage/history.ts';
+import { canRescue, hasLostLeast } from '../lineage/ranking.ts';
+import { verdictOn } from '../lineage/verdict.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { handedTo } from '../transition/progress.ts';
+import { handedTo, promotionOf } from '../transition/progress.ts';
 import type { Candidacy, Succession } from './enough-data.ts';
 import { appliedEveryWrite, heardEnough, isCloseBehind, orGiveUp, wasNotEmptied } from './enough-data.ts';
-import { hasLostLeast } from './newer-standby.ts';
 import { howToStart, howToWake, standbyWayBack } from './remedy.ts';
-import { branchedOff, followsOlderData, holdsLostData, isStale } from './stale-primary.ts';
+import { branchedOff, followsOlderData, isStale } from './stale-primary.ts';
 
 const mayBePromoted: Check<Candidacy> = ({ group, node, data }) =>
   data.priority === 0
@@ -57,13 +57,9 @@ const isReplicaOfIt: Check<Candidacy> = (candidacy) => {
  * change promoted that one, and it died at once: then what it was promoted with is all that is known of it.
  */
 function continuesFrom(group: GroupFacts, data: ServerView, { name, lastSeen }: NodeFacts): boolean {
-  const { status, progress } = group;
-  if (branchedOff(status, data, name)) return true;
-  const open = status.transition?.to === name ? status.transition : undefined;
-  const promotedWith = open === undefined ? undefined : progress?.promotedWith;
-  // Handed over by a primary that this node followed: it has what was handed over.
-  return [lastSeen, promotedWith, handedTo(group, name)].some(
-    (held) => held !== undefined && compare(ledgerOf(group), held, data).kind !== 'unknown',
+  if (branchedOff(group.status, data, name)) return true;
+  return [lastSeen, handedTo(group, name), promotionOf(group, name)].some(
+    (held) => held !== undefined && verdictOn(ledgerOf(group), data, held).by === 'history',
   );
 }
 
@@ -104,7 +100,7 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   if (!planned || data.role !== 'replica' || data.link !== 'down') return undefined;
   // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.
   if (from.primary?.diskFailing === true) {
-    if (hasReached(data, from.primary)) return undefined;
+    if (verdictOn(ledgerOf(group), data, historyOf(from.primary)).kind === 'whole') return undefined;
     const ignore = redisCommand(group.spec, from, ['CONFIG', 'SET', 'stop-writes-on-bgsave-error', 'no']);
     const instead = from.primary.isAofFailing ? '' : say`\nTo go on without snapshots, run there: ${ignore}`;
     const advice = say`${node.name} is behind and disconnected: ${from.name} cannot save its data, and may refuse replicas (MISCONF). ${failedSave(group.spec, from)}${instead}`;
@@ -159,11 +155,12 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
     };
   const accepted = isDataAccepted(group, name);
   const lost = isStale(group, from) ? from.primary : undefined;
-  const hasLostData =
-    lost !== undefined && (mayLoseData(ledgerOf(group), data, lost) || holdsLostData(group, node, from));
+  const hasLostData = lost !== undefined && canRescue(pastOf(group), node, lost);
   const rescues =
     !planned &&
-    (hasLostData || hasLostLeast(group, data) || (name === from.name && followsOlderData(group, node)));
+    (hasLostData ||
+      hasLostLeast(pastOf(group), data, group.nodes) ||
+      (name === from.name && followsOlderData(group, node)));
   const candidacy = { ...succession, data, accepted, isStale: lost !== undefined, rescues };
   // In a failover writes come first: units that cannot start there are reported, and do not keep the group down.
   return firstFinding(checks, candidacy) ?? (planned ? whyNotRunUnits(group, node) : undefined);

@@ -1,14 +1,8 @@
-import type { Status } from '../../crd/status.ts';
-import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import type { ServerView } from '../facts/observation.ts';
-import { compare, isShortOf } from '../lineage/compare.ts';
-import { seemsFurther } from '../lineage/estimate.ts';
-import { hasOnlyItsDisk } from '../lineage/history.ts';
-import { hasLostMostKeys } from '../lineage/restart.ts';
-import { holdsDeletions } from '../lineage/resync-risk.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { pastOf } from '../facts/last-seen.ts';
+import { holdsMore } from '../lineage/ranking.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
-import { leadInBytes } from './newer-standby.ts';
 
 /**
  * The best node to take over from a dead `from` (or `from` itself, if it was only demoted). First counts who has the most
@@ -30,7 +24,7 @@ export function chooseSuccessor(
   }
   const refusals = refused.map(({ finding }) => finding);
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
-  const current = allowed.filter((node) => !stale.some((other) => isBehind(node, other.node)));
+  const current = allowed.filter((node) => !stale.some((other) => isBehind(group, node, other.node)));
   // The replica of a node that was promoted by hand has no more data than that node, and its promotion would be refused.
   const eligible = current.filter(
     ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),
@@ -39,7 +33,7 @@ export function chooseSuccessor(
   const most = withMostData(group, preferred);
   if (most === undefined) return { refusals };
   // safeguard: most-data
-  const equals = preferred.filter((node) => !holdsMore(group, most, node));
+  const equals = preferred.filter((node) => !outranks(group, most, node));
   const best =
     equals.find(({ name }) => name === asked) ??
     equals.find(({ data }) => data?.diskFailing !== true) ??
@@ -51,40 +45,17 @@ export function chooseSuccessor(
  * The node has less of the same history than the other. If that one may be missing recent writes, so may this one: after a
  * long script, Redis says that its link was lost just now.
  */
-function isBehind({ data: one }: NodeFacts, { data: other }: NodeFacts): boolean {
-  return one !== undefined && other !== undefined && isShortOf(one, other);
+function isBehind(group: GroupFacts, node: NodeFacts, other: NodeFacts): boolean {
+  return node.data?.replicationId === other.data?.replicationId && outranks(group, other, node);
 }
 
 function withMostData(group: GroupFacts, [first, ...rest]: readonly NodeFacts[]): NodeFacts | undefined {
   if (first === undefined) return undefined;
-  return rest.reduce((most, node) => (holdsMore(group, node, most) ? node : most), first);
+  return rest.reduce((most, node) => (outranks(group, node, most) ? node : most), first);
 }
 
-/** Offsets of two histories cannot be compared: a restarted server may show a small offset and still have all its data. */
-function holdsMore(group: GroupFacts, node: NodeFacts, than: NodeFacts): boolean {
-  const { data: one } = node;
-  const { data: other } = than;
-  if (one === undefined || other === undefined) return one !== undefined;
-  const relation = compare(ledgerOf(group), one, other);
-  if (relation.kind === 'unknown') {
-    const lead = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(group, one, other) : 0;
-    if (lead !== 0) return lead > 0;
-    if (one.keys === 0) return holdsDeletions(ledgerOf(group), one, other);
-    if (other.keys === 0) return !holdsDeletions(ledgerOf(group), other, one);
-    // A server that still names the recorded history has its acknowledged writes. The other one began a new history.
-    return isRecorded(group.status, node.name, one) && !isRecorded(group.status, than.name, other);
-  }
-  return relation.kind === 'contains' || (relation.kind === 'diverged' && seemsFurther(one, other));
-}
-
-function isRecorded(status: Status, name: string, data: ServerView): boolean {
-  const { primaryReplicationId: own, transition: open } = status;
-  if (own === undefined) return false;
-  // The target of the open change came back from its snapshot, which names only the history that it began as the primary.
-  const held = open?.to === name ? open.lastSeen : undefined;
-  const wentOn = held !== undefined && !seemsFurther(held, data) && !hasLostMostKeys(held, data);
-  return data.replicationId === own || data.previousReplicationId === own || wentOn;
-}
+const outranks = (group: GroupFacts, { data: one }: NodeFacts, { data: other }: NodeFacts): boolean =>
+  one !== undefined && (other === undefined || holdsMore(pastOf(group), one, other));
 
 /**
  * The one order in which nodes are offered the primary, whatever the cause of the change: a working disk, the target of the

@@ -1,17 +1,15 @@
 import type { Check } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
-import { lastSightOf, sightAheadOf } from '../facts/last-seen.ts';
+import { lastSightOf, pastOf, sightAheadOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { redisCommands } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
 import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
-import { compare, extraBytesOf } from '../lineage/compare.ts';
-import { hasMoreKeys, hasWholeAof, seemsFurther } from '../lineage/estimate.ts';
-import { hasOnlyItsDisk } from '../lineage/history.ts';
-import { hasLostMostKeys } from '../lineage/restart.ts';
-import { holdsDeletions } from '../lineage/resync-risk.ts';
+import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
+import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
+import { verdictOn } from '../lineage/verdict.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { latestSight } from '../transition/progress.ts';
@@ -57,48 +55,29 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const reference =
     alive ?? latestSight(group, from.name, from.lastSeen) ?? sightAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
-  const relation = compare(ledgerOf(group), reference, data);
-  if (relation.kind === 'unknown') {
-    if (holdsWhatItWasPromotedFor(group, node.name, data)) return undefined;
+  const verdict = verdictOn(ledgerOf(group), data, historyOf(reference));
+  if (verdict.by !== 'history') {
     // The old primary was demoted by hand and follows a node whose history is not recorded.
-    if (alive !== undefined && !planned && !lacksMostOf(group, data, alive)) return undefined;
+    if (alive !== undefined && !planned && !lacksMostOf(pastOf(group), data, alive)) return undefined;
     return orGiveUp(candidacy, {
       reason: Reason.CandidateHistoryUnknown,
       message: `The data of ${node.name} is not a copy of ${from.name}'s.`,
     });
   }
   // safeguard: max-lag
-  if (extraBytesOf(relation) <= maxLagBytes) return undefined;
+  if (verdict.bytes <= maxLagBytes) return undefined;
   return orGiveUp(candidacy, {
     reason: Reason.CandidateTooFarBehind,
     message: `${node.name} lacks more of ${from.name}'s writes than failover.maxLagBytes allows.`,
   });
 };
 
-/** Whether `data` has less than half the keys of `other`, and no known deletions explain that. */
-const lacksMostOf = (group: GroupFacts, data: ServerView, other: ServerView): boolean =>
-  hasLostMostKeys(other, data) && !holdsDeletions(ledgerOf(group), data, other);
-
-/**
- * Whether the node still has the data that it was promoted for. It was promoted in this change and restarted as a replica,
- * because its new role was not in its config file yet. Now it names only the history that it began as the primary, and that
- * history's offsets continue from the data at its promotion.
- */
-function holdsWhatItWasPromotedFor(
-  { status, progress }: Pick<GroupFacts, 'status' | 'progress'>,
-  name: string,
-  data: ServerView,
-): boolean {
-  const held = progress?.promotedWith;
-  return status.transition?.to === name && held !== undefined && data.keys > 0 && !seemsFurther(held, data);
-}
-
 /** The old primary's present data; undefined when it came back as a replica with other data than before. */
 function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | undefined {
   const { data } = node;
   const lastSeen = lastSightOf(group.status, node);
   if (data?.role !== 'replica' || lastSeen === undefined) return data;
-  return hasOnlyItsDisk(data) && compare(ledgerOf(group), lastSeen, data).kind === 'unknown'
+  return hasOnlyItsDisk(data) && verdictOn(ledgerOf(group), data, lastSeen).by !== 'history'
     ? undefined
     : data;
 }
@@ -106,15 +85,17 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
 /** The old primary restarted as a replica. It has the data of its last snapshot, which may be much less than it was seen with. */
 function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
-  const lastSeen = lastSightOf(group.status, node);
-  const { maxLagBytes } = group.spec.failover;
-  const lacks =
-    lastSeen !== undefined && extraBytesOf(compare(ledgerOf(group), lastSeen, data)) > maxLagBytes;
-  const isAsBefore =
-    dataIfContinuous(group, node) !== undefined ||
-    hasWholeAof(data, lastSeen) ||
-    hasJustHandedOver(group, node, data);
-  if (!lacks && isAsBefore && !lostWhatItWasHanded(group, node, data)) return undefined;
+  const own = lastSightOf(group.status, node);
+  const lastSeen = latestSight(group, name, own);
+  if (lastSeen === undefined) return undefined;
+  const { kind, bytes, by } = verdictOn(ledgerOf(group), data, lastSeen);
+  const lacks = by === 'history' && bytes > group.spec.failover.maxLagBytes;
+  // The probe may be from a time without data, so an empty server shows nothing.
+  const hasWholeFile = kind === 'unknown' && by === 'files' && data.aofBytes !== undefined && data.keys > 0;
+  // It died right after a handover, whose old primary still has the data.
+  const lostHandover = lastSeen !== own && hasMoreKeys(lastSeen, data, 2);
+  const isAsBefore = hasWholeFile || dataIfContinuous(group, node) !== undefined;
+  if (isAsBefore && !lacks && !lostHandover && !hasHandedOverLongAgo(group, name, data)) return undefined;
   const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
   return {
     reason: lacks ? Reason.CandidateTooFarBehind : Reason.CandidateHistoryUnknown,
@@ -123,34 +104,16 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
   };
 }
 
-/**
- * It handed over a moment ago and followed the new primary. After a restart it names only the history that this one began,
- * and offsets go on. Had the new primary taken writes for longer, it might have more of them.
- */
-function hasJustHandedOver(
-  { status, spec, now }: Pick<GroupFacts, 'status' | 'spec' | 'now'>,
-  { name, follows }: NodeFacts,
-  data: ServerView,
-): boolean {
-  const { transition: open } = status;
-  if (open?.from !== name || !isPlanned(open) || follows !== open.to || open.lastSeen === undefined)
-    return false;
-  return !seemsFurther(open.lastSeen, data) && now - Date.parse(open.startTime) <= toleratedMs(spec);
+/** It has restarted since it followed its successor, which may have accepted writes all the while. */
+function hasHandedOverLongAgo({ status, spec, now }: GroupFacts, name: string, data: ServerView): boolean {
+  const { transition: open, primaryReplicationId } = status;
+  if (open?.from !== name || !isPlanned(open) || data.replicationId === primaryReplicationId) return false;
+  return hasOnlyItsDisk(data) && now - Date.parse(open.startTime) > toleratedMs(spec);
 }
 
 /** For how long (ms) the old primary may have accepted writes that the new one did not get. */
 const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
   (longestUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
-
-/** The node died right after a handover, before anybody saw it as the primary, and came back without most of its data. */
-function lostWhatItWasHanded(
-  group: Pick<GroupFacts, 'status' | 'progress'>,
-  { name, lastSeen }: NodeFacts,
-  data: ServerView,
-): boolean {
-  const handed = latestSight(group, name, lastSeen);
-  return handed !== undefined && handed !== lastSeen && hasLostMostKeys(handed, data);
-}
 
 /** Adds the operator's choices to the finding. While the primary is alive there are none: its replica will catch up. */
 export function orGiveUp(candidacy: Candidacy, finding: Finding): Finding {
@@ -184,8 +147,7 @@ export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   const { group, node, from, data, accepted } = candidacy;
   if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
   // A dead primary may have been filled since it was last seen empty.
-  if (from.data?.keys === 0) return undefined;
-  if (from.data !== undefined && holdsDeletions(ledgerOf(group), data, from.data)) return undefined;
+  if (from.data !== undefined && !lacksMostOf(pastOf(group), data, from.data)) return undefined;
   return orGiveUp(candidacy, {
     reason: Reason.CandidateDataIncomplete,
     message: `${node.name} is empty: it dropped its data for a full resync that has not completed.${differences(candidacy)} Check the log of its Redis.`,

@@ -1,14 +1,16 @@
 import type { Transition } from '../../crd/status.ts';
 import { joined, say } from '../facts/advice.ts';
-import { isClosedToWrites } from '../facts/closed-to-writes.ts';
+import { isClosedSinceStart, isClosedToWrites, refusesAll, refusesAlone } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { askedEpoch, highestEpoch, ledgerOf, othersThan } from '../facts/group-facts.ts';
+import { pastOf } from '../facts/last-seen.ts';
 import type { ReplicaView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
-import { compare } from '../lineage/compare.ts';
+import { writersSince } from '../lineage/ranking.ts';
+import { verdictOn } from '../lineage/verdict.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
@@ -32,8 +34,33 @@ export function expectedPrimary(group: GroupFacts): Expected {
   const present = recorded.data === undefined ? presentPrimary(group) : undefined;
   if (present !== undefined) return { kind: 'node', node: present.name, adopted: 'first' };
   return recorded.replica === undefined
-    ? { kind: 'node', node: recorded.name }
+    ? (takenOver(group, recorded) ?? { kind: 'node', node: recorded.name })
     : followed(group, recorded, recorded.replica);
+}
+
+/** The recorded primary is back, and a standby was promoted in its absence and has accepted writes. */
+function takenOver(group: GroupFacts, recorded: NodeFacts): Expected | undefined {
+  const { name, primary: data, memory } = recorded;
+  const { transition, primaryReplicationId } = group.status;
+  if (data === undefined || transition !== undefined) return undefined;
+  const wasAway = data.replicationId !== primaryReplicationId;
+  // The controller's own fence says nothing about the time before it.
+  const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
+  const branches = othersThan(group.nodes, recorded)
+    .filter(({ primary }) => wasAway || (refusesAll(data) && primary?.tookOver !== undefined))
+    .map((node) => ({
+      node: node.name,
+      writers: writersSince(pastOf(group), node, { data, run: memory.run, isFenced }),
+    }))
+    .filter(({ writers }) => writers !== undefined);
+  const [first, second] = branches;
+  if (first === undefined) return undefined;
+  const { node, writers } = first;
+  if (writers === 'branch' && second === undefined)
+    return accepted(group) ?? { kind: 'node', node, adopted: 'byHand' };
+  const message = `${node} was promoted while ${name} was away. The controller checks whether ${name} has accepted writes since.`;
+  const finding = writers === 'pending' ? { reason: Reason.PrimaryUnverified, message } : undecided(group);
+  return accepted(group) ?? { kind: 'none', finding };
 }
 
 /**
@@ -171,7 +198,10 @@ function undecided(group: GroupFacts): Finding {
   const choices = group.nodes.map(
     ({ name }) => say`\nTo keep the data of ${name}, run: ${acceptDataOf(group, name)}`,
   );
-  const advice = say`Several nodes have data, and none has all of it. Choose the node whose data to keep; the data of the others is copied aside first.${joined(choices)}`;
+  const closed = group.nodes
+    .filter(({ primary }) => primary !== undefined && isClosedToWrites(primary))
+    .map(({ name }) => ` ${name} refuses writes until you decide.`);
+  const advice = say`Several nodes have data, and none has all of it.${closed.join('')} Choose the node whose data to keep; the data of the others is copied aside first.${joined(choices)}`;
   return { reason: Reason.SplitBrainUndecided, ...advice, asksForData: true };
 }
 
@@ -182,7 +212,7 @@ function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   return othersThan(group.nodes, node).every(({ data: held, ...other }) => {
     if (held === undefined) return false;
     return (
-      held.keys === 0 || isCopying(other, node) || compare(ledgerOf(group), held, data).kind === 'behind'
+      held.keys === 0 || isCopying(other, node) || verdictOn(ledgerOf(group), data, held).kind === 'whole'
     );
   });
 }

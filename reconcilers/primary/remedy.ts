@@ -1,11 +1,14 @@
+import type { Status } from '../../crd/status.ts';
 import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
+import { conditionOf } from '../facts/condition-of.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { endedUnit } from '../facts/process-evidence.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
+import { isGuarded } from '../facts/replication/resync-guard.ts';
 import type { Advice } from '../reasons.ts';
 
 /** An action that may bring Redis back on a node without a change of primary. */
@@ -31,7 +34,7 @@ export function redisToStart(
   const others = othersThan(nodes, primary);
   const down = [primary, ...others].filter((node) => hasFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
-    name === primary.name ? !mayWipe(primary, others) : !wouldBeCopied(name, primary),
+    name === primary.name ? !mayWipe(status, primary, others) : !wouldBeCopied(name, primary),
   );
   if (node === undefined || isPausing(node, now)) return undefined;
   // safeguard: start-redis
@@ -101,12 +104,14 @@ const isPausing = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs
 
 /**
  * Whether starting the primary could destroy newer data on a replica. Without an append-only file the primary comes back
- * with its last snapshot, and its replicas then replace their newer data with that. A replica that does not answer the
- * controller may still follow the primary.
+ * with its last snapshot, and its replicas then replace their newer data with that, unless the resync guard holds them
+ * back. A replica that does not answer the controller may still follow the primary.
  */
-function mayWipe(primary: NodeFacts, others: readonly NodeFacts[]): boolean {
+function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined) return false;
+  const hasGuard = conditionOf(status, 'ResyncGuarded')?.status === 'True';
   return others.some(({ data, follows, redis, off, recorded }) => {
+    if (hasGuard && (data === undefined || isGuarded({ data }))) return false;
     if (data !== undefined) return data.keys > 0 && follows === primary.name;
     return redis.state !== 'refused' && off === undefined && recorded?.inSync === true;
   });

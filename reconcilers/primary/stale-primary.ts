@@ -3,24 +3,21 @@ import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { endedHistories, sightOnRecord } from '../facts/last-seen.ts';
+import { endedHistories, pastOf, sightOnRecord } from '../facts/last-seen.ts';
 import type { PrimaryView, ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
+import { isStartPending } from '../facts/replication/node-journal.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
-import { compare, hasReached } from '../lineage/compare.ts';
-import { missingBytes } from '../lineage/estimate.ts';
-import { branchOf, type History, mayBeFlushed } from '../lineage/history.ts';
-import { mayLoseData } from '../lineage/resync-risk.ts';
+import { endOfHistory } from '../lineage/history.ts';
+import { hasBranchedOff, holdsLostData, leadInBytes, outranksSource } from '../lineage/ranking.ts';
+import { verdictOn } from '../lineage/verdict.ts';
 import type { Advice } from '../reasons.ts';
-import { leadInBytes, seemsNewer } from './newer-standby.ts';
 
 /** The server was a replica of the recorded primary `name` and is a primary now: its history continues the recorded one. */
-export function branchedOff(status: Status, view: ServerView, name: string): boolean {
-  const own = status.primaryReplicationId;
-  return own !== undefined && status.currentPrimary === name && view.previousReplicationId === own;
-}
+export const branchedOff = (status: Status, view: ServerView, name: string): boolean =>
+  status.currentPrimary === name && hasBranchedOff(view, status.primaryReplicationId);
 
 /**
  * Whether the node came back with less data than one of its replicas still has. As soon as that replica syncs, it loses the
@@ -29,18 +26,21 @@ export function branchedOff(status: Status, view: ServerView, name: string): boo
  */
 export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   const { name, primary } = node;
-  const { status, progress } = group;
+  const { status } = group;
   const isCurrent = status.currentPrimary === name;
   const isPromoted = status.transition?.to === name;
   // safeguard: stale-after-promotion
   if (primary === undefined || !(isCurrent || isPromoted)) return false;
-  if (isPromoted && goesOnAs(progress?.promotedWith, primary)) return false;
+  if (isPromoted && group.progress?.promotedAs === primary.replicationId) return false;
   return othersThan(group.nodes, node).some((other) => {
     const { data, follows } = other;
     if (data === undefined || (!isCurrent && isLeftBehind(group, data, primary))) return false;
-    const own = data.role === 'replica' ? follows === name : branchedOff(status, data, name);
+    const own =
+      data.role === 'replica'
+        ? follows === name
+        : branchedOff(status, data, name) && !isDataAccepted(group, name);
     // safeguard: stale-primary
-    return own && holdsLostData(group, other, node);
+    return own && holdsLostData(pastOf(group), other, primary);
   });
 }
 
@@ -56,78 +56,19 @@ export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   if (source?.primary === undefined || replica.linkDownSeconds !== undefined) return false;
   const continues = branchedOff(group.status, source.primary, name) || admittedBy(source).includes(name);
   if (continues && (isGuarded(node) || cannotAdmit(source))) return false;
-  const lead = leadInBytes(group, replica, source.primary);
-  return lead > 0 || (lead === 0 && mayLoseData(ledgerOf(group), replica, source.primary));
-}
-
-/** The primary continues the history that this process promoted it with: it has lost nothing since. */
-function goesOnAs(held: History | undefined, primary: PrimaryView): boolean {
-  return held !== undefined && hasReached(branchOf(primary), held);
+  return outranksSource(pastOf(group), replica, source.primary);
 }
 
 /** After a failover, another node may have more of the old history than the new primary. That is no loss by a restart. */
-function isLeftBehind(
-  { status, nodes }: Pick<GroupFacts, 'status' | 'nodes'>,
-  view: ServerView,
-  primary: PrimaryView,
-): boolean {
-  const { transition: open, primaryReplicationId: old } = status;
-  if (open?.kind !== 'Failover' || view.replicationId !== old) return false;
-  if (primary.previousReplicationId === old) return true;
-  // The old one came back just before, and the new one took up that life of it: what came before is in there.
-  const returned = nodes.find(({ name }) => name === open.from)?.data;
-  if (returned === undefined || returned.replicationId !== primary.previousReplicationId) return false;
-  return hasReached(branchOf(returned), view);
-}
-
-/** Whether the standby has data that the primary `node` had before its restart. History decides; an estimate, where it cannot. */
-export function holdsLostData(group: GroupFacts, standby: NodeFacts, node: NodeFacts): boolean {
-  const { primaryReplicationId: own } = group.status;
-  const { data: view } = standby;
-  const { primary } = node;
-  if (own === undefined || view === undefined || primary === undefined) return false;
-  if (primary.replicationId === own || primary.replicationId === view.replicationId) return false;
-  // safeguard: continued-history
-  const ledger = ledgerOf(group);
-  const relation = compare(ledger, view, primary);
-  if (relation.kind === 'unknown') return seemsNewer(group, standby, node);
-  if (view.replicationId !== own && view.previousReplicationId !== own) return false;
-  // Deletions are writes too.
-  if (view.keys === 0) return relation.kind === 'contains' && primary.keys > 0 && !mayBeFlushed(view);
-  const { maxLagBytes } = group.spec.failover;
-  return mayLoseData(ledger, view, primary) && !isLeftBehindBy(own, view, { primary, maxLagBytes });
-}
-
-/** An empty standby has no key to lose, but it may be the only node that has the deletions. */
-export function holdsLostDeletions(group: GroupFacts, standby: NodeFacts, node: NodeFacts): boolean {
-  const { data } = standby;
-  const { currentPrimary, primaryReplicationId: own } = group.status;
-  if (data?.keys !== 0 || node.name !== currentPrimary) return false;
-  // Somebody promoted it in order to flush it.
-  const isDiscarded = data.replicationId !== own && data.previousReplicationId !== undefined;
-  return !isDiscarded && holdsLostData(group, standby, node);
-}
-
-/**
- * Whether the server left the recorded history too early to take over. The primary never had the writes that this server
- * accepted after that, so it has not lost them.
- */
-function isLeftBehindBy(
-  recorded: string,
-  { role, previousReplicationId: left, previousEndOffset: end }: ServerView,
-  { primary, maxLagBytes }: { readonly primary: PrimaryView; readonly maxLagBytes: number },
-): boolean {
-  const { previousReplicationId, previousEndOffset: kept } = primary;
-  if (left !== recorded || left !== previousReplicationId) return false;
-  // A node that was promoted by hand may lack up to maxLagBytes and still stay primary. A replica may lack nothing.
-  const allowed = role === 'primary' ? maxLagBytes : 0;
-  return end !== undefined && kept !== undefined && kept - end > allowed;
+function isLeftBehind(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
+  const { transition: open, primaryReplicationId: old } = group.status;
+  return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
 }
 
 /** How long (ms) the choice of primary waits for a comparison. After that an estimate chooses, and the comparison goes on. */
 const comparisonWaitMs = 2_000;
 /** How long (s) it waits for a standby that was in sync: if the primary evidently has less than before, or only may have. */
-const standbyWaitSeconds = { evident: 90, possible: 15, none: 0 } as const;
+const standbyWaitSeconds = { lacksWrites: 90, unknown: 15, whole: 0 } as const;
 
 /** Why a primary that has just restarted is not used yet. Both waits count from the first answer of its new process. */
 export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
@@ -143,12 +84,14 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
     return { message: `The controller compares its keys with those of ${compared.name}.` };
+  if (primary.previousReplicationId === undefined && refusesAlone(primary) && isStartPending(group, node))
+    return { message: 'Its host is checking which files it has loaded.' };
   const away = others.find((other) => isAwaited(group, other, primary));
   // A replica that has the data takes over, whoever else is away.
   if (away === undefined || isStale(group, node)) return undefined;
   // Once clients write, waiting only puts more of their writes at risk.
   if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
-  const seconds = standbyWaitSeconds[lossAtRestart(group, node, primary)];
+  const seconds = standbyWaitSeconds[verdictAtRestart(group, node, primary)];
   if (waitedMs >= seconds * 1000) return undefined;
   return say`No program starts for up to ${String(seconds)} s while ${away.name}, which was in sync, does not answer. To continue with the data of ${name} now, run: ${acceptDataOf(group, name)}`;
 }
@@ -160,20 +103,21 @@ function isAwaited(group: GroupFacts, node: NodeFacts, primary: PrimaryView): bo
   if (recorded.inSync) return true;
   // It may have stopped a moment before its primary, as when a whole site shuts down.
   const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};
-  return leadInBytes(group, memory.run?.position ?? { replicationId, offset }, primary) > 0;
+  return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }
 
-/** The record may be hours old, so only a controller that saw the history end can show that nothing is missing. */
-function lossAtRestart(
+/** The record may be hours old, so only a clean stop, or a controller that saw the history end, can show that nothing is missing. */
+function verdictAtRestart(
   group: GroupFacts,
   { name }: NodeFacts,
   primary: PrimaryView,
 ): keyof typeof standbyWaitSeconds {
   const [last] = endedHistories(group, name);
   const seen = last ?? sightOnRecord(group.status, name);
-  if (seen === undefined) return 'possible';
-  const ledger = ledgerOf(group);
-  if (compare(ledger, seen, primary).kind === 'behind') return last === undefined ? 'possible' : 'none';
-  const isEmptied = primary.keys === 0 && last === undefined;
-  return isEmptied || (missingBytes(ledger, seen, primary) ?? 0) > 0 ? 'evident' : 'possible';
+  if (seen === undefined) return 'unknown';
+  const { kind } = verdictOn(ledgerOf(group), primary, seen);
+  if (last !== undefined || kind === 'lacksWrites') return kind;
+  if (kind === 'unknown') return primary.keys === 0 ? 'lacksWrites' : kind;
+  const all = { replicationId: seen.replicationId, offset: endOfHistory };
+  return verdictOn(ledgerOf(group), primary, all).kind === 'whole' ? 'whole' : 'unknown';
 }

@@ -238,15 +238,17 @@ export function lossTexts(record: TransitionRecord): string[] {
   return [...lines, `a snapshot of the old primary is kept at ${record.preserved}${size}`];
 }
 
-function lostText({ kind, lostBytes = 0, lostBytesExact, lostKeys }: TransitionRecord): string {
-  if (lostBytes === 0) return lostBytesExact === false ? 'nothing known to be lost' : 'nothing lost';
+function lostText(record: TransitionRecord): string {
+  const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
   const bytes = `${formatCount(lostBytes)} bytes of writes`;
-  // Counted up to where the old primary was last seen. It may have written more after that.
-  if (kind === 'Adoption')
-    return lostKeys === undefined
-      ? `at least ${bytes} lost`
-      : `about ${formatCount(lostKeys)} keys lost (at least ${bytes})`;
-  return lostBytesExact === false ? `up to about ${bytes} may be lost (estimate)` : `${bytes} lost`;
+  if (lostKeys !== undefined) return `about ${formatCount(lostKeys)} keys lost (at least ${bytes})`;
+  if (lostBytesExact !== false) return lostBytes === 0 ? 'nothing lost' : `${bytes} lost`;
+  const known = lostBytes === 0 ? 'nothing known to be lost' : `at least ${bytes} lost`;
+  if (kind !== 'Failover') return known;
+  if (lostBytesKnown !== true) return lostBytes === 0 ? known : `up to about ${bytes} may be lost (estimate)`;
+  if (unreplicatedSeconds === 0) return known;
+  const last = unreplicatedSeconds === undefined ? 'the last' : `up to ${unreplicatedSeconds} s of`;
+  return `${known} (${last} writes may be missing${lostBytes === 0 ? '' : ' too'})`;
 }
 
 /** The snapshots that hosts have deleted for lack of disk space between two records of status, with a message per node. */

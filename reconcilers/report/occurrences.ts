@@ -199,8 +199,9 @@ function recountNews(known: TransitionRecord, last: TransitionRecord): News | un
   if (texts.join() === lossTexts(known).join()) return undefined;
   const from = last.from ?? 'the old primary';
   const common = { kind: 'PrimaryChanged', subject: `epoch-${last.epoch}` } as const;
-  if (last.lostBytesExact === false || last.lostBytes === undefined) {
-    // Still an estimate. That is only worth a message when there is a copy to look into.
+  const isFirstLoss = last.lostBytesKnown === true && !known.lostBytes && (last.lostBytes ?? 0) > 0;
+  if (last.lostBytes === undefined || (last.lostBytesExact === false && !isFirstLoss)) {
+    // Still not exact. That is only worth a message when there is a copy to look into.
     if (last.preserved === undefined || last.preserved === known.preserved) return undefined;
     const title = `The data that only ${from} had is kept`;
     return { ...common, severity: 'info', title, text: sentences(texts) };

@@ -11,6 +11,7 @@ import { expiredOverrides } from '../facts/expired-overrides.ts';
 import { askedEpoch, type GroupFacts, type NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
+import { pastOf } from '../facts/last-seen.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { failedLoads } from '../facts/programs/failed-loads.ts';
@@ -23,13 +24,14 @@ import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts'
 import type { Overrides } from '../facts/situation.ts';
 import { currentFences } from '../fencing/proofs.ts';
 import { recordedState, unmanagedUnits } from '../fencing/units-set-up.ts';
+import { holdsLostData } from '../lineage/ranking.ts';
 import type { Plan } from '../plan/plan.ts';
 import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
 import { settingsOnRecord } from '../plan/settings/removed-settings.ts';
 import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
-import { holdsLostData, whyUnverified } from '../primary/stale-primary.ts';
+import { whyUnverified } from '../primary/stale-primary.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
@@ -181,7 +183,7 @@ function syncVerdict(group: GroupFacts, node: NodeFacts, primary: NodeFacts): bo
   if (primary.primary === undefined) return before;
   if (node.inSyncWith === primary.name) return true;
   // The primary lost data that this replica still has. It stays recorded as in sync, so that it can take over.
-  if (before === true && holdsLostData(group, node, primary)) return true;
+  if (before === true && primary.primary && holdsLostData(pastOf(group), node, primary.primary)) return true;
   if (whyUnverified(group, primary) !== undefined) return before;
   return before === undefined ? undefined : false;
 }

@@ -1,189 +1,106 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
-import type { Progress } from '../facts/memory.ts';
-import type { ServerView } from '../facts/observation.ts';
+import { sightOnRecord } from '../facts/last-seen.ts';
 import { copyHolding } from '../facts/replication/kept-copies.ts';
-import { epochOf } from '../facts/situation.ts';
-import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicated-writes.ts';
-import { compare, extraBytesOf } from '../lineage/compare.ts';
-import { type History, noLedger } from '../lineage/history.ts';
-import { Reason } from '../reasons.ts';
+import { epochOf, isDataAccepted } from '../facts/situation.ts';
+import { branchOf, type History } from '../lineage/history.ts';
+import { lossOf, verdictOn } from '../lineage/verdict.ts';
 import { type Change, isPlanned } from './change.ts';
-import { estimateLoss, type LostBytes, mayWriteOn, recountLoss, returnedOf } from './loss-estimate.ts';
+import { unreplicatedInAll } from './loss-bound.ts';
 
-/** How long the old primary may have accepted writes that the new one did not get; undefined when that cannot be known. */
-export function unreplicatedSeconds(
-  group: GroupFacts,
-  { kind, from, to, cause }: Change,
-): number | undefined {
-  const old = nodeOf(group, from);
-  if (kind !== 'Failover' || from === to || old.data !== undefined) return undefined;
-  const successor = nodeOf(group, to);
-  if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
-  const milliseconds = unreplicatedMs(successor, old, group);
-  return Number.isFinite(milliseconds) ? Math.ceil(milliseconds / 1000) : undefined;
+type Figure = Pick<Transition, 'lostBytes' | 'lostBytesExact'>;
+type Counted = Figure & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
+
+/** What a failover is known to have lost. A lower bound only grows, and an exact count replaces it. */
+function counted(group: GroupFacts, change: Counted): Figure {
+  const { from = '', to, lastSeen, lostBytes, lostBytesExact = false } = change;
+  const known = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
+  const successor = nodeOf(group, to).data;
+  if (successor === undefined || lastSeen === undefined) return known;
+  const { data, memory } = nodeOf(group, from);
+  const returned = isBack(group, change) ? data : undefined;
+  // safeguard: loss-by-ledger
+  const { bytes, isExact } = lossOf(ledgerOf(group), successor, { lastSeen, returned, run: memory.run });
+  // Nothing relates the two, so the loss is unknown.
+  if (bytes === 0 && verdictOn(ledgerOf(group), successor, lastSeen).by === 'keys') return known;
+  const isBetter = lostBytes === undefined || bytes > lostBytes || (isExact && !lostBytesExact);
+  // safeguard: counted-loss
+  return isBetter ? { lostBytes: bytes, lostBytesExact: isExact } : known;
+}
+
+/** Whether the old primary answers with data of its own. Once it has been in sync again, its data has other causes. */
+function isBack(group: GroupFacts, { from = '', to }: Counted): boolean {
+  const { data, recorded } = nodeOf(group, from);
+  const hasRejoined = group.status.currentPrimary === to && recorded?.inSync !== undefined;
+  return data !== undefined && !hasRejoined && data.replicationId !== nodeOf(group, to).data?.replicationId;
+}
+
+/** The part of a loss whose evidence may be gone when the failover is over. */
+export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastSeen | undefined): Figure {
+  const { kind, from, to } = change;
+  const { data } = nodeOf(group, to);
+  const recorded = sightOnRecord(group.status, from);
+  const seen = lastSeen ?? recorded;
+  if (kind !== 'Failover' || seen === undefined || data === undefined) return {};
+  const lost = (sight: LastSeen | undefined): number =>
+    counted(group, { from, to, lastSeen: sight }).lostBytes ?? 0;
+  const lostBytes = Math.max(
+    // What it has accepted since its restart.
+    nodeOf(group, from).primary === undefined ? 0 : lost(seen),
+    recorded?.replicationId === lastSeen?.replicationId ? 0 : lost(recorded),
+    // An operator has chosen data that is no copy of it.
+    isDataAccepted(group, to) && verdictOn(ledgerOf(group), data, seen).by !== 'history' ? seen.offset : 0,
+  );
+  return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
 /** The losses of a change of primary, as far as they are known when it is over. */
 export function countedLosses(group: GroupFacts, open: Transition): Partial<TransitionRecord> {
-  // A later process needs the write speed in it.
-  const seen = open.lastSeen === undefined ? {} : { lastSeen: open.lastSeen };
-  if (isPlanned(open)) return { ...seen, ...lostSinceHandOver(group, open) };
-  const current = nodeOf(group, open.to).data;
-  if (current === undefined) return seen;
-  const known = open.lostBytes === undefined ? {} : { lostBytes: open.lostBytes, lostBytesExact: false };
-  const isUnknown = open.unreplicatedSeconds === undefined && open.cause !== Reason.PrimaryRestartedStale;
-  // The old primary was never seen, and its last contact is unknown: any number would be made up.
-  const lastSeen = open.lastSeen ?? (isUnknown ? undefined : seenByOthers(group.status, open, current));
-  if (lastSeen === undefined) return { ...known, ...leastSeen(open, current) };
-  const unreplicated = unreplicatedInAll(group, open);
-  // The key count shows that nothing is lost between two empty data sets.
-  const base = { ...baseOf({ ...open, lastSeen }, current, group.progress), keys: current.keys };
-  // safeguard: loss-by-ledger
-  const estimate = estimateLoss(ledgerOf(group), { ...open, ...unreplicated, lastSeen }, base);
-  const lost = better({ bytes: open.lostBytes ?? 0, exact: open.lostBytesExact === true }, estimate);
-  return { lastSeen, ...unreplicated, lostBytes: lost.bytes, lostBytesExact: lost.exact };
+  const { data, primary } = nodeOf(group, open.to);
+  const lastSeen = open.lastSeen ?? (open.kind === 'Failover' ? gotFrom(open, data) : undefined);
+  const seen = lastSeen === undefined ? {} : { lastSeen };
+  if (!isPlanned(open)) {
+    // With neither a probe nor a bound, a zero would be made up.
+    const sight = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
+    const figure = counted(group, { ...open, lastSeen: sight });
+    return { ...seen, ...unreplicatedInAll(group, open), ...figure, lostBytesKnown: true };
+  }
+  // A handover loses nothing, but its new primary may have restarted with older data since.
+  const verdict = lastSeen && primary && verdictOn(ledgerOf(group), primary, lastSeen);
+  const lostBytes = verdict?.by === 'history' ? verdict.bytes : 0;
+  return { ...seen, lostBytes, lostBytesExact: lostBytes === 0 };
 }
 
-/**
- * A planned change loses nothing by itself. But its new primary may have restarted with older data before the change was over,
- * and then what it took in that time is lost, too.
- */
-function lostSinceHandOver(
-  { progress, now, nodes }: GroupFacts,
-  { to, lastSeen, startTime }: Transition,
-): Pick<TransitionRecord, 'lostBytes' | 'lostBytesExact'> {
-  const current = nodes.find(({ name }) => name === to)?.primary;
-  const missing = lastSeen && current ? extraBytesOf(compare(noLedger, lastSeen, current)) : 0;
-  if (missing === 0) return { lostBytes: 0, lostBytesExact: true };
-  const seconds = (now - (progress?.promotedAt ?? Date.parse(startTime))) / 1000;
-  const taken = Math.ceil((lastSeen?.bytesPerSecond ?? 0) * seconds);
-  return { lostBytes: missing + taken, lostBytesExact: false };
+/** An old primary that no probe saw had at least what the new one got from it. */
+function gotFrom({ startTime: time }: Transition, successor: History | undefined): LastSeen | undefined {
+  const { replicationId, offset = 0 } = successor === undefined ? {} : branchOf(successor);
+  return replicationId === undefined ? undefined : { replicationId, offset, time };
 }
 
-/** An exact count replaces every estimate. Of two estimates, the greater one counts. */
-function better(known: LostBytes, other: LostBytes | undefined): LostBytes {
-  if (other === undefined || known.exact) return known;
-  return other.exact ? other : { bytes: Math.max(known.bytes, other.bytes), exact: false };
-}
-
-/** The new primary's history when it took over. After a restart it shows another one, so the one at its promotion counts. */
-function baseOf({ lastSeen }: Counted, current: History, progress: Progress | undefined): History {
-  const isRestarted = lastSeen !== undefined && compare(noLedger, lastSeen, current).kind === 'unknown';
-  // safeguard: history-at-promotion
-  return (isRestarted ? progress?.promotedWith : undefined) ?? current;
-}
-
-/** Adds the time after the change began, if the old primary may still have run then: it accepted writes until its end was proved. */
-function unreplicatedInAll(group: GroupFacts, open: Transition): Pick<Transition, 'unreplicatedSeconds'> {
-  const { from, cause, startTime, unreplicatedSeconds: before } = open;
-  if (before === undefined || from === undefined) return {};
-  const endedAt = wroteUntil(nodeOf(group, from), group.now);
-  const sinceThen = mayWriteOn(cause) ? (endedAt - Date.parse(startTime)) / 1000 : 0;
-  return { unreplicatedSeconds: before + Math.ceil(Math.max(0, sinceThen)) };
-}
-
-/**
- * A substitute for the last sight of the old primary, when this process started after it had died. It had at least the data
- * that the new primary got from it, and we assume that clients wrote to it as fast as to the primary before it. undefined
- * when no speed is recorded either.
- */
-function seenByOthers(status: Status, open: Transition, current: History): LastSeen | undefined {
-  const before = status.lastTransition;
-  const bytesPerSecond = before?.lastSeen?.bytesPerSecond;
-  if (before === undefined || before.to !== open.from || bytesPerSecond === undefined) return undefined;
-  const got = gotFrom(open, current);
-  return got === undefined ? undefined : { ...got, bytesPerSecond, time: before.completionTime };
-}
-
-/** The position where the new primary took over, for later counts. Its history shows that only until its next restart or promotion. */
-function leastSeen(open: Transition, current: History): Pick<TransitionRecord, 'lastSeen'> {
-  const lastSeen = open.kind === 'Failover' ? gotFrom(open, current) : undefined;
-  return lastSeen === undefined ? {} : { lastSeen };
-}
-
-/** The part of the old primary's stream that the new one got. */
-function gotFrom({ startTime }: Pick<Transition, 'startTime'>, current: History): LastSeen | undefined {
-  const { previousReplicationId: replicationId, previousEndOffset: end } = current;
-  if (replicationId === undefined || end === undefined) return undefined;
-  return { replicationId, offset: end - 1, time: startTime };
-}
-
-/**
- * Counts the losses of a failover again when the old primary is back: its data shows them better than what was seen of it
- * before. Call this before the old primary is demoted.
- */
+/** Counts the loss of a failover again when the old primary is back. Call this before that is demoted. */
 export function recountLosses(group: GroupFacts): Status {
-  const { transition: open } = group.status;
-  if (open === undefined) return recountedAfter(group);
-  const seen = withSight(group, open);
-  const lost = isBack(group, seen) ? recounted(group, seen) : undefined;
-  if (lost === undefined) return group.status;
-  return { ...group.status, transition: { ...open, lostBytes: lost.bytes, lostBytesExact: lost.exact } };
-}
-
-/** For an old primary that was never seen: it had at least the data that the new one got from it. */
-function withSight<T extends Counted>(group: GroupFacts, change: T): T {
-  const current = nodeOf(group, change.to).primary;
-  if (change.lastSeen !== undefined || current === undefined) return change;
-  const lastSeen = gotFrom(change, current);
-  return lastSeen === undefined ? change : { ...change, lastSeen };
-}
-
-/** The same for a change that is finished. */
-function recountedAfter(group: GroupFacts): Status {
   const { status } = group;
-  const last = status.lastTransition;
-  if (last?.from === undefined || last.epoch !== epochOf(status)) return status;
-  const seen = withSight(group, last);
-  if (!isBack(group, seen)) return status;
-  const { data: returned, recorded } = nodeOf(group, last.from);
-  const lost = recounted(group, seen);
-  // Once it has been in sync again, its snapshots have other causes.
-  const preserved =
-    returned === undefined || recorded?.inSync !== undefined ? undefined : copyOf(group, returned);
-  const isKept = preserved !== undefined && last.preserved !== preserved.preserved;
-  if (lost === undefined && !isKept) return status;
-  const record: TransitionRecord = {
-    ...last,
-    ...(lost === undefined ? {} : { lostBytes: lost.bytes, lostBytesExact: lost.exact }),
-    ...preserved,
-  };
-  return { ...status, lastTransition: record, history: [record, ...(status.history ?? []).slice(1)] };
+  const { transition: open, lastTransition: last, history = [] } = status;
+  const change = open ?? (last?.epoch === epochOf(status) ? last : undefined);
+  if (change?.kind !== 'Failover' || !isBack(group, change)) return status;
+  const { primary } = nodeOf(group, change.to);
+  if (primary === undefined) return status;
+  const lastSeen = change.lastSeen ?? (open && gotFrom(open, primary));
+  const figure = counted(group, { ...change, lastSeen });
+  const news = figure.lostBytes === 0 && figure.lostBytesExact === false ? {} : figure;
+  if (open !== undefined) return { ...status, transition: { ...open, ...news } };
+  if (last === undefined) return status;
+  const record = { ...last, ...news, ...snapshotOf(group, last) };
+  return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
-/** What an open change and a finished one have in common. */
-type Counted = Omit<Transition, 'epoch' | 'fromEpoch' | 'step'>;
-
-/** Whether the new primary answers as a primary, and the old one answers with data that is not a copy of the new one's. */
-function isBack(group: GroupFacts, { kind, from, to, lastSeen }: Counted): boolean {
-  if (kind !== 'Failover' || from === undefined || lastSeen === undefined) return false;
-  const current = nodeOf(group, to).primary;
-  const old = nodeOf(group, from);
-  if (current === undefined || old.data === undefined) return false;
-  return old.replica?.replicationId !== current.replicationId;
-}
-
-/** A better count than the present one; undefined when there is none. */
-function recounted(group: GroupFacts, change: Counted): LostBytes | undefined {
-  const returned = change.from === undefined ? undefined : returnedOf(nodeOf(group, change.from));
-  const current = nodeOf(group, change.to).primary;
-  if (returned === undefined || current === undefined) return undefined;
-  const lost = recountLoss(ledgerOf(group), change, baseOf(change, current, group.progress), returned);
-  if (lost === undefined) return undefined;
-  const { bytes, exact, replacesEstimate = exact } = lost;
-  const { lostBytes: before = 0, lostBytesExact } = change;
-  const isNew = exact || bytes !== before;
-  const isBetter = bytes > before || (replacesEstimate && lostBytesExact !== true && isNew);
-  return isBetter ? { bytes: replacesEstimate ? bytes : Math.max(bytes, before), exact } : undefined;
-}
-
-/** The place of the copy of a server's present data. Copies of its earlier data do not count. */
-function copyOf(
+/** The snapshot of the old primary's present data. Those of its earlier data do not count. */
+function snapshotOf(
   group: GroupFacts,
-  returned: ServerView,
-): Pick<TransitionRecord, 'preserved' | 'preservedBytes'> | undefined {
-  const kept = copyHolding(group, returned);
-  return kept && { preserved: `${kept.node}:${kept.path}`, preservedBytes: kept.bytes };
+  { from = '' }: Counted,
+): Pick<TransitionRecord, 'preserved' | 'preservedBytes'> {
+  const { data } = nodeOf(group, from);
+  const kept = data && copyHolding(group, data);
+  return kept === undefined ? {} : { preserved: `${kept.node}:${kept.path}`, preservedBytes: kept.bytes };
 }

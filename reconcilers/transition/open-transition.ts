@@ -1,19 +1,14 @@
-import type { LastSeen, Status, Transition, TransitionStep } from '../../crd/status.ts';
+import type { Status, Transition, TransitionStep } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, highestEpoch, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
+import { type GroupFacts, highestEpoch } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { endedHistories, fastestPace, heldByReplicas, sightOnRecord } from '../facts/last-seen.ts';
-import { longestUnseenMs } from '../facts/memory.ts';
-import type { ServerView } from '../facts/observation.ts';
-import { epochOf, isDataAccepted } from '../facts/situation.ts';
-import { compare } from '../lineage/compare.ts';
-import { missingBytes } from '../lineage/estimate.ts';
-import { isMovedByPings, isOnlyProtocol, noLedger } from '../lineage/history.ts';
+import { endedHistories, heldByReplicas } from '../facts/last-seen.ts';
+import { epochOf } from '../facts/situation.ts';
 import type { Change } from './change.ts';
-import { ownBytes, returnedOf } from './loss-estimate.ts';
-import { unreplicatedSeconds } from './lost-writes.ts';
-import { latestSight } from './progress.ts';
+import { unreplicatedSeconds } from './loss-bound.ts';
+import { lossAtOpening } from './lost-writes.ts';
+import { latestSight, ofAnotherNode } from './progress.ts';
 
 /** Whether this very change is on record, begun by this process: then it is not recorded again. */
 export function isUnderWay(group: GroupFacts, change: Change): boolean {
@@ -51,8 +46,9 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   // A controller that started later has seen only the restarted primary, not the data that was lost. So the record counts.
   // Where that does not tell either, its replicas show what it had.
   const before = earlier?.from === change.from ? earlier.lastSeen : undefined;
-  const lastSeen = seen ?? before ?? (restarted ? sightAfterAbsence(group, old.name) : undefined);
-  const unreplicated = open?.unreplicatedSeconds ?? unreplicatedSeconds(group, change);
+  const lastSeen =
+    seen ?? before ?? (restarted ? ofAnotherNode(heldByReplicas(group, old.name)[0]) : undefined);
+  const unreplicated = open?.unreplicatedSeconds ?? unreplicatedSeconds(group, change, seen ?? before);
   return {
     kind: change.kind,
     ...(change.from === change.to ? {} : { from: change.from }),
@@ -63,65 +59,10 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
     cause: open?.kind === change.kind ? open.cause : change.cause,
     // A planned change that became a failover is a new decision.
     startTime: open?.kind === change.kind ? open.startTime : isoTime(now),
-    // The speed of a new primary is hardly measured yet. It has the old one's clients, so the old one's speed counts.
-    ...(lastSeen === undefined ? {} : { lastSeen: { ...lastSeen, ...lastPace(group, lastSeen) } }),
+    ...(lastSeen === undefined ? {} : { lastSeen }),
     ...(unreplicated === undefined ? {} : { unreplicatedSeconds: unreplicated }),
-    ...knownLoss(group, change, lastSeen),
+    ...lossAtOpening(group, change, lastSeen),
   };
-}
-
-/** What the replicas of a restarted primary show of it. If they have had no write since the recorded probe, that is the better one. */
-function sightAfterAbsence(group: GroupFacts, name: string): LastSeen | undefined {
-  const [held] = heldByReplicas(group, name);
-  const recorded = sightOnRecord(group.status, name);
-  if (held === undefined || recorded?.idleFrom === undefined) return held;
-  if (held.replicationId !== recorded.replicationId) return recorded;
-  const seconds = (group.now - Date.parse(recorded.time)) / 1000;
-  return isOnlyProtocol(Math.max(0, held.offset - recorded.offset), seconds) ? recorded : held;
-}
-
-/**
- * A loss that shows before the change begins. An operator accepted data that is not a copy of the old primary's: everything
- * that the old one had is lost. Or this process never saw the old primary, and the record shows data that the new one lacks.
- */
-function knownLoss(
-  group: GroupFacts,
-  { kind, from, to }: Change,
-  lastSeen: LastSeen | undefined,
-): Pick<Transition, 'lostBytes' | 'lostBytesExact'> {
-  const { data } = nodeOf(group, to);
-  const recorded = sightOnRecord(group.status, from);
-  const seen = lastSeen ?? recorded;
-  if (kind !== 'Failover' || seen === undefined || data === undefined) return {};
-  const since = takenSinceRestart(nodeOf(group, from), seen, data);
-  if (since > 0) return { lostBytes: since, lostBytesExact: false };
-  const missing = recorded === undefined ? 0 : (missingBytes(ledgerOf(group), recorded, data) ?? 0);
-  if (missing > 0 && lastSeen?.replicationId !== recorded?.replicationId)
-    return { lostBytes: missing, lostBytesExact: false };
-  const isGivenUp = isDataAccepted(group, to);
-  const isUnrelated = compare(noLedger, seen, data).kind === 'unknown';
-  return isGivenUp && isUnrelated ? { lostBytes: seen.offset, lostBytesExact: false } : {};
-}
-
-/**
- * What the old primary took after it came back with less data. It may die again before it is demoted and copied, and then
- * nobody can count these bytes any more.
- */
-function takenSinceRestart(node: NodeFacts, seen: LastSeen, successor: ServerView): number {
-  const returned = returnedOf(node);
-  if (returned?.role !== 'primary' || returned.replicationId === seen.replicationId) return 0;
-  const own = ownBytes(returned, successor);
-  return isMovedByPings(0, own, longestUnseenMs) ? 0 : own;
-}
-
-function lastPace(
-  { memory, status, now }: Pick<GroupFacts, 'memory' | 'status' | 'now'>,
-  { bytesPerSecond: own }: LastSeen,
-): Pick<LastSeen, 'bytesPerSecond'> {
-  const lately = fastestPace(memory, 'lately', now);
-  if (own !== undefined) return { bytesPerSecond: Math.max(own, lately ?? 0) };
-  const known = fastestPace(memory, 'ever', now) ?? status.lastTransition?.lastSeen?.bytesPerSecond;
-  return known === undefined ? {} : { bytesPerSecond: known };
 }
 
 const stepNames: Readonly<Partial<Record<Effect['kind'], TransitionStep>>> = {

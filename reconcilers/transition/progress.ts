@@ -1,11 +1,9 @@
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import { type Memory, nodeMemory, type Progress } from '../facts/memory.ts';
-import { compare } from '../lineage/compare.ts';
-import { seemsFurther } from '../lineage/estimate.ts';
-import { type History, noLedger } from '../lineage/history.ts';
+import { entryOf, type History } from '../lineage/history.ts';
 
 /** When an action ended (ms, of the same clock as `now`), and the epoch that it was done under. */
 export interface Deed {
@@ -60,11 +58,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'persistRole':
       return { ...progress, persisted: [...progress.persisted, action.node] };
     case 'promote':
-      return {
-        ...progress,
-        promotedAt: now,
-        ...promotedWith(before.promotedWith, action.expectedData),
-      };
+      return { ...progress, promotedAt: now, promotedAs: outcome.promoted?.replicationId };
     case 'fence':
       return { ...progress, fencedAt: now };
     case 'stopUnits':
@@ -112,18 +106,10 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
 const havePrograms = ({ units }: { readonly units: readonly string[] }): boolean =>
   !units.every(isAddressUnit);
 
-/**
- * The data of the new primary at its first promotion, from which the loss is counted. If it restarts as a replica and is
- * promoted a second time, it names only the history that it began as the primary. It counts again if it came back with less:
- * offsets go on through all histories. 0 says nothing, since a server counts from there after it has loaded an append-only file.
- */
-function promotedWith(first: History | undefined, held: History | undefined): Pick<Progress, 'promotedWith'> {
-  const isNextLife =
-    first !== undefined && held !== undefined && compare(noLedger, held, first).kind === 'unknown';
-  const hasLess = isNextLife && held.offset > 0 && seemsFurther(first, held);
-  if (isNextLife) return { promotedWith: hasLess ? { ...first, offset: held.offset } : first };
-  const kept = held ?? first;
-  return kept === undefined ? {} : { promotedWith: kept };
+/** The position at which the open failover has promoted the node. */
+export function promotionOf(group: GroupFacts, name: string): History | undefined {
+  const id = group.status.transition?.to === name ? group.progress?.promotedAs : undefined;
+  return id === undefined ? undefined : entryOf(ledgerOf(group), id)?.parent;
 }
 
 /** Whether the node's script reports that Redis answers on its own machine. Switching that machine off would be wrong. */
@@ -136,13 +122,20 @@ function gap(detail: Readonly<Record<string, string | number>> | undefined): { w
   return typeof writeGapMs === 'number' ? { writeGapMs } : {};
 }
 
+/** A probe that stands in for one of another node. The sizes of their files are unrelated. */
+export function ofAnotherNode(probe: LastSeen | undefined): LastSeen | undefined {
+  if (probe === undefined) return undefined;
+  const { aofBytes: _own, ...position } = probe;
+  return position;
+}
+
 /** What the open change has handed to its new primary. It may die before anybody sees it as the primary. */
 export function handedTo(
   { status, progress }: Pick<GroupFacts, 'status' | 'progress'>,
   name: string,
 ): LastSeen | undefined {
   const { transition: open } = status;
-  return open?.to === name && progress?.handedOver === true ? open.lastSeen : undefined;
+  return open?.to === name && progress?.handedOver === true ? ofAnotherNode(open.lastSeen) : undefined;
 }
 
 /**

@@ -6,10 +6,9 @@ import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-see
 import type { PrimaryView } from '../facts/observation.ts';
 import { replicatedOffset } from '../facts/replication/probed-ledger.ts';
 import { epochOf } from '../facts/situation.ts';
-import { compare } from '../lineage/compare.ts';
-import { missingBytes, seemsFurther } from '../lineage/estimate.ts';
 import { historyOf } from '../lineage/history.ts';
-import { allBytesOf, hasLostMostKeys } from '../lineage/restart.ts';
+import { hasMoreKeys } from '../lineage/ranking.ts';
+import { verdictOn } from '../lineage/verdict.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 
@@ -54,10 +53,9 @@ function sightsOfRecorded(group: GroupFacts): LastSeen[] {
 
 /** Where the ledger relates nothing, a primary that has most of the keys is assumed to have the data up to `keptOffset`. */
 function lossOf(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
-  const assumed = hasLostMostKeys(lastSeen, view)
-    ? allBytesOf(lastSeen)
-    : Math.max(0, lastSeen.offset - keptOffset);
-  return { lastSeen, lostBytes: missingBytes(ledgerOf(group), lastSeen, view) ?? assumed };
+  const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
+  const isUnrelated = kind === 'unknown' && by === 'keys';
+  return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - keptOffset) : bytes };
 }
 
 /**
@@ -77,20 +75,16 @@ function isBackFrom(
  * of that is gone.
  */
 function keysLost(seen: LastSeen, view: PrimaryView): Pick<TransitionRecord, 'lostKeys'> {
-  return hasLostMostKeys(seen, view) ? { lostKeys: (seen.keys ?? 0) - view.keys } : {};
+  return hasMoreKeys(seen, view, 2) ? { lostKeys: (seen.keys ?? 0) - view.keys } : {};
 }
 
-/**
- * The node that this change promoted took writes and died, and the old primary leads again. A replica that comes back from
- * its RDB names only the history that it began as the primary: its offsets go on from what it was promoted with.
- */
+/** The node that this change promoted took writes and died, and the old primary leads again. */
 function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Transition): Loss[] {
-  const held = group.progress?.promotedWith;
   const { data } = nodeOf(group, to);
-  if (held === undefined || data === undefined || !seemsFurther(data, held)) return [];
-  if (compare(ledgerOf(group), data, view).kind !== 'unknown') return [];
-  const lastSeen = { ...historyOf(data), keys: data.keys, time: isoTime(group.now) };
-  return [{ lastSeen, lostBytes: data.offset - held.offset }];
+  if (data === undefined || data.replicationId !== group.progress?.promotedAs) return [];
+  return [
+    lossOf(group, { ...historyOf(data), keys: data.keys, time: isoTime(group.now) }, view, data.offset),
+  ];
 }
 
 /**
@@ -118,9 +112,10 @@ export function lossByRestart(
 function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean {
   const { status } = group;
   if (status.transition !== undefined || primary === undefined) return false;
-  return heldByReplicas(group, name).some(
-    (held) => !isReported(status, held, primary) && (missingBytes(ledgerOf(group), held, primary) ?? 0) > 0,
-  );
+  return heldByReplicas(group, name).some((held) => {
+    const { kind, by } = verdictOn(ledgerOf(group), primary, held);
+    return kind === 'lacksWrites' && by !== 'keys' && !isReported(status, held, primary);
+  });
 }
 
 /** After a promotion, the last report also covers what the old primary wrote after a restart. */

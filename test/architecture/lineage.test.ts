@@ -34,7 +34,8 @@ test('only lineage decides by offsets, key counts or AOF sizes which data is ahe
 });
 
 test('no estimate reaches the code that admits, repoints or preserves a node', () => {
-  const isEstimate = (specifier: string): boolean => /lineage\/(.*estimate|restart)\.ts$/.test(specifier);
+  const isEstimate = (specifier: string): boolean =>
+    /lineage\/(.*estimate|restart|verdict|ranking)\.ts$/.test(specifier);
   const importers = (folder: string) => sourcesOf(folder).filter(({ imports }) => imports.some(isEstimate));
   assert.notDeepEqual(importers('reconcilers/primary'), []);
   assert.deepEqual(
@@ -54,6 +55,16 @@ test('what admits or repoints a replica compares no offsets, key counts or file 
   );
   for (const file of deciding) {
     assert.doesNotMatch(file.code, comparison, file.path);
-    assert.ok(!file.imports.some((specifier) => /estimate|newer-standby/.test(specifier)), file.path);
+    assert.ok(!file.imports.some((specifier) => /estimate|verdict|ranking/.test(specifier)), file.path);
   }
+});
+
+test('the choice and the change of primary compare data only through the verdict and the ranking', () => {
+  const imported = ['primary', 'transition']
+    .flatMap((folder) => sourcesOf(`reconcilers/${folder}`))
+    .flatMap(({ imports }) =>
+      imports.flatMap((specifier) => /lineage\/(.*)\.ts$/.exec(specifier)?.[1] ?? []),
+    );
+  // history.ts has the types, and facts about a single server.
+  assert.deepEqual([...new Set(imported)].sort(), ['history', 'ranking', 'verdict']);
 });

@@ -1714,6 +1714,11 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
+                    persistentKeys:
+                      description: How many of them had no TTL, if some had one
+                      type: integer
+                      format: int64
+                      minimum: 0
                     syncedOffset:
                       description: Its replication offset when a replica was last in sync
                       type: integer
@@ -1893,6 +1898,11 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                          persistentKeys:
+                            description: How many of them had no TTL, if some had one
+                            type: integer
+                            format: int64
+                            minimum: 0
                           syncedOffset:
                             description: Its replication offset when a replica was last in sync
                             type: integer
@@ -1939,6 +1949,11 @@ spec:
                             minimum: 0
                           keys:
                             description: How many keys it held
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          persistentKeys:
+                            description: How many of them had no TTL, if some had one
                             type: integer
                             format: int64
                             minimum: 0
@@ -2103,6 +2118,11 @@ spec:
                           type: integer
                           format: int64
                           minimum: 0
+                        persistentKeys:
+                          description: How many of them had no TTL, if some had one
+                          type: integer
+                          format: int64
+                          minimum: 0
                         syncedOffset:
                           description: Its replication offset when a replica was last in sync
                           type: integer
@@ -2124,7 +2144,7 @@ spec:
                           description: Timestamp (RFC 3339, UTC)
                           type: string
                     unreplicatedSeconds:
-                      description: How long the old primary may have accepted writes that the new one did not receive
+                      description: How long the old primary may have accepted further writes that the new one did not receive
                       type: number
                       minimum: 0
                     unheardSeconds:
@@ -2137,7 +2157,7 @@ spec:
                       format: int64
                       minimum: 0
                     lostBytesExact:
-                      description: "false: lostBytes is an estimate"
+                      description: "false: more may be lost"
                       type: boolean
                 failedAttempt:
                   description: The last switchover that failed and was rolled back
@@ -2339,6 +2359,9 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                      precaution:
+                        description: It holds the files of a standby that crashed, and no write is known to be lost
+                        type: boolean
                       pendingUntil:
                         description: The snapshot is not reported before its comparison has ended, or before this time
                         type: string
@@ -3957,6 +3980,11 @@ spec:
                           type: integer
                           format: int64
                           minimum: 0
+                        persistentKeys:
+                          description: How many of them had no TTL, if some had one
+                          type: integer
+                          format: int64
+                          minimum: 0
                         syncedOffset:
                           description: Its replication offset when a replica was last in sync
                           type: integer
@@ -3978,7 +4006,7 @@ spec:
                           description: Timestamp (RFC 3339, UTC)
                           type: string
                     unreplicatedSeconds:
-                      description: How long the old primary may have accepted writes that the new one did not receive
+                      description: How long the old primary may have accepted further writes that the new one did not receive
                       type: number
                       minimum: 0
                     unheardSeconds:
@@ -3986,12 +4014,15 @@ spec:
                       type: number
                       minimum: 0
                     lostBytes:
-                      description: Bytes of the replication stream that the new primary never had
+                      description: Bytes of the replication stream that the new primary is known to lack
                       type: integer
                       format: int64
                       minimum: 0
                     lostBytesExact:
-                      description: "false: lostBytes is an estimate from how fast the old primary was writing"
+                      description: "false: more may be lost, within unreplicatedSeconds"
+                      type: boolean
+                    lostBytesKnown:
+                      description: Absent in a failover of an earlier release, whose inexact lostBytes is an upper estimate
                       type: boolean
                     lostKeys:
                       description: Keys lost when the primary restarted without most of its data
@@ -4176,6 +4207,11 @@ spec:
                             type: integer
                             format: int64
                             minimum: 0
+                          persistentKeys:
+                            description: How many of them had no TTL, if some had one
+                            type: integer
+                            format: int64
+                            minimum: 0
                           syncedOffset:
                             description: Its replication offset when a replica was last in sync
                             type: integer
@@ -4197,7 +4233,7 @@ spec:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
                       unreplicatedSeconds:
-                        description: How long the old primary may have accepted writes that the new one did not receive
+                        description: How long the old primary may have accepted further writes that the new one did not receive
                         type: number
                         minimum: 0
                       unheardSeconds:
@@ -4205,12 +4241,15 @@ spec:
                         type: number
                         minimum: 0
                       lostBytes:
-                        description: Bytes of the replication stream that the new primary never had
+                        description: Bytes of the replication stream that the new primary is known to lack
                         type: integer
                         format: int64
                         minimum: 0
                       lostBytesExact:
-                        description: "false: lostBytes is an estimate from how fast the old primary was writing"
+                        description: "false: more may be lost, within unreplicatedSeconds"
+                        type: boolean
+                      lostBytesKnown:
+                        description: Absent in a failover of an earlier release, whose inexact lostBytes is an upper estimate
                         type: boolean
                       lostKeys:
                         description: Keys lost when the primary restarted without most of its data

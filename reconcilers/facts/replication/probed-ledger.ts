@@ -1,6 +1,5 @@
 import type { LastSeen, Status } from '../../../crd/status.ts';
 import { isShortOf } from '../../lineage/compare.ts';
-import { seemsFurther } from '../../lineage/estimate.ts';
 import { historyOf, lastWriteOf } from '../../lineage/history.ts';
 import type { BeforeRestart } from '../../lineage/restart.ts';
 import { mayLoseData } from '../../lineage/resync-risk.ts';
@@ -10,6 +9,7 @@ import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { ledgerOf } from '../group-facts.ts';
 import { probeOf } from '../last-seen.ts';
 import { copyHolding } from './kept-copies.ts';
+import { journalOf } from './node-journal.ts';
 
 /** The facts, with what this probe adds to the ledger. */
 export function withProbedLedger(group: GroupFacts): GroupFacts {
@@ -20,6 +20,7 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
     return {
       name,
       data,
+      journal: journalOf(node.host),
       run: memory.run,
       lastSeen: memory.lastSeen,
       recorded,
@@ -28,7 +29,7 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
   });
   const comparisons = group.nodes.flatMap(({ content }) => content ?? []);
   const ledger = ledgerAfter(before, nodes, comparisons);
-  return ledger === before ? group : { ...group, memory: { ...group.memory, ledger } };
+  return ledger === group.memory.ledger ? group : { ...group, memory: { ...group.memory, ledger } };
 }
 
 /** For how long (ms) the file sizes in status are compared with those after a restart. */
@@ -37,7 +38,12 @@ const recentMs = 600_000;
 function dataOnRecord({ status, now }: GroupFacts, name: string): BeforeRestart | undefined {
   const { primaryLastSeen: seen, currentPrimary } = status;
   if (seen === undefined || seen.replicationId !== status.primaryReplicationId) return undefined;
-  const shared = { ...historyOf(seen), keys: seen.keys, hadBacklog: hadReplica(status, seen) };
+  const shared = {
+    ...historyOf(seen),
+    keys: seen.keys,
+    persistentKeys: seen.persistentKeys,
+    hadBacklog: hadReplica(status, seen),
+  };
   const isOld = now - Date.parse(seen.time) > recentMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
@@ -59,13 +65,11 @@ export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: La
   syncedOffset ?? (previousEndOffset === undefined ? offset : previousEndOffset - 1);
 
 function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
-  let most: LastSeen | undefined;
-  for (const { replica, follows, memory } of group.nodes) {
-    if (replica === undefined || follows !== name || replica.keys === 0) continue;
-    if (primary !== undefined && !mayLoseData(ledgerOf(group), replica, primary)) continue;
-    if (copyHolding(group, replica) !== undefined || (most !== undefined && !seemsFurther(replica, most)))
-      continue;
-    most = probeOf(replica, processAfter(memory.run, replica, group.now), group.now);
-  }
-  return most;
+  const held = group.nodes.flatMap(({ replica, follows, memory }) => {
+    if (replica === undefined || follows !== name || replica.keys === 0) return [];
+    if (primary !== undefined && !mayLoseData(ledgerOf(group), replica, primary)) return [];
+    if (copyHolding(group, replica) !== undefined) return [];
+    return [probeOf(replica, processAfter(memory.run, replica, group.now), group.now)];
+  });
+  return held.sort((one, other) => other.offset - one.offset)[0];
 }

@@ -2,11 +2,13 @@ import type { PreservedSnapshot, SnapshotComparison, Status, TransitionRecord } 
 import { compare, extraBytesOf } from '../../lineage/compare.ts';
 import type { SnapshotContent } from '../../lineage/content.ts';
 import { restartsBehind } from '../../lineage/estimate.ts';
+import { entryOf } from '../../lineage/history.ts';
 import { nodeOf } from '../derive.ts';
 import { type GroupFacts, ledgerOf } from '../group-facts.ts';
 import { isoTime } from '../iso-time.ts';
-import type { PrimaryView } from '../observation.ts';
+import type { HostCopy, PrimaryView } from '../observation.ts';
 import { isSameSnapshot, preservedCopies } from './kept-copies.ts';
+import { journalOf } from './node-journal.ts';
 
 /** A new snapshot waits at most this long (ms) for its node's resync and its comparison before it is reported. */
 const longestPendingMs = 300_000;
@@ -23,7 +25,11 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
       content === undefined || isFinal(snapshot) || !canJudge(group, snapshot)
         ? snapshot.comparison
         : judged(group, snapshot, content);
-    const compared = comparison === undefined ? snapshot : { ...snapshot, comparison };
+    const compared = {
+      ...snapshot,
+      ...(comparison && { comparison }),
+      ...(isPrecaution(group, snapshot) && { precaution: true }),
+    };
     const isNew = reports !== undefined && !status.preserved?.some((one) => isSameSnapshot(one, snapshot));
     const pendingUntil = isNew ? isoTime(now + longestPendingMs) : recordedUntil;
     if (pendingUntil === undefined || isFinal(compared) || failures >= mostFailures) return compared;
@@ -104,21 +110,43 @@ function mayBeFromOlderFile(group: GroupFacts, { keys }: SnapshotContent): boole
   return restart !== undefined && restart.keys !== keys;
 }
 
-/** Whether its replication history proves that it has writes which the primary never got. */
-function isAhead(group: GroupFacts, { node, path }: PreservedSnapshot): boolean {
+function indexed(group: GroupFacts, { node, path }: PreservedSnapshot): HostCopy | undefined {
   const { host, pulled } = nodeOf(group, node);
   const copies = [...((host.state === 'answers' && host.copies) || []), ...(pulled?.copies ?? [])];
-  const { replicationId, offset = 0 } = copies.find((copy) => copy.path === path) ?? {};
+  return copies.find((copy) => copy.path === path);
+}
+
+/** Whether it holds just the files of a standby that was following the present primary when it crashed. */
+function isPrecaution(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
+  const { replicationId } = indexed(group, snapshot) ?? {};
+  const primary = primaryOf(group);
+  const isFromFiles = journalOf(nodeOf(group, snapshot.node).host)?.some(
+    (entry) => entry.event === 'start' && entry.role === 'replica' && entry.replicationId === replicationId,
+  );
+  if (isFromFiles !== true || primary === undefined || replicationId === undefined) return false;
+  return entryOf(ledgerOf(group), replicationId)?.restart?.replicationId === primary.replicationId;
+}
+
+/** Whether its replication history proves that it has writes which the primary never got. */
+function isAhead(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
+  const { replicationId, offset = 0 } = indexed(group, snapshot) ?? {};
   const primary = primaryOf(group);
   if (replicationId === undefined || primary === undefined) return false;
   return extraBytesOf(compare(ledgerOf(group), { replicationId, offset }, primary)) > 0;
 }
 
+/** Whether a change has lost writes, or may have lost some that no probe saw. */
+function mayHaveLost(record: TransitionRecord): boolean {
+  const { kind, lostBytes, lostKeys, lostBytesExact, lostBytesKnown, unreplicatedSeconds } = record;
+  if (lostBytes === undefined) return kind === 'Failover' || lostKeys !== undefined;
+  if (lostBytes > 0 || lostKeys !== undefined) return true;
+  return lostBytesKnown === true && lostBytesExact !== true && unreplicatedSeconds !== 0;
+}
+
 function hasLossOnRecord({ history = [] }: Status, { node, path, epoch }: PreservedSnapshot): boolean {
   return history.some((record, at) => {
-    const { kind, lostBytes, lostKeys, preserved, from } = record;
-    const isLoss = lostBytes === undefined ? kind === 'Failover' : lostBytes > 0;
-    if (!isLoss && lostKeys === undefined) return false;
+    const { preserved, from } = record;
+    if (!mayHaveLost(record)) return false;
     if (preserved !== undefined) return preserved === `${node}:${path}`;
     return record.epoch >= epoch || (at === 0 && from === node);
   });

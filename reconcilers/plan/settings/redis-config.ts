@@ -65,6 +65,10 @@ function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
 }
 
+/** Whether a controller has configured this server, whatever status says. */
+export const isManaged = ({ data }: NodeFacts): boolean =>
+  data?.config['repl-backlog-ttl'] === ownSettings['repl-backlog-ttl'];
+
 const alone = 'min-replicas-to-write';
 
 /** The settings that the controller changes although the spec does not name them. */
@@ -137,13 +141,14 @@ function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boo
 }
 
 /**
- * Lets the primary accept writes alone, once its standby is lost or no failover could follow. It is an action of its own,
- * because clients wait for it. A primary that the controller or its watchdog has closed is opened with its other settings.
+ * Lets the primary accept writes alone, after its start, once its standby is lost or when no failover could follow. It is
+ * an action of its own, because clients wait for it. A primary that the controller or its watchdog has closed is opened
+ * with its other settings.
  */
 export function liftWriteFence(group: Group, primary: NodeFacts): Effect | undefined {
   const canRefuse = canBeReplaced(group, primary);
-  if (primary.primary?.config[alone] !== '1' || wantedAlone(primary, primary, canRefuse) !== '0')
-    return undefined;
+  const isFenced = ['1', closedAtStart[alone]].includes(primary.primary?.config[alone] ?? '');
+  if (!isFenced || wantedAlone(primary, primary, canRefuse) !== '0') return undefined;
   return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
 }
 

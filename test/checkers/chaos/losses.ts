@@ -15,6 +15,8 @@ export interface Loss {
   readonly bytes: number;
   /** What the controller said. */
   readonly countedBytes: number | undefined;
+  /** What was written in the last seconds, which the controller said may be missing too. */
+  readonly boundedBytes: number;
   readonly exact: boolean | undefined;
   /** Lost writes that are in a copy of the old primary's data. */
   readonly inCopies: number;
@@ -49,12 +51,20 @@ export function lossOf(
     writes: writes.length,
     bytes: bytesOf(writes),
     countedBytes: record.lostBytes,
+    boundedBytes: bytesOf(withinBound(record, writes)),
     exact: record.lostBytesExact,
     ...whereabouts(writes, (write) => holdersOf(write, record, history), history, {
       ledger,
       incident: `epoch ${record.epoch}`,
     }),
   };
+}
+
+function withinBound(record: TransitionRecord, writes: readonly WriteRecord[]): WriteRecord[] {
+  const { lostBytesKnown, lostBytesExact, unreplicatedSeconds = Number.POSITIVE_INFINITY } = record;
+  if (lostBytesKnown !== true || lostBytesExact === true) return [];
+  const last = writes.reduce((latest, { answered }) => Math.max(latest, answered), 0);
+  return writes.filter(({ answered }) => answered > last - unreplicatedSeconds * 1000);
 }
 
 export function strayLoss(

@@ -61,3 +61,10 @@ test('by how much an estimate was too high is told', () => {
   const verdict = checkHistory(failover({ lostBytes: bytes + 20_000, lostBytesExact: false }));
   assert.deepEqual([verdict.problems, verdict.estimatedAboveBytes], [[], 20_000]);
 });
+
+test('a known loss may be too low within its bound, and never far too high', () => {
+  const isRight = (lostBytes: number, unreplicatedSeconds: number) =>
+    checkHistory(failover({ lostBytes, unreplicatedSeconds, lostBytesExact: false, lostBytesKnown: true }))
+      .lostBytesCountedRight;
+  assert.deepEqual([isRight(0, 1), isRight(0, 0), isRight(20_000, 1)], [true, false, false]);
+});

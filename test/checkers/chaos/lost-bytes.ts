@@ -33,8 +33,8 @@ export function judgeCounts(
   ledger: ChaosLedger,
 ): Counts {
   const tooLow = losses.filter(
-    ({ kind, countedBytes, bytes }) =>
-      !isPlanned(kind) && (countedBytes === undefined || countedBytes < bytes),
+    ({ kind, countedBytes, boundedBytes, bytes }) =>
+      !isPlanned(kind) && (countedBytes === undefined || countedBytes + boundedBytes < bytes),
   );
   const problems = tooLow.map(
     (loss) =>
@@ -43,15 +43,15 @@ export function judgeCounts(
   let estimatedAbove = 0;
   const uncounted = new Set(strays);
   for (const record of history.transitions) {
-    const { kind, epoch, lostBytes, lostBytesExact } = record;
+    const { kind, epoch, lostBytes, lostBytesExact, lostBytesKnown } = record;
     if (lostBytes === undefined) continue;
     const own = [...(lost.get(record) ?? []), ...alone(record, strays, history)];
     const above = lostBytes - bytesOf(own);
     if (above >= 0) for (const write of own) uncounted.delete(write);
-    if (lostBytesExact !== true) estimatedAbove = Math.max(estimatedAbove, above);
+    if (lostBytesExact !== true && lostBytesKnown !== true) estimatedAbove = Math.max(estimatedAbove, above);
     else if (above > (isPlanned(kind) ? 0 : overheadOf(own)))
       problems.push(
-        `${kind} of epoch ${epoch} lost exactly ${lostBytes} bytes by the controller, which is far more than was lost (${bytesOf(own)})`,
+        `${kind} of epoch ${epoch} lost ${lostBytesExact ? 'exactly' : 'at least'} ${lostBytes} bytes by the controller, which is far more than was lost (${bytesOf(own)})`,
       );
     else if (above > 0) ledger.excuse('untracked-writes', `epoch ${epoch}`);
   }

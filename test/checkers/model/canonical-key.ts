@@ -194,6 +194,7 @@ class KeyWriter {
     const isUp = redis.process === 'running' || redis.process === 'hung';
     if (redis.process === 'hung') this.#put(redis.stall, this.#blockedFor(redis));
     if (!redis.configWritable) this.#put('W');
+    if (redis.hasHook) this.#put('K');
     this.#integrity(redis);
     if (isUp) {
       this.#data(redis.data);

@@ -14,10 +14,12 @@ import type {
   RedisView,
   UnitView,
 } from '../../../reconcilers/facts/observation.ts';
+import type { History } from '../../../reconcilers/lineage/history.ts';
 import { HostDouble } from '../../support/fakes/host-double.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { admit, guardView, saveGuard, setGuard } from '../../support/node/sim-guard.ts';
 import { integrityView } from '../../support/node/sim-integrity.ts';
+import { configToSave } from '../../support/node/start-hook.ts';
 import type { ModelRedis } from './model-redis.ts';
 import { bytesPerWrite, takesWrites } from './model-redis.ts';
 import type { ModelHost, ModelUnit, ModelWorld } from './model-world.ts';
@@ -161,11 +163,15 @@ export class ModelRedisPort implements RedisNodePort {
     });
   }
 
-  promote(): Promise<Outcome> {
-    return this.#mutate('promote', () => {
+  async promote(): Promise<Outcome> {
+    let promoted: History | undefined;
+    const outcome = await this.#mutate('promote', (redis) => {
       this.#between.judge('promote', this.#name);
       this.#between.world.promote(this.#name);
+      const { replicationId, offset, previousId, previousEnd } = redis.data;
+      promoted = { replicationId, offset, previousReplicationId: previousId, previousEndOffset: previousEnd };
     });
+    return outcome.kind === 'done' && promoted !== undefined ? { ...outcome, promoted } : outcome;
   }
 
   async dropClients(): Promise<Outcome> {
@@ -176,7 +182,7 @@ export class ModelRedisPort implements RedisNodePort {
     const outcome = await this.#mutate('persist', (redis) => {
       if (!redis.configWritable) return;
       redis.savedRole = { role: redis.role, of: redis.of };
-      redis.savedConfig = { ...redis.config };
+      redis.savedConfig = configToSave(redis);
       saveGuard(redis);
     });
     return outcome.kind === 'done' && !this.#redis.configWritable ? notWritten : outcome;

@@ -1,3 +1,4 @@
+import { closedAtStart } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { freshGuard, type Linked } from '../../support/node/sim-guard.ts';
 import { intact, type SimIntegrity } from '../../support/node/sim-integrity.ts';
 
@@ -24,6 +25,8 @@ export interface ModelRedis extends Linked {
   pausedUntil: number;
   /** It keeps an append-only file, which holds all writes and names no history. */
   appendOnly: boolean;
+  /** The start hook closes it when it starts as a primary. A controller always comes to open it. */
+  hasHook: boolean;
   /** Whether CONFIG REWRITE comes through. */
   configWritable: boolean;
   /** Set: the replica takes nothing from its primary for now. */
@@ -88,6 +91,7 @@ export function freshRedis(name: string): ModelRedis {
     linkLostAt: 0,
     pausedUntil: 0,
     appendOnly: false,
+    hasHook: false,
     configWritable: true,
     lagging: false,
     savedRole: { role: 'primary', of: undefined },
@@ -163,6 +167,7 @@ export function startProcess(redis: ModelRedis, now: number): void {
   redis.heardAt = 0;
   redis.config = { ...redis.savedConfig };
   redis.guard = redis.savedGuard;
+  if (redis.hasHook && redis.role === 'primary') Object.assign(redis.config, closedAtStart);
   const kept = redis.snapshot;
   if (redis.appendOnly) {
     redis.data = { ...freshData(`${redis.name}-aof${redis.incarnation}`), log: kept.log };

@@ -29,6 +29,8 @@ export interface ModelScope {
   readonly appendOnly?: boolean;
   /** From the root on no Redis may write its config file, until somebody allows it. */
   readonly lockedConfigs?: boolean;
+  /** The nodes have the start hook. */
+  readonly hooked?: boolean;
   /** Nobody is promoted instead of a lost primary but on request. */
   readonly manual?: boolean;
   /** Where paths begin; absent: everywhere that is known. */

@@ -51,7 +51,10 @@ export async function rootsOf(scope: ModelScope): Promise<readonly Root[]> {
   ];
   for (const { state } of all) {
     state.manual = scope.manual === true;
-    for (const redis of state.world.redis) redis.configWritable = scope.lockedConfigs !== true;
+    for (const redis of state.world.redis) {
+      redis.configWritable = scope.lockedConfigs !== true;
+      redis.hasHook = scope.hooked === true;
+    }
   }
   return all.filter(({ name }) => scope.roots === undefined || scope.roots.includes(name));
 }

@@ -114,6 +114,14 @@ export const worlds: readonly SmallWorld[] = [
       {
         ...two,
         ...pairs,
+        name: 'closed starts',
+        hooked: true,
+        writes: 2,
+        only: ['crash a', 'stop', 'power fails'],
+      },
+      {
+        ...two,
+        ...pairs,
         name: 'config files that cannot be written',
         lockedConfigs: true,
         writes: 2,

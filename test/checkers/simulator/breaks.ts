@@ -71,8 +71,7 @@ export const breaks: readonly Break[] = [
   {
     name: 'a loss is told as none',
     mutation: {
-      'estimated-loss': '{ $bytes: $sum, $exact: false } -> { $bytes: 0, $exact: true }',
-      'exact-loss': 'return $lost; -> return { $bytes: 0, $exact: true };',
+      'counted-loss': '{ $lost: $bytes, $exact: $isExact } -> { $lost: 0, $exact: true }',
     },
     foundAs: ['S3'],
   },

@@ -9,7 +9,6 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { isCurrentOverride } from '../../../reconcilers/facts/situation.ts';
-import { noLedger } from '../../../reconcilers/lineage/history.ts';
 import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
@@ -19,7 +18,7 @@ import { positionOf } from '../../support/node/redis-commands.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
-import { act, settledGroup, startWithPreviousId } from '../../support/world/sim-steps.ts';
+import { act, settledGroup } from '../../support/world/sim-steps.ts';
 import { bytesPerWrite } from '../../support/world/world.ts';
 
 /** What the simulator found, told again without it. The seeds are those of the code as it was then (76554e8 and what followed). */
@@ -139,8 +138,8 @@ test('a replica never holds more of a history than the primary that writes it, w
   const view = { replicationId: 'x', previousReplicationId: 'w', previousEndOffset: 50, keys: 1 };
   const primary = { ...view, role: 'primary', offset: 100 } as PrimaryView;
   const replica = { ...view, role: 'replica', previousEndOffset: 40, offset: 140 } as ReplicaView;
-  assert.equal(mayLoseData(noLedger, replica, primary), false);
-  assert.equal(mayLoseData(noLedger, { ...replica, replicationId: 'w' }, primary), true);
+  assert.equal(mayLoseData([], replica, primary), false);
+  assert.equal(mayLoseData([], { ...replica, replicationId: 'w' }, primary), true);
 });
 
 test('a failover that is paused right after the promotion is not closed for the old primary (seed 124)', async () => {
@@ -382,11 +381,12 @@ test('a replica that was far behind on a link that was up is not promoted by who
     world.advance(1000);
     await group.pass();
   }
-  endProcess(world.get('a'), 'crashed', world.now);
+  const a = world.get('a');
+  a.snapshot = a.data;
+  endProcess(a, 'crashed', world.now);
   group.restart();
   await letPass(group, 15);
-  assert.equal(world.get('b').role, 'replica');
-  assert.equal(group.condition('Ready')?.reason, 'NoEligibleCandidate');
+  assert.deepEqual([a.process, a.role, world.get('b').role], ['running', 'primary', 'replica']);
 });
 
 test('what comes after an order that took long is decided anew (seed 4057)', async () => {
@@ -432,9 +432,10 @@ test('a primary that restarts with all its data is not given up for one that was
     a.snapshot = a.data;
     startProcess(a, world.now);
     world.cut('a', 'b', false);
-    world.write();
-    assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
+    await group.pass();
+    await letPass(group, 15);
     assert.equal(group.status.currentPrimary, leader, `${ahead} writes ahead`);
+    assert.equal(group.condition('Ready')?.reason === 'SplitBrainUndecided', leader === 'a');
   }
 });
 
@@ -586,14 +587,14 @@ test('when a new primary dies with the old one before either is sure of its role
         redis.snapshot = redis.data;
         endProcess(redis, 'crashed', world.now);
       }
-      startWithPreviousId(first === 'a' ? a : b, world.now);
+      startProcess(first === 'a' ? a : b, world.now);
     };
     group.edit({ primary: 'b' });
     for (let pass = 0; pass < 4; pass += 1) {
       await group.pass();
       world.advance(100);
     }
-    for (const redis of [a, b]) if (redis.process === 'crashed') startWithPreviousId(redis, world.now);
+    for (const redis of [a, b]) if (redis.process === 'crashed') startProcess(redis, world.now);
     assert.ok(await group.settle(), JSON.stringify(group.status.conditions));
     const lost = [...world.acknowledged].filter((write) => !world.writesIn(b.data).includes(write));
     assert.equal(group.status.currentPrimary, first);

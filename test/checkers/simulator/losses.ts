@@ -39,9 +39,8 @@ const inexactness = 0.02;
 const inexactWrites = 10;
 
 /**
- * Judges what a failover says that it has cost (S3), against what was lost. What is told as exact must be so to the byte; an estimate must not be lower than what
- * the controller itself saw. What it makes of the time in which nobody saw anything is held against the truth, too,
- * but for what its candidate had heard of and not taken, and counted where it is too low.
+ * Judges what a failover says that it has cost (S3), against what was lost. An exact figure must be right to the byte. Any
+ * other must cover what the controller saw, and be zero if nothing was lost. With its bound in seconds it must cover the rest.
  */
 export class Losses {
   readonly #bench: Bench;
@@ -167,13 +166,14 @@ export class Losses {
     const isCounted = isNew && limit === undefined;
     if (isCounted) tally.lossesJudged += 1;
     const { lostBytes = 0, lostBytesExact = false, epoch } = told;
+    const bound = lostBytes + this.#bytesIn(told.unreplicatedSeconds ?? Number.POSITIVE_INFINITY);
     const seen = sights.of(by, lost.from);
     const inAll = lost.inAll ?? this.#bytesOf(lost, undefined);
     const most = lostBytesExact ? Math.max(inAll, lost.missing, this.#missingNow(lost)) : inAll;
     const known = knownOf(lost, seen);
     const least =
       lost.inAll === undefined ? this.#bytesOf(lost, seen, false, false) : lost.inAll - lost.pings;
-    const how = `${lostBytesExact ? 'exactly' : 'at the most'} ${lostBytes} bytes of ${lost.from}'s`;
+    const how = `${lostBytesExact ? 'exactly' : 'at least'} ${lostBytes} bytes of ${lost.from}'s`;
     const when =
       lost.inAll === undefined ? 'while that was none of its replicas' : 'when that was a replica again';
     const words = `epoch ${epoch} (${told.cause}) tells ${how} as lost ${when}, and it was ${most}`;
@@ -181,12 +181,17 @@ export class Losses {
     const incident = `epoch ${epoch}`;
     if (lostBytesExact ? lostBytes < least || lostBytes > most : lostBytes < this.#tolerated(known))
       breach({ rule: 'S3', words, excuse: limit, incident });
-    // The rate of writes that no probe saw is a guess.
-    else if (!lostBytesExact && lostBytes < Math.max(known, this.#bytesOf(lost, undefined, false, false)))
+    else if (
+      lostBytes > 0 &&
+      Math.max(most, lost.missing, this.#missingNow(lost), this.#bytesOf(lost, undefined, true)) === 0
+    )
+      breach({ rule: 'S3', words, excuse: limit, incident });
+    // The lag of a replica that no probe saw is a guess.
+    else if (!lostBytesExact && bound < Math.max(known, this.#bytesOf(lost, undefined, false, false)))
       breach({ rule: 'S3', words, excuse: 'low-loss-estimate', incident });
     if (isCounted && !lostBytesExact) {
       tally.estimates += 1;
-      if (lostBytes < this.#tolerated(inAll - lost.heardOf)) tally.lowEstimates += 1;
+      if (bound < this.#tolerated(inAll - lost.heardOf)) tally.lowEstimates += 1;
     }
   }
 
@@ -205,6 +210,11 @@ export class Losses {
     const { data } = stage.server(lost.to);
     const inAll = missingFrom(data, stage.server(lost.from).data);
     return Math.max(inAll, this.#bytesOf({ ...lost, got: data }, undefined));
+  }
+
+  #bytesIn(seconds: number): number {
+    const { writesPerSecond, bytesPerWrite } = this.#bench.stage.options;
+    return Math.ceil(seconds * writesPerSecond) * bytesPerWrite;
   }
 
   #tolerated(bytes: number): number {

@@ -52,8 +52,11 @@ export function settingOf(seed: number, placement: Placement = 'apart'): Setting
   const saveMs = chance.pick([250, 250, chance.scaled(300, 30_000), chance.scaled(30_000, 600_000)] as const);
   // Drawn apart: the other draws of a seed stay what they were.
   const address = new Chance(seed, 'address').happens(0.3) ? [simAddressUnit] : [];
+  const hook = new Chance(seed, 'hook');
+  const hooked = names.filter(hook.pick([() => true, () => false, () => hook.happens(0.5)] as const));
   return {
     names,
+    hooked: hasHosts ? hooked : [],
     units: hasHosts ? [...address, ...units] : [],
     isWarm: new Chance(seed, 'warm').happens(0.3),
     isUnguarded: new Chance(seed, 'guard').happens(0.15),

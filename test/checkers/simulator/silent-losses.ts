@@ -246,9 +246,9 @@ const isNameless = (left: Data, data: Data, kept: number): boolean =>
 const isNamedBy = ({ segment: { id, parent } }: Data, { segment }: Data): boolean =>
   segment.id === id || segment.id === parent?.id;
 
-/** Of a failover without a figure, status and its event say that it is unknown how much was lost. */
-const tellsLoss = ({ kind, lostBytes }: TransitionRecord): boolean =>
-  lostBytes === undefined ? kind === 'Failover' : lostBytes > 0;
+/** Status names a loss, or says that the last writes may be missing. */
+const tellsLoss = ({ kind, lostBytes = 0, lostBytesExact, unreplicatedSeconds }: TransitionRecord): boolean =>
+  lostBytes > 0 || (kind === 'Failover' && lostBytesExact !== true && unreplicatedSeconds !== 0);
 
 const toldLoss = ({ epoch, startTime, lostBytes }: TransitionRecord): string =>
   `${epoch} ${startTime} ${lostBytes}`;

@@ -7,7 +7,7 @@ import { Deadline } from '../../../controller/redis/transport/deadline.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { done } from '../../support/node/outcomes.ts';
-import { RedisCalls } from '../../support/node/redis-calls.ts';
+import { outcomeOf, RedisCalls } from '../../support/node/redis-calls.ts';
 import type { ClientTerms } from './client-connection.ts';
 import { HeldClient } from './client-connection.ts';
 
@@ -73,6 +73,7 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
   }
 
   protected async send(_name: string, ...commands: Command[]): Promise<Outcome> {
+    let outcome: Outcome = done;
     for (const command of commands) {
       const [verb] = command;
       // A server that is busy with a script cannot be claimed.
@@ -81,10 +82,10 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
         : this.#claim.ready(deadline()));
       if (opened.kind !== 'ready') return opened;
       const refusal = verb === 'replicaof' ? this.#lastLook.refusal(opened.connection) : undefined;
-      const failure = refusal ?? failureOf(await opened.connection.run([command], 500));
-      if (failure !== undefined) return failure;
+      outcome = refusal ?? outcomeOf(await opened.connection.run([command], 500));
+      if (outcome.kind !== 'done') break;
     }
-    return done;
+    return outcome;
   }
 
   /** The last of the commands asks for the position. */

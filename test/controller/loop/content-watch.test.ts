@@ -5,7 +5,6 @@ import { ContentWatch } from '../../../controller/loop/watches/content-watch.ts'
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
-import { noLedger } from '../../../reconcilers/lineage/history.ts';
 import { primaryView, replicaOf } from '../../reconcilers/group-of.ts';
 
 const restarted = primaryView({ runId: 'second', replicationId: 'id-2', offset: 0 });
@@ -28,7 +27,7 @@ function watched() {
       redis,
       host: { state: 'none' } as const,
     }));
-    return watch.take(nodes, { nodes: seen }, noLedger).comparisons?.[0]?.state;
+    return watch.take(nodes, { nodes: seen }, []).comparisons?.[0]?.state;
   };
   return { jobs, stateAt };
 }

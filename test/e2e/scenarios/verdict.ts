@@ -15,7 +15,7 @@ export interface Ending {
   readonly notReady?: string;
   /** The controller was removed, so there is no status. */
   readonly isUnmanaged?: true;
-  /** Acknowledged writes may be gone. They must be counted, except after a restore or a manual takeover. */
+  /** Acknowledged writes may be gone. They must be counted or bounded, except after a restore or a manual takeover. */
   readonly mayLose?: boolean | 'uncounted';
   /** Keys that a restore removed on request, and that its backup was shown to hold. */
   readonly backedUp?: ReadonlySet<string>;
@@ -86,7 +86,7 @@ export function judge(facts: Facts): Verdict {
   );
   const problems = [
     ...overlapProblems(records),
-    ...lossProblems(facts, countedBytes(changes)),
+    ...lossProblems(facts, changes),
     ...endProblems(facts),
     ...botProblems(facts),
     ...copyProblems(facts),
@@ -144,12 +144,15 @@ const overlapProblems = (records: readonly BotRecord[]): string[] =>
       `${bot} ran on ${nodes.join(' and ')} at once for ${round(toMs - fromMs)} ms`,
   );
 
-function lossProblems({ ending, lostKeys }: Facts, countedLostBytes: number): string[] {
+function lossProblems({ ending, lostKeys }: Facts, changes: readonly TransitionRecord[]): string[] {
   if (lostKeys.length === 0 || ending.mayLose === 'uncounted') return [];
   const sample = lostKeys.slice(0, 3).join(', ');
   const lost = `${lostKeys.length} acknowledged writes were lost (${sample} …)`;
   if (ending.mayLose !== true) return [lost];
-  return countedLostBytes > 0 ? [] : [`${lost}, and counted as 0 bytes`];
+  const isBounded = changes.some(
+    ({ lostBytesExact, unreplicatedSeconds }) => !lostBytesExact && unreplicatedSeconds,
+  );
+  return countedBytes(changes) > 0 || isBounded ? [] : [`${lost}, and counted as 0 bytes`];
 }
 
 function endProblems({ ending, status, roles }: Facts): string[] {

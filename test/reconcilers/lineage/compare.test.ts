@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { compare, extraBytesOf, type Relation } from '../../../reconcilers/lineage/compare.ts';
-import { type History, type Ledger, noLedger, type Server } from '../../../reconcilers/lineage/history.ts';
+import type { History, Ledger, Server } from '../../../reconcilers/lineage/history.ts';
 import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
 import { processAfter } from '../../../reconcilers/lineage/run.ts';
 import { ledgerAfter } from '../../../reconcilers/lineage/update-ledger.ts';
@@ -76,7 +76,7 @@ test('replication-id arithmetic agrees with a byte-by-byte comparison of the dat
         [a, b],
         [b, a],
       ] as const) {
-        const relation = compare(noLedger, node.history, reference.history);
+        const relation = compare([], node.history, reference.history);
         assert.notEqual(relation.kind, 'unknown');
         assert.equal(relation.kind, obviously(node, reference));
         if (relation.kind === 'behind') continue;
@@ -90,7 +90,7 @@ test('replication-id arithmetic agrees with a byte-by-byte comparison of the dat
 
 test('histories without a shared id cannot be compared', () => {
   assert.equal(
-    compare(noLedger, { replicationId: 'x', offset: 5 }, { replicationId: 'y', offset: 9 }).kind,
+    compare([], { replicationId: 'x', offset: 5 }, { replicationId: 'y', offset: 9 }).kind,
     'unknown',
   );
 });
@@ -110,7 +110,7 @@ test('the ledger relates any two data sets of a tree of histories, as their byte
   fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
       const copies = [grow(start('root'), 5)];
-      let ledger = noLedger;
+      let ledger: Ledger = [];
       for (const [at, { from, before, after }] of steps.entries()) {
         const child = grow(branch(grow(copies[from % copies.length] as Copy, before), `id-${at}`), after);
         ledger = probed(ledger, child.history);
@@ -125,7 +125,7 @@ test('the ledger relates any two data sets of a tree of histories, as their byte
 });
 
 test('the ledger keeps the 16 newest replication IDs, and is unchanged by a probe that shows nothing new', () => {
-  let [copy, ledger] = [start('root'), noLedger];
+  let [copy, ledger] = [start('root'), []];
   for (let at = 1; at <= 20; at += 1) {
     copy = grow(branch(copy, `id-${at}`), 5);
     ledger = probed(ledger, copy.history);
@@ -142,7 +142,7 @@ test('equal content proves that a restarted primary has the data of its replica,
     { name: 'b', data: replica, run: undefined },
   ];
   const after = (state: 'equal' | 'running' | 'failed') =>
-    ledgerAfter(noLedger, nodes, [{ replica: 'b', primary: 'a', state }]);
+    ledgerAfter([], nodes, [{ replica: 'b', primary: 'a', state }]);
   assert.equal(mayLoseData(after('running'), replica, primary), true);
   assert.equal(mayLoseData(after('failed'), replica, primary), true);
   assert.equal(mayLoseData(after('equal'), replica, primary), false);
@@ -154,7 +154,7 @@ test('a primary that takes a new ID for its first replica keeps its past, unless
   const earlier = server({ replicationId: 'old', offset: 900 }, { role: 'replica', link: 'down' });
   const kindAfter = (before: Server, change: Partial<Server>) => {
     const data = server({ replicationId: 'new', offset: 914 }, change);
-    const ledger = ledgerAfter(noLedger, [{ name: 'a', data, run: processAfter(undefined, before, 0) }], []);
+    const ledger = ledgerAfter([], [{ name: 'a', data, run: processAfter(undefined, before, 0) }], []);
     return compare(ledger, earlier, data).kind;
   };
   assert.equal(kindAfter(earlier, {}), 'behind');
@@ -166,6 +166,6 @@ test('a primary that takes a new ID for its first replica keeps its past, unless
 test('the offset of a primary without a backlog proves nothing, since its writes do not move it', () => {
   const source = server({ replicationId: 'old', offset: 900 });
   const promoted = server(branch(grow(start('old'), 900), 'new').history);
-  assert.equal(mayLoseData(noLedger, promoted, source), false);
-  assert.equal(mayLoseData(noLedger, { ...promoted, hasNoBacklog: true }, source), true);
+  assert.equal(mayLoseData([], promoted, source), false);
+  assert.equal(mayLoseData([], { ...promoted, hasNoBacklog: true }, source), true);
 });

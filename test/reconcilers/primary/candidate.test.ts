@@ -149,13 +149,14 @@ test('a new primary that restarted as a replica leads again with the history tha
   const startTime = isoTime(-20_000);
   const change = { kind: 'Failover', from: 'a', to: 'b', epoch: 3, fromEpoch: 2, step: 'Fence' } as const;
   const transition = { ...change, cause: 'PrimaryHung', startTime };
-  const promotedWith = { replicationId: 'old', offset: 1_000_000 };
-  const progress = { epoch: 3, handedOver: false, persisted: [], decidedAt: 0, unknowns: 0, promotedWith };
-  const memory: Memory = { ...emptyMemory, nodes: { a: { lastSeen: seen(1_000) } }, progress };
+  const ledger = [
+    { replicationId: 'its own', node: 'b', parent: { replicationId: 'old', offset: 1_000_000 } },
+  ];
+  const progress = { epoch: 3, handedOver: false, persisted: [], decidedAt: 0, unknowns: 0 };
+  const memory: Memory = { ...emptyMemory, nodes: { a: { lastSeen: seen(1_000) } }, progress, ledger };
   const open = { status: { ...status, transition }, memory };
   assert.equal(reason(situation({ replicationId: 'its own', offset: 1_200_000 }, open)), undefined);
-  // Less than it was promoted with: it came back with something else.
-  const less = situation({ replicationId: 'its own', offset: 900_000 }, open);
+  const less = situation({ replicationId: 'another', offset: 900_000 }, open);
   assert.equal(reason(less), 'CandidateHistoryUnknown');
 });
 
@@ -448,7 +449,8 @@ test('a replica of the old primary may take over from a node that was promoted w
         ct102: { redis: replicaOf('ct100', { link: 'down' }) },
       },
       status: openSwitchover({ kind: 'Failover', cause: 'PrimaryProcessDead' }),
-      progress: { promotedWith: { replicationId, offset: 5_000 } },
+      progress: { promotedAs: 'own' },
+      ledger: [{ replicationId: 'own', node: 'ct101', parent: { replicationId, offset: 5_000 } }],
     });
     const [from, node] = [nodeOf(group, 'ct101'), nodeOf(group, 'ct102')];
     return whyNotTakeOver({ group, from, node, planned: false })?.reason;

@@ -89,6 +89,7 @@ const cases: readonly (readonly [string, GroupTerms, string | undefined, string]
         ct101: { redis: replicaOf('ct100', { link: 'syncing' }) },
         ct102: { redis: replicaOf('ct100', { link: 'syncing', replicationId: 'id-3', offset: 5_600 }) },
       },
+      ledger: [{ replicationId: 'id-3', node: 'ct102', parent: { replicationId: 'id-1', offset: 5_000 } }],
       status: openSwitchover({
         kind: 'Failover',
         to: 'ct102',

@@ -141,7 +141,8 @@ test('where a new primary falls silent and the old one is back, a person can go 
   const terms = {
     status: openSwitchover({ kind: 'Failover', cause: 'PrimaryProcessDead' }),
     nodes: { ct101: silentFor(60) },
-    progress: { promotedAt: now - 70_000, promotedWith: { replicationId: 'id-1', offset: 5_000 } },
+    progress: { promotedAt: now - 70_000, promotedAs: 'own' },
+    ledger: [{ replicationId: 'own', node: 'ct101', parent: { replicationId: 'id-1', offset: 5_000 } }],
   } satisfies GroupTerms;
   const asked = decidePrimary(groupOf(terms));
   assert.equal(words(asked), 'blocked: PrimaryUnreachable');

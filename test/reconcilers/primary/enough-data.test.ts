@@ -30,9 +30,11 @@ const unheard = (seconds: number) => ({
   ct101: { redis: replicaOf('ct100', { lastIoSeconds: seconds }) },
 });
 /** From its append-only file, which names no history. */
+const withFile = { replicationId: 'id-1', offset: 5_000, aofBytes: 900, time: ago(9) };
 const cameBackFromFile = (aofBytes: number) => ({
   ct100: {
-    memory: { lastSeen: { replicationId: 'id-1', offset: 5_000, aofBytes: 900, time: ago(9) } },
+    memory: { lastSeen: withFile },
+    restartedFrom: withFile,
     redis: replicaOf('ct101', {
       replicationId: 'new',
       offset: 0,
@@ -119,17 +121,18 @@ test('a node that died right after a handover does not lead again without what i
 });
 
 test('a primary that handed over a moment ago and restarted as a replica has everything, though it names only the new history (seed 360479)', () => {
-  const reasonAfter = (seconds: number, offset: number) => {
+  const reasonAfter = (seconds: number, replicationId: string) => {
     const lastSeen = { replicationId: 'id-1', offset: 5_000, keys: 1_000, time: ago(seconds) };
     const status = openSwitchover({ from: 'ct100', to: 'ct101', lastSeen, startTime: ago(seconds) });
-    const restarted = replicaOf('ct101', { replicationId: 'id-2', offset, keys: 1_000, link: 'down' });
+    const restarted = replicaOf('ct101', { replicationId, offset: 5_100, keys: 1_000, link: 'down' });
     return reasonOf({
       node: 'ct100',
       nodes: { ct100: { redis: restarted, memory: { lastSeen } }, ct101: crashed },
+      ledger: [{ replicationId: 'id-2', node: 'ct101', parent: { replicationId: 'id-1', offset: 5_000 } }],
       status,
     });
   };
-  assert.equal(reasonAfter(9, 5_100), undefined);
-  assert.equal(reasonAfter(9, 4_900), 'CandidateHistoryUnknown');
-  assert.equal(reasonAfter(900, 5_100), 'CandidateHistoryUnknown');
+  assert.equal(reasonAfter(9, 'id-2'), undefined);
+  assert.equal(reasonAfter(9, 'id-0'), 'CandidateHistoryUnknown');
+  assert.equal(reasonAfter(900, 'id-2'), 'CandidateHistoryUnknown');
 });

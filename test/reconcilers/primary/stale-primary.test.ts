@@ -67,7 +67,7 @@ const cases: readonly (readonly [string, GroupTerms, boolean])[] = [
     {
       nodes: { ct100: { redis: fromSnapshot(4_000, { previousReplicationId: 'id-0' }) } },
       status: openSwitchover({ kind: 'Failover', from: 'ct102', to: 'ct100' }),
-      progress: { promotedWith: { replicationId: 'id-0', offset: 4_000 } },
+      progress: { promotedAs: 'id-2' },
     },
     false,
   ],

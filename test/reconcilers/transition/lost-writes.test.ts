@@ -3,11 +3,8 @@ import { test } from 'node:test';
 import type { LastSeen, Transition, TransitionRecord } from '../../../crd/status.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import type { Reason } from '../../../reconcilers/reasons.ts';
-import {
-  countedLosses,
-  recountLosses,
-  unreplicatedSeconds,
-} from '../../../reconcilers/transition/lost-writes.ts';
+import { unreplicatedSeconds } from '../../../reconcilers/transition/loss-bound.ts';
+import { countedLosses, recountLosses } from '../../../reconcilers/transition/lost-writes.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import {
@@ -30,7 +27,7 @@ const endedAgo = (seconds: number) => ({
 const linkDown = { redis: replicaOf('ct100', { link: 'down', linkDownSeconds: 10 }) };
 const quietLink = { redis: replicaOf('ct100', { lastIoSeconds: 4 }) };
 
-/** A failover from ct100 to ct101 is about to begin. */
+/** A failover from ct100 to ct101 is about to begin. Without a probe of ct100, a second of lag is added. */
 const unheard: readonly (readonly [string, Reason, GroupTerms['nodes'], number | undefined])[] = [
   [
     'ct100 was stopped cleanly while ct101 heard it',
@@ -42,13 +39,13 @@ const unheard: readonly (readonly [string, Reason, GroupTerms['nodes'], number |
     'ct100 was killed a second after ct101 had lost its link',
     'PrimaryProcessDead',
     { ct100: endedAgo(9), ct101: linkDown },
-    1,
+    2,
   ],
   [
     'ct100 is silent, and ct101 last heard it 4 s ago',
     'PrimaryHostDown',
     { ct100: silentFor(5), ct101: quietLink },
-    4,
+    5,
   ],
   [
     'nobody knows when ct101 last heard ct100',
@@ -62,8 +59,11 @@ const unheard: readonly (readonly [string, Reason, GroupTerms['nodes'], number |
 for (const [what, cause, nodes = {}, seconds] of unheard)
   test(`the record says ${seconds === undefined ? 'nothing' : `${seconds} s`} of unreplicated writes when ${what}`, () => {
     const change = { kind: 'Failover', from: 'ct100', to: 'ct101', cause, how: 'promote' } as const;
-    assert.equal(unreplicatedSeconds(groupOf({ nodes }), change), seconds);
-    assert.equal(unreplicatedSeconds(groupOf({ nodes }), { ...change, kind: 'Switchover' }), undefined);
+    assert.equal(unreplicatedSeconds(groupOf({ nodes }), change, undefined), seconds);
+    assert.equal(
+      unreplicatedSeconds(groupOf({ nodes }), { ...change, kind: 'Switchover' }, undefined),
+      undefined,
+    );
   });
 
 /** ct101 got ct100's history up to 5000, and has written its own since. */
@@ -104,7 +104,7 @@ const counts: readonly (readonly [string, Partial<Transition>, number | undefine
   [
     'it wrote 100 bytes a second, too, and 4 s are in doubt',
     { lastSeen: seenAt(5_500, { bytesPerSecond: 100 }), unreplicatedSeconds: 4 },
-    900,
+    500,
     false,
   ],
   [
@@ -118,6 +118,12 @@ const counts: readonly (readonly [string, Partial<Transition>, number | undefine
     { lastSeen: seenAt(5_500), lostBytes: 700 },
     700,
     false,
+  ],
+  [
+    'nothing relates their histories',
+    { lastSeen: seenAt(5_500, { replicationId: 'id-9' }) },
+    undefined,
+    undefined,
   ],
   ['nobody here ever saw ct100: any figure would be made up', {}, undefined, undefined],
 ];
@@ -172,6 +178,12 @@ const recounts: readonly (readonly [string, GroupTerms, number, boolean])[] = [
   [
     'ct100 follows ct101 already, and shows only its data',
     { nodes: { ct100: { redis: replicaOf('ct101', { replicationId: 'id-2' }) } } },
+    500,
+    false,
+  ],
+  [
+    'ct100 has rejoined, and crashed later',
+    { nodes: { ct100: { ...back({ offset: 5_900 }), recorded: { inSync: false } } } },
     500,
     false,
   ],

@@ -27,20 +27,19 @@ test('a change is followed from the moment that its record is saved, not before'
   );
 });
 
-test('a new primary that came back with less and is promoted again counts with that: its offsets go on (seed 200345)', () => {
-  const { memory } = groupOf({ status: openSwitchover(), progress: {} });
-  const promotedWith = (again: { replicationId: string; offset: number }) => {
-    const lives = [{ replicationId: 'id-1', offset: 5_000 }, again];
-    const after = lives.reduce((before, expectedData) => {
-      const promote: Action = { kind: 'promote', node: 'ct101', evenWhileSyncing: true, expectedData };
-      return noteOutcome(before, promote, done, { endedAt: now, epoch: 4 });
-    }, memory);
-    return after.progress?.promotedWith?.offset;
+test('a promotion enters the ledger before any probe has seen it', () => {
+  const promoted = {
+    replicationId: 'own',
+    offset: 5_100,
+    previousReplicationId: 'id-1',
+    previousEndOffset: 5_001,
   };
-  assert.equal(promotedWith({ replicationId: 'own', offset: 5_100 }), 5_000);
-  assert.equal(promotedWith({ replicationId: 'older', offset: 4_000 }), 4_000);
-  // It loaded an append-only file, and counts from 0 again.
-  assert.equal(promotedWith({ replicationId: 'own', offset: 0 }), 5_000);
+  const promote: Action = { kind: 'promote', node: 'ct101', evenWhileSyncing: false };
+  for (const action of [promote, handOver]) {
+    const { ledger } = noteOutcome(before, action, { kind: 'done', promoted }, { endedAt: now, epoch: 4 });
+    const parent = { replicationId: 'id-1', offset: 5_000 };
+    assert.deepEqual(ledger?.[0], { replicationId: 'own', node: 'ct101', parent });
+  }
 });
 
 test('the time of the programs does not count that of the clients’ address', () => {

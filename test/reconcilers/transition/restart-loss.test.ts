@@ -373,7 +373,8 @@ test('what a node took that was promoted, and died before the old primary led ag
         },
         ct101: { redis: replicaOf('ct100', { replicationId: 'own', offset, link: 'down' }) },
       },
-      progress: { promotedWith: { replicationId: 'id-1', offset: 5_000 } },
+      progress: { promotedAs: 'own' },
+      ledger: [{ replicationId: 'own', node: 'ct101', parent: { replicationId: 'id-1', offset: 5_000 } }],
     });
     const { transition, ...status } = open.status;
     return lossByRestart({ ...open, status }, nodeOf(open, 'ct100'), transition)?.lostBytes;

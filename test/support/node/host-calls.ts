@@ -9,6 +9,7 @@ import { done, lost } from './outcomes.ts';
 import { redisPort } from './redis-commands.ts';
 import { endProcess, isShut, snapshotFile, startProcess } from './server.ts';
 import type { Stage } from './stage.ts';
+import { assignStandby } from './start-hook.ts';
 import { beginStop, crash, isPastGate, isUnknown, type SimUnit } from './unit.ts';
 import { renew } from './watchdog.ts';
 
@@ -103,6 +104,7 @@ export abstract class HostCalls extends HostDouble {
     const apply = (): Outcome => {
       if ((order === 'startRedis' || order === 'stopRedis') && !machine.hasRedisUnit)
         return refused('UnknownUnit', `There is no unit ${redisUnitName}.`);
+      if (order === 'assignStandby') assignStandby(this.#stage.server(machine.name));
       if (order === 'allowStop') machine.leaving = 'goes';
       if (order === 'expectAddress') this.#stage.expectAddress(machine.name);
       if (order === 'startRedis') startProcess(this.#stage.server(machine.name), this.#stage.now);

@@ -2,6 +2,7 @@ import type { HostView, UnitView } from '../../../reconcilers/facts/observation.
 import { plainUnit } from './plain-unit.ts';
 import { cpuSecondsOf, type Server } from './server.ts';
 import type { Stage } from './stage.ts';
+import { hookView } from './start-hook.ts';
 import { unitView } from './unit.ts';
 import { leaseView } from './watchdog.ts';
 
@@ -17,6 +18,7 @@ export function hostView(stage: Stage, node: string, asked?: readonly string[]):
     ...(machine.hasRedisUnit ? { redisUnit: redisUnit(stage.server(node), stage.now) } : {}),
     units: units.map(([name, unit]) => unitView(name, unit, stage.now)),
     epoch: machine.epoch,
+    ...hookView(stage.server(node)),
     lease: leaseView(stage.watched(node)),
     // With room on a failing disk the controller would retry saves, whose failure the server does not model.
     ...(stage.server(node).isDiskFailing ? {} : { freeDiskBytes: 1e12 }),

@@ -1,5 +1,6 @@
 import type { Endpoint, Reply } from '../../../controller/ports/redis-node.ts';
-import type { Command } from '../../../controller/redis/answers.ts';
+import type { Answers, Command } from '../../../controller/redis/answers.ts';
+import { failureOf } from '../../../controller/redis/epoch-claim.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { restarted, saveBusy, saveFailed } from './redis-commands.ts';
 import { snapshotFile } from './server.ts';
@@ -11,6 +12,13 @@ function withReason(outcome: Outcome): Outcome {
   if (outcome.kind !== 'refused') return outcome;
   const known = Object.entries(reasons).find(([, { error }]) => outcome.message.includes(error));
   return known === undefined ? outcome : { ...outcome, reason: known[0] };
+}
+
+/** The answer to a promotion has the new history, which the real adapter asks for in the same round trip. */
+export function outcomeOf(reply: Answers): Outcome {
+  const [answer] = reply.kind === 'answered' ? reply.answers : [];
+  const value = answer !== undefined && 'value' in answer ? answer.value : undefined;
+  return failureOf(reply) ?? { kind: 'done', ...(typeof value === 'object' && value) };
 }
 
 /** The commands behind the calls of the Redis port. A subclass carries them to the server. */

@@ -1,12 +1,19 @@
 import type { ReplicationPosition } from '../../../controller/ports/redis-node.ts';
 import type { Answer, Command } from '../../../controller/redis/answers.ts';
-import type { AttachedReplica, PrimaryView, RedisView } from '../../../reconcilers/facts/observation.ts';
+import type {
+  AttachedReplica,
+  PrimaryView,
+  RedisView,
+  ServerView,
+} from '../../../reconcilers/facts/observation.ts';
+import { historyOf } from '../../../reconcilers/lineage/history.ts';
 import { toldOffset } from './history.ts';
 import type { Server, ServerConnection } from './server.ts';
 import { endSave, goOn, isBusy, isThere } from './server.ts';
 import { admit, guardView, saveGuard, setGuard } from './sim-guard.ts';
 import { integrityView } from './sim-integrity.ts';
 import type { Stage } from './stage.ts';
+import { configToSave } from './start-hook.ts';
 
 export const redisPort = 6379;
 
@@ -105,7 +112,7 @@ export class RedisCommands {
     if (promotes) {
       this.#watcher?.promoting(server, by);
       this.#stage.raise(server, 'controller');
-      return ok;
+      return { value: { promoted: historyOf(this.#view(server)) } };
     }
     this.#watcher?.following(server, String(host), by);
     this.#stage.follow(server, String(host));
@@ -118,7 +125,7 @@ export class RedisCommands {
       this.#watcher?.rewriting(server);
       if (!server.isConfigWritable) return { error: 'ERR Rewriting config file: Permission denied' };
       server.savedRole = { role: server.role, of: server.of };
-      server.savedConfig = { ...server.config };
+      server.savedConfig = configToSave(server);
       saveGuard(server);
     } else server.config[String(name)] = String(value);
     return ok;
@@ -162,7 +169,7 @@ export class RedisCommands {
     return ok;
   }
 
-  #view(server: Server): RedisView {
+  #view(server: Server): ServerView {
     const { data, former } = server;
     const { now } = this.#stage;
     const common = {

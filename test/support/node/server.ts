@@ -2,6 +2,7 @@ import type { Data } from './history.ts';
 import { continued, emptyData, isPart } from './history.ts';
 import { freshGuard, type Linked } from './sim-guard.ts';
 import { intact, resetCounters, type SimIntegrity } from './sim-integrity.ts';
+import { afterStart, beforeCleanStop, type SimHook } from './start-hook.ts';
 
 /** A controller's connection as the server knows it. It stays until the server ends it, however dead the other side is. */
 export interface ServerConnection {
@@ -72,6 +73,7 @@ export interface Server extends Linked {
   /** Takes nothing from its primary for now. */
   lagging: boolean;
   savedRole: { role: 'primary' | 'replica'; of: string | undefined };
+  hook: SimHook | undefined;
   /** It keeps an append-only file (`appendonly yes`). */
   appendOnly: boolean;
   /** The data set on its disk. */
@@ -148,6 +150,7 @@ export function freshServer(name: string, now: number): Server {
     saveMs: 300,
     lagging: false,
     savedRole: { role: 'primary', of: undefined },
+    hook: undefined,
     appendOnly: false,
     snapshot: emptyData(`${name}-0`),
     saving: undefined,
@@ -241,6 +244,7 @@ export function endSave(server: Server, now: number): void {
 export function endProcess(server: Server, how: 'crashed' | 'stopped', now: number): void {
   if (server.process === 'crashed' || server.process === 'stopped') return;
   endSave(server, now);
+  if (how === 'stopped') beforeCleanStop(server);
   if (how === 'stopped' || server.appendOnly) server.snapshot = server.data;
   server.process = how;
   server.saving = undefined;
@@ -327,10 +331,10 @@ export function startProcess(server: Server, now: number): void {
   if (server.appendOnly) {
     // Redis 7.0.15: a new id, no former one, offset 0, whatever the role.
     server.data = continued(kept, `${server.name}-aof${server.incarnation}`, kept.offset);
-    return;
+  } else if (server.role === 'primary') {
+    // Without a snapshot there is nothing to go on from.
+    if (hasFile) server.former = { id: kept.segment.id, end: kept.offset + 1 };
+    server.data = continued(kept, `${server.name}-run${server.incarnation}`);
   }
-  if (server.role === 'replica') return;
-  // Without a snapshot there is nothing to go on from.
-  if (hasFile) server.former = { id: kept.segment.id, end: kept.offset + 1 };
-  server.data = continued(kept, `${server.name}-run${server.incarnation}`);
+  afterStart(server, hasFile && !server.appendOnly ? kept : undefined);
 }

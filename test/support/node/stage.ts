@@ -16,6 +16,7 @@ import {
   writesEndAt,
 } from './server.ts';
 import { removeGuards } from './sim-guard.ts';
+import { openWithoutController } from './start-hook.ts';
 import { isDown, isPastGate, nextChangeAt, type SimUnit, start, supervise, terminate } from './unit.ts';
 import { runWatchdog, type Watched } from './watchdog.ts';
 import { WriteLog } from './write-log.ts';
@@ -26,6 +27,8 @@ export interface StageOptions extends MachineOptions {
   readonly hasHosts: boolean;
   /** The controller may not manage ACL users, so there is no resync guard. */
   readonly isUnguarded?: boolean;
+  /** Nodes that have the start hook. */
+  readonly hooked?: readonly string[];
   /** Nodes whose Redis keeps an append-only file. */
   readonly appendOnly: readonly string[];
   /** How long (ms) a Redis takes to load its data set. */
@@ -87,6 +90,7 @@ export class Stage {
       server.loadMs = options.loadMs;
       server.saveMs = options.saveMs;
       server.appendOnly = options.appendOnly.includes(name);
+      if (options.hooked?.includes(name)) server.hook = { journal: [] };
       this.servers.set(name, server);
       this.machines.set(name, freshMachine(name, options));
     }
@@ -200,13 +204,23 @@ export class Stage {
     }
     // Twice, so that a chain of replicas moves, and a dropped link reconnects, in one step.
     for (const server of this.servers.values()) replicate(this, server, before);
-    for (const server of this.servers.values()) this.#write(server, now);
+    for (const server of this.servers.values()) {
+      this.#write(server, now);
+      if (server.hook !== undefined) openWithoutController(server, () => this.#seesPrimary(server), now);
+    }
     for (const machine of this.machines.values()) {
       for (const unit of machine.units.values()) supervise(unit, now);
       this.#endCopy(machine);
       runWatchdog(this.watched(machine.name));
     }
     for (const machine of this.machines.values()) this.#followRole(machine, before);
+  }
+
+  #seesPrimary({ name: own }: Server): boolean {
+    return [...this.servers.values()].some(
+      ({ name, role, process }) =>
+        name !== own && role === 'primary' && process === 'running' && this.reaches(own, name),
+    );
   }
 
   /** What holds the address asks Redis on its own machine for its role: all the time until it leads, and then once a second. */

@@ -2,7 +2,6 @@ import { pairOf } from '../../../controller/loop/watches/content-watch.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { ContentComparison } from '../../../reconcilers/lineage/content.ts';
-import { noLedger } from '../../../reconcilers/lineage/history.ts';
 
 /** The comparisons of a world whose data sets are so small that each is done within the probe. */
 export function comparedContent(
@@ -11,7 +10,7 @@ export function comparedContent(
   seen: Observation,
 ): Pick<Observation, 'comparisons'> {
   const comparisons = seen.nodes.flatMap((node): ContentComparison[] => {
-    const pair = pairOf(node, { seen, nodes, ledger: noLedger });
+    const pair = pairOf(node, { seen, nodes, ledger: [] });
     if (pair === undefined) return [];
     const { replica, primary, isPromoted } = pair;
     const [own, theirs] = [contentOf(replica), contentOf(primary)];

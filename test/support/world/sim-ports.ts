@@ -4,12 +4,11 @@ import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { LeaseTerms } from '../../../controller/ports/host.ts';
 import type { RedisNodePort, ReplicationPosition, Reply } from '../../../controller/ports/redis-node.ts';
 import type { Command } from '../../../controller/redis/answers.ts';
-import { failureOf } from '../../../controller/redis/epoch-claim.ts';
 import { type Failure, type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { HostView, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { HostCalls, type HostCommand } from '../node/host-calls.ts';
 import { done, lost, stillPowered } from '../node/outcomes.ts';
-import { RedisCalls } from '../node/redis-calls.ts';
+import { outcomeOf, RedisCalls } from '../node/redis-calls.ts';
 import { positionOf, RedisCommands, redisPort } from '../node/redis-commands.ts';
 import { hears, isThere, type Server } from '../node/server.ts';
 import { isPastGate } from '../node/unit.ts';
@@ -118,7 +117,7 @@ class DirectRedis extends RedisCalls implements RedisNodePort {
       const hasRestarted = this.#probed !== undefined && this.#probed !== server.incarnation;
       if (verb === 'replicaof' && hasRestarted) return unsent;
       const answers = commands.map((command) => this.#commands.execute(server, command, sender));
-      return failureOf({ kind: 'answered', answers }) ?? done;
+      return outcomeOf({ kind: 'answered', answers });
     };
     if (verb === 'info') return this.#obstacle() ?? apply();
     if (verb === 'replicaof' && this.#world.refuseRoles.has(server.name))

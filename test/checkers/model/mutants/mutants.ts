@@ -265,8 +265,7 @@ export const mutants: readonly Mutant[] = [
     breaks: 'S3',
     world: after(1, ['crash a (disk full)']),
     mutation: {
-      'estimated-loss': '{ $bytes: $sum, $exact: false } -> { $bytes: 0, $exact: false }',
-      'exact-loss': 'return $lost; -> return { $bytes: 0, $exact: true };',
+      'counted-loss': '{ $lost: $bytes, $exact: $isExact } -> { $lost: 0, $exact: false }',
     },
   },
   {
@@ -275,7 +274,6 @@ export const mutants: readonly Mutant[] = [
     world: after(2, ['crash a (disk full)', 'crash b (disk full)']),
     // The ledger would relate the two histories.
     mutation: {
-      'history-at-promotion': '$atPromotion ?? $current -> $current',
       'loss-by-ledger': '$estimate($ledger, $change, $base) -> $estimate([], $change, $base)',
     },
   },

@@ -105,6 +105,11 @@ const results: readonly (readonly [string, Terms, SnapshotComparison['result'] |
   ['another node lost writes long ago', after({ lostBytes: 9, epoch: 2, from: 'ct102' }), 'Redundant'],
   ['another snapshot has the lost writes', after({ lostBytes: 9, preserved: 'ct101:/old.rdb' }), 'Redundant'],
   ['it has fewer keys after a failover without loss', after({ lostBytes: 0 }), 'Redundant'],
+  [
+    'a failover may have lost a deletion that no probe saw',
+    after({ lostBytes: 0, lostBytesKnown: true, unreplicatedSeconds: 0.4 }),
+    'PrimaryHasMore',
+  ],
   ['the primary missed this probe', { content: subset, primary: { redis: { state: 'silent' } } }, undefined],
   [
     'an earlier comparison found differences',

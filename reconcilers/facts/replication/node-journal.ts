@@ -1,0 +1,34 @@
+import { type Journal, loadedBy, promotedFrom, startOf } from '../../lineage/journal.ts';
+import { isClosedSinceStart } from '../closed-to-writes.ts';
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import type { NodeMemory } from '../memory.ts';
+import type { HostView, NodeObservation } from '../observation.ts';
+import { watchedMs } from '../time/watched-time.ts';
+
+export const journalOf = (host: HostView): Journal | undefined =>
+  host.state === 'answers' ? host.journal : undefined;
+
+/** The probe, with what the node's closed start and journal say about its Redis. */
+export function withOrigin(look: NodeObservation, { run, demotedFor }: NodeMemory = {}): NodeObservation {
+  const { redis, host } = look;
+  if (redis.state !== 'answers') return look;
+  const journal = journalOf(host) ?? [];
+  // Its demotion has reset the fence, after checking that it had accepted no write.
+  const isDemoted = demotedFor !== undefined && run?.runId === redis.runId && redis.role === 'replica';
+  const kept = isDemoted && run.replicationId === redis.replicationId ? run.loaded : undefined;
+  const loaded = kept ?? loadedBy(redis, isClosedSinceStart(redis), journal);
+  const isAssigned = host.state === 'answers' && host.assignment?.role === 'primary';
+  const tookOver = isAssigned ? promotedFrom(journal) : undefined;
+  if (loaded === undefined && tookOver === undefined) return look;
+  return { ...look, redis: { ...redis, loaded, tookOver } };
+}
+
+/** How long (ms) after the first answer of a process its host may still be noting the start. */
+const notedWithinMs = 2_000;
+
+/** Whether the journal is about to show what the node's Redis has loaded. */
+export function isStartPending(group: GroupFacts, { host, data, memory: { run } }: NodeFacts): boolean {
+  const journal = journalOf(host);
+  if (journal === undefined || data === undefined || startOf(journal, data) !== undefined) return false;
+  return run !== undefined && watchedMs(group, run.since) < notedWithinMs;
+}

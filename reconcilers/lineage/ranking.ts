@@ -1,0 +1,187 @@
+/**
+ * Which of two nodes has the better data (docs/design/lineage.md#the-ranking). History decides where it can, and otherwise an
+ * estimate. So a ranking may choose a primary, but never allows a resync.
+ */
+import type { LastSeen, NodeStatus } from '../../crd/status.ts';
+import { compare, extraBytesOf } from './compare.ts';
+import type { ContentResult } from './content.ts';
+import { appendOnlySurplus, missingBytes } from './estimate.ts';
+import {
+  branchOf,
+  entryOf,
+  type History,
+  hasOnlyItsDisk,
+  type Ledger,
+  mayBeFlushed,
+  type Server,
+} from './history.ts';
+import { holdsDeletions, mayLoseData } from './resync-risk.ts';
+import type { Run } from './run.ts';
+import { writtenSinceStart } from './verdict.ts';
+
+/** What the group knows of its past. */
+export interface Past {
+  readonly ledger: Ledger;
+  /** The replication ID of the recorded primary. */
+  readonly recordedId: string | undefined;
+  /** The probe of it in status, which may be hours old. */
+  readonly recorded: LastSeen | undefined;
+  readonly maxLagBytes: number;
+  readonly now: number;
+}
+
+export interface Standby {
+  readonly data: Server | undefined;
+  /** The comparison of its keys with those of the primary. */
+  readonly content: ContentResult | undefined;
+  readonly recorded: Pick<NodeStatus, 'inSync'> | undefined;
+}
+
+/** Whether the server continues the recorded history under an ID of its own. */
+export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
+  recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
+
+const namesRecorded = (
+  { recordedId, ledger }: Past,
+  { replicationId, previousReplicationId }: Server,
+): boolean =>
+  recordedId !== undefined &&
+  [replicationId, previousReplicationId, entryOf(ledger, replicationId)?.parent?.replicationId].includes(
+    recordedId,
+  );
+
+type Counted = Pick<LastSeen, 'keys'>;
+
+/** Whether `one` has more than `factor` times the keys of `other`. */
+export const hasMoreKeys = (one: Counted, other: Counted | undefined, factor = 1): boolean =>
+  (one.keys ?? 0) > factor * (other?.keys ?? 0);
+
+/** Whether `one` has less than half the keys of `other`, and no known deletions explain that. */
+export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boolean =>
+  hasMoreKeys(other, one, 2) && !holdsDeletions(ledger, one, other);
+
+/** Orders two candidates for a promotion. */
+export function holdsMore(past: Past, one: Server, other: Server): boolean {
+  const { kind } = compare(past.ledger, one, other);
+  // Offsets continue through promotions, so the greater one has more writes since they parted.
+  if (kind !== 'unknown') return kind === 'contains' || (kind === 'diverged' && one.offset > other.offset);
+  const lead = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(past, one, other) : 0;
+  if (lead !== 0) return lead > 0;
+  if (one.keys === 0) return holdsDeletions(past.ledger, one, other);
+  if (other.keys === 0) return !holdsDeletions(past.ledger, other, one);
+  return namesRecorded(past, one) && !namesRecorded(past, other);
+}
+
+/** Whether the standby has data that the primary had before its restart. */
+export function holdsLostData(past: Past, standby: Standby, primary: Server): boolean {
+  const { data } = standby;
+  if (past.recordedId === undefined || data === undefined) return false;
+  if ([past.recordedId, data.replicationId].includes(primary.replicationId)) return false;
+  // safeguard: continued-history
+  const ledger = past.ledger;
+  const { kind } = compare(ledger, data, primary);
+  if (kind === 'unknown') return seemsNewer(past, { ...standby, data }, primary);
+  if (!namesRecorded(past, data)) return false;
+  // Deletions are writes too.
+  if (data.keys === 0) return kind === 'contains' && primary.keys > 0 && !mayBeFlushed(data);
+  return mayLoseData(ledger, data, primary) && !hasLeftEarlier(past, data, primary);
+}
+
+/** Whether a promotion of the standby would save anything that a stale primary lacks. */
+export const canRescue = (past: Past, standby: Standby, primary: Server): boolean =>
+  standby.data !== undefined &&
+  (mayLoseData(past.ledger, standby.data, primary) || holdsLostData(past, standby, primary));
+
+/** Whether the recorded primary, which has restarted as a replica, has better data than the node that it follows. */
+export function outranksSource(past: Past, replica: Server, source: Server): boolean {
+  const lead = leadInBytes(past, replica, source);
+  return lead > 0 || (lead === 0 && mayLoseData(past.ledger, replica, source));
+}
+
+/** The primary never had what the server accepted after leaving the recorded history, so it has not lost that. */
+function hasLeftEarlier({ recordedId, maxLagBytes }: Past, server: Server, primary: Server): boolean {
+  const [left, kept] = [branchOf(server), branchOf(primary)];
+  if (left.replicationId !== recordedId || kept.replicationId !== recordedId) return false;
+  // A node that was promoted by hand may lack up to maxLagBytes and still stay primary. A replica may lack nothing.
+  return kept.offset - left.offset > (server.role === 'primary' ? maxLagBytes : 0);
+}
+
+function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, primary: Server): boolean {
+  const { data, content, recorded } = standby;
+  const wasInSync = recorded?.inSync === true;
+  const differsSinceStart =
+    wasInSync && content?.state === 'different' && content.isPrimaryUnchanged && data.role === 'replica';
+  const isFuller = wasInSync && hasMoreKeys(data, primary, differsSinceStart ? 1 : 2);
+  const isNameless = !namesRecorded(past, data);
+  // It has restarted too, so either may have lost the last writes.
+  const lead = isNameless || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
+  if (lead !== 0) return lead > 0;
+  if (isNameless) return isFuller;
+  // The primary has restarted more than once from an RDB, and offsets continue through those.
+  // safeguard: further-offset
+  if (branchOf(primary).offset >= data.offset) return false;
+  if (data.keys === 0 && (!differsSinceStart || mayBeFlushed(data))) return false;
+  if (isFuller) return true;
+  const surplus = appendOnlySurplus(past, primary, data) ?? -1;
+  // A larger file shows writes that never reached the standby. One of the expected size is refuted by its content.
+  // safeguard: whole-aof
+  if (surplus > 0 || (surplus === 0 && !differsSinceStart)) return false;
+  return true;
+}
+
+/** An estimate of how much the data lacks of what the recorded primary last had. */
+function lackOf({ ledger, recordedId = '', recorded }: Past, data: History): number | undefined {
+  const seen = entryOf(ledger, recordedId)?.last ?? recorded;
+  return seen && missingBytes(ledger, seen, data);
+}
+
+/** How much less `one` lacks than `other`; 0 if that is unknown. */
+export function leadInBytes(past: Past, one: History, other: History): number {
+  const [own, others] = [lackOf(past, one), lackOf(past, other)];
+  return own === undefined || others === undefined ? 0 : others - own;
+}
+
+/** Whether every node has restarted as a replica, as with old config files, and this one seems to have lost the least. */
+export function hasLostLeast(past: Past, own: Server, all: readonly Standby[]): boolean {
+  const missing = (data: Server | undefined): number | undefined =>
+    data && hasOnlyItsDisk(data) ? lackOf(past, data) : undefined;
+  const least = missing(own);
+  return least !== undefined && all.every(({ data }) => least <= (missing(data) ?? -1));
+}
+
+/** The recorded primary, after a restart or behind a fence. */
+export interface Incumbent {
+  readonly data: Server;
+  readonly run: Run | undefined;
+  /** It refuses writes without a replica. */
+  readonly isFenced: boolean;
+}
+
+/** `both`: each has writes that the other lacks. `pending`: the incumbent is being asked. */
+export type Writers = 'branch' | 'both' | 'pending';
+
+/** Who has accepted writes since a standby was promoted without the controller. undefined: not that standby. */
+export function writersSince(
+  past: Past,
+  { data, content }: Standby,
+  incumbent: Incumbent,
+): Writers | undefined {
+  if (data?.role !== 'primary' || !hasBranchedOff(data, past.recordedId)) return undefined;
+  const isFirstProcess = data.previousReplicationId === past.recordedId;
+  if (isFirstProcess && (data.loaded !== undefined || data.offset <= branchOf(data).offset)) return undefined;
+  if (!mayLoseData(past.ledger, data, incumbent.data)) return undefined;
+  if (content?.state === 'running') return 'pending';
+  // Up to maxLagBytes are replication lag, which any failover gives up.
+  const ahead = Math.max(
+    extraBytesOf(compare(past.ledger, incumbent.data, data)),
+    appendOnlySurplus(past, incumbent.data, data) ?? 0,
+  );
+  const hasRestarted = incumbent.data.replicationId !== past.recordedId;
+  return ahead > past.maxLagBytes || (hasRestarted && mayHaveWritten(incumbent, content)) ? 'both' : 'branch';
+}
+
+function mayHaveWritten({ data, run, isFenced }: Incumbent, content: ContentResult | undefined): boolean {
+  if (data.previousReplicationId !== undefined) return writtenSinceStart(data, run) > 0;
+  // After loading an AOF, Redis does not count writes in its offset.
+  return content?.state === 'different' ? !content.isPrimaryUnchanged : !isFenced;
+}

@@ -1,0 +1,69 @@
+import type { LastSeen } from '../../crd/status.ts';
+import { compare } from './compare.ts';
+import { missingBytes } from './estimate.ts';
+import { branchOf, type History, hasNoPosition, type Ledger, type Server } from './history.ts';
+import { allBytesOf, hasLostMostKeys } from './restart.ts';
+import type { Run } from './run.ts';
+
+/** Whether a process has the data that it should have. */
+export interface Verdict {
+  readonly kind: 'whole' | 'lacksWrites' | 'unknown';
+  /** How much it lacks at least. */
+  readonly bytes: number;
+  /** Only `history` is a proof. The sizes of files and the counts of keys can show a loss, but not that there was none. */
+  readonly by: 'history' | 'files' | 'keys';
+}
+
+type DataSet = History & Pick<LastSeen, 'keys' | 'persistentKeys' | 'aofBytes' | 'idleFrom'>;
+
+export function verdictOn(ledger: Ledger, process: DataSet, expected: DataSet): Verdict {
+  const missing = missingBytes(ledger, expected, process);
+  const bytes = missing ?? (hasLostMostKeys(expected, process) ? allBytesOf(expected) : 0);
+  if (compare(ledger, expected, process).kind !== 'unknown')
+    return { kind: bytes > 0 ? 'lacksWrites' : 'whole', bytes, by: 'history' };
+  return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
+}
+
+/** The writes of an old primary that its successor is known to lack. */
+export interface Loss {
+  readonly bytes: number;
+  /** False: more may have ended with the old process, unseen. */
+  readonly isExact: boolean;
+}
+
+export interface OldPrimary {
+  readonly lastSeen: LastSeen;
+  /** Its Redis, if that answers again and has not copied the successor. */
+  readonly returned?: Server | undefined;
+  readonly run?: Run | undefined;
+}
+
+export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned, run }: OldPrimary): Loss {
+  const lacks = (data: DataSet): number => missingBytes(ledger, data, successor) ?? 0;
+  if (returned === undefined) return { bytes: lacks(lastSeen), isExact: false };
+  if (returned.replicationId === lastSeen.replicationId) {
+    // A Redis that restarts as a replica keeps the ID of its RDB, as if it had never died.
+    const isExact = returned.role === 'primary' && verdictOn(ledger, successor, returned).by === 'history';
+    return { bytes: Math.max(lacks(lastSeen), lacks(returned)), isExact };
+  }
+  const { replicationId = returned.replicationId, offset } = branchOf(returned);
+  const inRdb = returned.previousReplicationId === undefined ? 0 : lacks({ replicationId, offset });
+  const ofBothProcesses = Math.max(lacks(lastSeen), inRdb) + writtenSinceStart(returned, run);
+  return { bytes: Math.max(ofBothProcesses, lacks(inAof(lastSeen, returned))), isExact: false };
+}
+
+/** An AOF grows with the replication stream. The deletions of keys that expire after a start also make it grow. */
+function inAof(lastSeen: LastSeen, { aofBytes = 0 }: Server): DataSet {
+  const { offset, keys, persistentKeys = keys, aofBytes: before = aofBytes } = lastSeen;
+  if (aofBytes <= before || persistentKeys !== keys) return lastSeen;
+  return { ...lastSeen, offset: offset + aofBytes - before, idleFrom: undefined };
+}
+
+/** The bytes that clients are known to have written to a server under its present replication ID. */
+export function writtenSinceStart(server: Server, run: Run | undefined): number {
+  const { loaded, role, unsavedChanges, offset, previousEndOffset } = server;
+  // Expired keys move the offset, but count as no change.
+  if (loaded !== undefined || unsavedChanges === 0 || hasNoPosition(server)) return 0;
+  if (previousEndOffset !== undefined) return Math.max(0, offset + 1 - previousEndOffset);
+  return role === 'replica' ? 0 : Math.max(0, (run?.written?.offset ?? offset) - (run?.startOffset ?? 0));
+}

@@ -1,0 +1,58 @@
+import type { LastSeen, Transition } from '../../crd/status.ts';
+import { nodeOf } from '../facts/derive.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicated-writes.ts';
+import { Reason } from '../reasons.ts';
+import type { Change } from './change.ts';
+
+/** With these causes, the old primary had stopped extending its history before the change began. */
+const ended: readonly string[] = [
+  Reason.PrimaryStopped,
+  Reason.PrimaryDemoted,
+  Reason.PrimaryProcessDead,
+  Reason.PrimaryRestartedStale,
+];
+
+/** A connected replica is taken to lag by at most this (ms). */
+const lagMs = 1_000;
+
+const roundedUp = (milliseconds: number): number => Math.ceil(Math.max(0, milliseconds) / 100) / 10;
+
+/**
+ * For how long the old primary may have accepted writes that neither the new one nor its last probe shows; undefined when
+ * that cannot be known.
+ */
+export function unreplicatedSeconds(
+  group: GroupFacts,
+  change: Change,
+  probe: LastSeen | undefined,
+): number | undefined {
+  const { kind, from, to, cause } = change;
+  if (kind !== 'Failover' || from === to) return undefined;
+  const [old, successor] = [nodeOf(group, from), nodeOf(group, to)];
+  // A clean stop waits for its replicas (redis.conf: shutdown-timeout).
+  if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
+  const unseenMs =
+    wroteUntil(old, group.now) - (probe === undefined ? Number.NEGATIVE_INFINITY : Date.parse(probe.time));
+  const unheardMs = old.data === undefined ? unreplicatedMs(successor, old, group) : unseenMs;
+  const milliseconds = Math.min(unseenMs, unheardMs + lagMs);
+  if (ended.includes(cause) && unheardMs <= 2 * lagMs && wasIdle(probe, successor)) return 0;
+  return Number.isFinite(milliseconds) ? roundedUp(Math.max(1, milliseconds)) : undefined;
+}
+
+/** Neither the last probe nor the replica saw a write. A dying process still sends what it has acknowledged. */
+const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts): boolean =>
+  probe?.idleFrom !== undefined && run?.written !== undefined && run.written.at <= Date.parse(probe.time);
+
+/** Adds the time after the change began, if the old primary may still have run then: it accepted writes until its end was proved. */
+export function unreplicatedInAll(
+  group: GroupFacts,
+  open: Transition,
+): Pick<Transition, 'unreplicatedSeconds'> {
+  const { from, cause, startTime, unreplicatedSeconds: before } = open;
+  if (before === undefined || from === undefined) return {};
+  const laterMs = ended.includes(cause)
+    ? 0
+    : wroteUntil(nodeOf(group, from), group.now) - Date.parse(startTime);
+  return { unreplicatedSeconds: roundedUp(Math.round(before * 1000) + Math.max(0, laterMs)) };
+}

@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { LastSeen } from '../../../crd/status.ts';
+import type { Server } from '../../../reconcilers/lineage/history.ts';
+import { lossOf, verdictOn } from '../../../reconcilers/lineage/verdict.ts';
+
+/** The successor has the old primary's stream up to 1000. */
+const successor = {
+  replicationId: 'new',
+  offset: 1200,
+  previousReplicationId: 'old',
+  previousEndOffset: 1001,
+};
+const old = { replicationId: 'old', offset: 1000, keys: 10 };
+
+test('only a history shows that a process is whole, but a count of keys can show that it is not', () => {
+  const unrelated = { replicationId: 'other', offset: 0 };
+  assert.deepEqual(verdictOn([], successor, old), { kind: 'whole', bytes: 0, by: 'history' });
+  assert.equal(verdictOn([], successor, { ...old, offset: 1100 }).kind, 'lacksWrites');
+  assert.equal(verdictOn([], { ...unrelated, keys: 10 }, old).kind, 'unknown');
+  assert.equal(verdictOn([], { ...unrelated, keys: 2 }, old).kind, 'lacksWrites');
+});
+
+test('keys that may have expired during a restart are not missed', () => {
+  const process = { replicationId: 'other', offset: 0, keys: 2 };
+  assert.equal(verdictOn([], process, { ...old, persistentKeys: 2 }).kind, 'unknown');
+});
+
+const fromRdb = { replicationId: 'next', previousReplicationId: 'old', previousEndOffset: 501, offset: 900 };
+const fromAof = { replicationId: 'next', offset: 0, aofBytes: 700 };
+
+const losses: readonly (readonly [
+  string,
+  Partial<LastSeen>,
+  Partial<Server> | undefined,
+  number,
+  boolean?,
+])[] = [
+  ['died with no more than its successor has, however fast it wrote', { bytesPerSecond: 900 }, undefined, 0],
+  ['was last seen with more', { offset: 1010 }, undefined, 10],
+  ['led a history that its successor never had', { ...successor, replicationId: 'last' }, undefined, 200],
+  ['has lived on', {}, { offset: 1300 }, 300, true],
+  ['is back as a replica, under the ID of its RDB', { offset: 1080 }, { role: 'replica', offset: 990 }, 80],
+  ['is back from a newer RDB', {}, { ...fromRdb, previousEndOffset: 1051, offset: 1050 }, 50],
+  ['has accepted writes since its restart', { offset: 1010 }, fromRdb, 410],
+  ['came back empty, and has accepted writes', {}, { replicationId: 'next', offset: 300 }, 300],
+  ['has only dropped expired keys since its restart', {}, { ...fromRdb, unsavedChanges: 0 }, 0],
+  ['has been closed since its restart', {}, { ...fromRdb, loaded: { replicationId: 'old', offset: 500 } }, 0],
+  ['was demoted without replication state', {}, { replicationId: 'next', role: 'replica', offset: 1 }, 0],
+  ['is back with an AOF that has grown', { offset: 990, aofBytes: 500 }, fromAof, 190],
+  ['is back with an AOF that was rewritten', { offset: 990, aofBytes: 900 }, fromAof, 0],
+  ['is back with an AOF that expiry may have grown', { aofBytes: 500, persistentKeys: 1 }, fromAof, 0],
+];
+
+for (const [what, seen, back, bytes, isExact = false] of losses)
+  test(`${isExact ? 'exactly' : 'at least'} ${bytes} bytes are lost of an old primary that ${what}`, () => {
+    const returned: Server | undefined = back && { ...old, runId: 'run', role: 'primary', ...back };
+    const lastSeen = { ...old, time: '', ...seen };
+    assert.deepEqual(lossOf([], successor, { lastSeen, returned }), { bytes, isExact });
+  });
