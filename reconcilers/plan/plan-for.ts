@@ -22,6 +22,7 @@ import { stopDuplicates } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { crashedRedisStarts } from './redis-starts.ts';
 import { withSafeResyncs } from './resync-gate.ts';
+import { closeRivals } from './rival-primaries.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { liftWriteFence, openReplicas, openToWrites } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
@@ -32,12 +33,19 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const lift = fenceLift(group, verdict);
   const plan = withSafeResyncs(group, planned(group, verdict, lift));
   const last = [
+    ...(isContested(group, verdict, plan) ? closeRivals(group, verdict.change?.to ?? verdict.current) : []),
     ...strike(group),
     ...switchOnAfterDrill(group, plan.actions),
     ...allowStop(group, verdict, plan.actions),
   ];
   const actions = [...withSharedRewrites(plan.actions), ...last];
   return lift === undefined ? { ...plan, actions } : { ...plan, actions: [lift, ...actions], lift };
+}
+
+/** Whether the plan leaves open which node is the primary, although the controller is in charge. */
+function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict, { actions }: Plan): boolean {
+  if (settled || spec.paused || blocked?.reason === Reason.OtherFailoverAgent) return false;
+  return !actions.some(({ kind }) => kind === 'promote' || kind === 'repoint');
 }
 
 /** The write fence is ours, so it is lifted whatever else is going on, even beside another failover agent. */

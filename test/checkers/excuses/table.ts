@@ -23,7 +23,7 @@ export const excuses = {
   // the old primary.
   'hung-replica-lag': { row: 'Replication is asynchronous', checkers: ['simulator'] },
 
-  // An estimate is below the loss, but at most 2% and 10 writes below what the controller saw.
+  // A loss exceeds the figure and its bound. The figure is at most 2% and 10 writes below what the controller saw.
   'low-loss-estimate': { row: 'Loss reports rest on probes', checkers: ['simulator'] },
   // Lost writes are not reported, and neither status nor a running controller has seen them.
   'unobserved-loss': { row: 'Loss reports rest on probes', checkers: ['simulator'] },
@@ -71,8 +71,7 @@ export const excuses = {
 
   // A server that started as a primary overlaps with another for at most 10 s (chaos: 5 s).
   'restarted-primary': { row: 'Redis starts from its own files', checkers: ['simulator', 'chaos'] },
-  // Two nodes overlap while the recorded primary, a third, is down, hung or loading, and for at most 10 s within
-  // reach afterwards.
+  // Two nodes overlap while the recorded primary, a third, is down, hung or loading, for at most 10 s.
   'split-brain-while-primary-down': { row: 'Redis starts from its own files', checkers: ['simulator'] },
   // A stable primary gets over 8 CONFIG REWRITEs in a minute. Since status was last lost, at most 8 of them
   // succeeded and 16 met an unwritable file.
@@ -110,7 +109,7 @@ export const excuses = {
   // before the write, there were several.
   'failure-during-recovery': { row: 'Failures come close together', checkers: ['chaos'] },
 
-  // Two nodes overlap, for any time, while status is lost and names no primary.
+  // Two nodes overlap, for at most 10 s, while status is lost and names no primary.
   'undecided-split-brain': { row: 'Only the controller remembers', checkers: ['simulator'] },
   // A primary that had to be fenced overlaps for at most 1.6 s, and status was restored after the last promotion.
   'restored-status-overlap': { row: 'Only the controller remembers', checkers: ['simulator'] },

@@ -42,7 +42,6 @@ interface Episode {
   reachableMs: number;
   /** The part in which the older server should have been fenced. */
   fencedMs: number;
-  hadPrimaryDown?: true;
 }
 
 /** The rule `overlap`: two servers never accept writes at once. */
@@ -110,7 +109,6 @@ export class Overlaps {
     episode.until = until;
     if (this.#canBeEnded(older, newer)) episode.reachableMs += ms;
     const cause = this.#causeOf(older, newer);
-    if (cause === 'split-brain-while-primary-down') episode.hadPrimaryDown = true;
     if (cause === undefined) {
       episode.fencedMs += ms;
       tally.overlapMs += ms;
@@ -127,10 +125,8 @@ export class Overlaps {
 
   /** A second primary is excused for the time that a demotion takes. Beyond that, only while no controller can demote it. */
   #inTime(cause: SimulatorExcuse, { since, until, reachableMs }: Episode): SimulatorExcuse | undefined {
-    if (cause === 'undecided-split-brain' || cause === 'split-brain-while-primary-down') return cause;
     if (reachableMs > demotionMs) return undefined;
     if (until - since <= demotionMs) return cause;
-    if (this.#episode?.hadPrimaryDown === true) return 'split-brain-while-primary-down';
     return this.#bench.store.spec.paused ? 'automation-off' : 'second-primary-out-of-reach';
   }
 
@@ -146,9 +142,8 @@ export class Overlaps {
 
   #canBeEnded(older: Server, newer: Server): boolean {
     const { stage, store } = this.#bench;
-    if (store.spec.paused || store.status.currentPrimary === undefined) return false;
+    if (store.spec.paused) return false;
     if (stage.now - store.network.lastFaultAt < lostCommandMs) return false;
-    if (this.#isThirdNodeDown(older, newer)) return false;
     const { leaders, frozen } = this.#witnesses();
     return leaders.some(
       (by) =>
