@@ -9,17 +9,62 @@ no_lease_in_force() {
 order_redis() { # ORDER
   local said
   said=$(ask_redis $1)
-  [ "$said" = OK ] || refuse RedisRefused "${said:-Redis does not answer}. If Redis needs a password, run this, type the password, and try again: read -r REDISCLI_AUTH; export REDISCLI_AUTH"
+  [ "$said" = OK ] || redis_refused "$said"
+}
+redis_refused() { # REPLY
+  refuse RedisRefused "${1:-Redis does not answer}. If Redis needs a password, run this, type the password, and try again: read -r REDISCLI_AUTH; export REDISCLI_AUTH"
+}
+
+# Tries the credentials of the lease and of the start record, and then REDISCLI_AUTH or the config file's password.
+log_in() { # $redis_host, $redis_port and $login_folder
+  local own_user primary fence named_peers unit
+  read_record || redis_port=6379
+  [ ! -r "$run/terms" ] || read -r _ _ redis_port _ <"$run/terms"
+  for login_folder in "$run" "$lib/start"; do
+    [ -r "$login_folder/login" ] || continue
+    find_redis
+    case $(ask_redis ping) in '' | NOAUTH*) ;; *) return 0 ;; esac
+  done
+  login_folder=/nonexistent
+  unit=$(printf %s "$conf" | sed -n 's/^redis-unit //p')
+  # shellcheck disable=SC2031 # It is the operator's, not that of save_password.
+  : "${REDISCLI_AUTH:=$(read_config "$(config_file_of "$unit")" | requirepass_in)}"
+  [ -z "$REDISCLI_AUTH" ] || export REDISCLI_AUTH
+  find_redis
+}
+
+describe_node() {
+  local own_user primary fence named_peers redis_port="$redis_port" info value role=primary
+  info=$(ask_redis info replication)
+  field role || redis_refused "$info"
+  if field master_host; then
+    role="replica of $value"
+  elif read_record && [ "$fence" = $replaced_fence ]; then
+    role='a primary that the controller has closed or replaced'
+  fi
+  echo "Last role of this node: $role."
+  echo "Age of its data: $(data_age)."
+}
+data_age() { # $info: INFO replication
+  local storage path written
+  if { field master_link_down_since_seconds || field master_last_io_seconds_ago; } && is_number "$value"; then
+    echo "at least $value s, since it last heard from its primary"
+  elif ! field master_host && setting min-replicas-to-write && [ "$value" -lt $replaced_fence ]; then
+    echo 'current, unless another node has been promoted'
+  else
+    storage=$(storage_settings) && path=${storage#* } &&
+      written=$(find "${path%/*}" -maxdepth 1 -name "${path##*/}" -exec stat -L -c %Y {} + 2>/dev/null | sort -n | tail -n 1)
+    [ -n "${written-}" ] || { echo 'unknown. Redis has no data file, and may be empty' && return; }
+    echo "at least $(($(date +%s) - written)) s, since its files were last written"
+  fi
 }
 
 # For root at the node's console, when the group was deleted while this node was away: its watch goes, and Redis takes
 # writes without a replica. The programs stay as they are.
 release() {
   local redis_port answer redis_host
-  redis_port=6379
-  [ ! -r "$run/terms" ] || read -r _ _ redis_port _ <"$run/terms"
   no_lease_in_force 'If the group was deleted, try again in a minute.'
-  find_redis
+  log_in
   case $(ask_redis role) in
     slave*) ;;
     *)
@@ -40,25 +85,31 @@ release() {
 
 # For root at the node's console, when the controller is lost: this node is primary and runs the programs.
 take_over() {
-  local redis_port units patience="$patience" answer redis_host
-  redis_port=6379 units=''
-  [ ! -r "$run/terms" ] || read -r _ _ redis_port _ units <"$run/terms"
+  local redis_port units patience="$patience" answer redis_host role
+  units=''
+  [ ! -r "$run/terms" ] || read -r _ _ _ _ units <"$run/terms"
   [ ! -r "$root/etc/understudy/$group.conf" ] || units=$(sed -n 's/^unit //p' "$root/etc/understudy/$group.conf")
-  [ -n "$units" ] || bad "no programs of $group are known here"
+  [ -n "$units" ] || [ -e "$lib/start/record" ] || bad "no programs of $group are known here"
   set -- $units
   no_lease_in_force 'If the controller is lost, run this again in a minute. If it is running, run there: understudy switchover NODE'
+  log_in
+  # A group without programs has no lease.
+  [ $# -gt 0 ] || ! controller_asks || refuse LeaseInForce 'a controller is connected to this Redis. Run there: understudy switchover NODE'
+  describe_node
   echo "A program that runs twice may do harm. First power off every other node of $group, or stop its programs and its Redis."
-  printf 'Then type yes to make this Redis the primary and to start %s: ' "$*"
+  printf 'Then type yes to make this Redis the primary%s: ' "${units:+ and to start $*}"
   read -r answer || :
   [ "$answer" = yes ] || finish 'refused NotConfirmed nothing was changed'
   # It would refuse writes again.
   systemd stop -- "$watch" 2>/dev/null
-  find_redis
+  role=$(ask_redis role)
   order_redis 'replicaof no one'
+  case $role in slave*) [ ! -d "$lib/start" ] || note_promotion ;; esac
   order_redis 'config set min-replicas-to-write 0'
   restore_replication
   save_for_restart
   disarm
+  [ $# -gt 0 ] || finish 'done: this Redis is the primary now'
   # Somebody waits here, not the controller's loop: programs may take long to load.
   patience=120
   start_units "$@"

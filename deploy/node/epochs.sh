@@ -12,6 +12,10 @@ read_epoch() {
   [ ! -r "$run/epoch" ] || read -r epoch_now <"$run/epoch" || :
   ! is_number "$epoch_now" || [ "$epoch_now" -le "$epoch_here" ] || epoch_here=$epoch_now
 }
+need_current_epoch() { # EPOCH
+  read_epoch
+  [ "$1" -ge "$epoch_here" ] || refuse EpochTooOld "epoch $1 is too old: this node has already accepted epoch $epoch_here"
+}
 save_epoch() { # EPOCH
   echo "$1" >"$lib/epoch.new" && durable "$lib/epoch.new" && mv "$lib/epoch.new" "$lib/epoch" && durable "$lib"
 }
@@ -40,8 +44,7 @@ under() { # EPOCH[/UNTIL/BOOT]
     uptime_now
     { [ "$3" = "$boot" ] && is_before "$up" "$2"; } || refuse TooLate 'the order arrived too late'
   fi
-  read_epoch
-  [ "$1" -ge "$epoch_here" ] || refuse EpochTooOld "epoch $1 is too old: this node has already accepted epoch $epoch_here"
+  need_current_epoch "$1"
   # Also where an earlier order under it was killed before its end.
   [ "$1" -gt "$epoch_saved" ] || return 0
   echo "$1" >"$run/epoch" || unknown "cannot write to $run"

@@ -11,6 +11,7 @@ save_password() { # FILE_NAME REDIS_PORT; stdin: user and password
   IFS= read -r password || :
   [ -n "$password" ] || return 0
   find_redis
+  # shellcheck disable=SC2030
   [ "$(REDISCLI_AUTH=$password && export REDISCLI_AUTH && $redis_client "$user" ping 2>/dev/null)" = PONG ] ||
     refuse NotAllowed 'Redis on this node does not accept that password'
   { cp -p "$file" "$file.new" && printf '%s\n' "$password" >"$file.new" && sync -d "$file.new" && mv "$file.new" "$file" &&

@@ -8,13 +8,14 @@ read_login() { # from stdin: user, password and, with TLS, a certificate; one em
   local user password line run="${login_folder:-$run}"
   IFS= read -r user || :
   IFS= read -r password || :
-  printf '%s\n' "$user" "$password" >"$run/login.$$" && mv "$run/login.$$" "$run/login"
+  printf '%s\n' "$user" "$password" >"$run/login.$$" && commit_login "$run/login" || return 1
   if IFS= read -r line; then
-    { [ -z "$line" ] || printf '%s\n' "$line"; cat; } >"$run/ca.$$" && mv "$run/ca.$$" "$run/ca"
+    { [ -z "$line" ] || printf '%s\n' "$line"; cat; } >"$run/ca.$$" && commit_login "$run/ca"
   else
     rm -f "$run/ca"
   fi
 }
+commit_login() { { [ -z "$login_folder" ] || durable "$1.$$"; } && mv "$1.$$" "$1"; } # FILE
 
 ask_redis() { # COMMAND...: prints the reply, within a second
   local user='' password='' run="${login_folder:-$run}"

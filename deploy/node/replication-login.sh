@@ -21,7 +21,7 @@ restore_replication() {
     echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, run in redis-cli on each node: CONFIG SET masteruser \"\" (or your own user), and save that in redis.conf"
 }
 release_resync_guard() {
-  local own users name login=''
+  local own users name login='' run="${login_folder:-$run}"
   own=$(ask_redis config get masteruser)
   case $own in
     "masteruser$newline$guard_prefix"*) own=${own#*"$newline"} ;;

@@ -3,6 +3,8 @@
 protocol='understudy-node 2'
 
 saving=''
+# The exit status unless done. To the controller, any other than 0 means an unknown outcome.
+failure_status=0
 # Lines that go out in one write with the verdict, before and after it.
 unsent='' closing=''
 
@@ -15,7 +17,7 @@ finish() {
     case $verdict in *"$newline"*) verdict="${verdict%%"$newline"*} ${verdict#*"$newline"}" ;; *) break ;; esac
   done
   send_verdict "$verdict"
-  exit 0
+  case $verdict in done*) exit 0 ;; *) exit $failure_status ;; esac
 }
 send_verdict() { printf '%s%s\n%s' "$unsent" "$1" "$closing"; }
 refuse() { finish "refused $*"; }

@@ -2,6 +2,7 @@ import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { HostView, LeaseView, UnitView } from '../../../reconcilers/facts/observation.ts';
 import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import { remoteText } from './remote-text.ts';
+import { assignmentIn, journalIn } from './start-report.ts';
 import { timerView, unitView } from './unit-show.ts';
 
 /** The result of one `observe` of the node's script. */
@@ -31,6 +32,8 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
   const endedAt = number(facts.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
   const bootId = facts.get('boot');
   const leaving = facts.get('leaving');
+  const assignment = assignmentIn(facts.get('assignment'));
+  const journal = journalIn(facts.get('journal'));
   const lease = leaseOf(facts.get('lease'));
   if (uptime === undefined || epoch === undefined || lease === undefined) return undefined;
   if (bootId === undefined || !/^[0-9a-f-]{36}$/.test(bootId)) return undefined;
@@ -66,6 +69,8 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     ...(facts.has('address') ? { addressSetUp: remoteText(facts.get('address') ?? '') } : {}),
     ...(facts.has('address-taken') ? { addressTaken: remoteText(facts.get('address-taken') ?? '') } : {}),
     ...(facts.has('starts-with') && { startRecord: facts.get('starts-with'), hasStartHook: true }),
+    ...(assignment && { assignment }),
+    ...(journal && { journal }),
     ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),
     lease,
   };

@@ -8,10 +8,17 @@ release_redis() {
   (umask 077 && read_login)
   # Redis may be down, which must not stop the uninstallation.
   { find_redis && restore_replication; } || :
+  open_assigned_primary || :
   [ -z "$resets" ] || reset_redis ||
     say "warning: Redis is down or refused a command. Set these yourself:$resets. Then delete its users ${guard_prefix}NAME"
   correct_config ||
     say 'warning: Redis is down, or its config file cannot be read or written. Before Redis next starts, check replicaof, requirepass, masterauth, masteruser and appendonly there'
+}
+# Nothing is left that would open it (start/closed-start.sh).
+open_assigned_primary() {
+  local primary fence value
+  had_hook && read -r _ primary fence _ <"$run/last-start/record" && [ "$primary" = - ] && [ "$fence" != 1001 ] || return 0
+  setting min-replicas-to-write && [ "$value" = 1002 ] && ask_redis config set min-replicas-to-write $((fence > 0)) >/dev/null
 }
 reset_redis() {
   local setting name

@@ -54,7 +54,7 @@ arguments=/${arguments#*/}
 mkdir -p "$out/$unit.d"
 cat >"$out/$unit.d/zz-understudy.conf" <<END
 [Unit]
-Wants=understudy-redis-$group.service understudy-config-$group.service
+Wants=understudy-redis-$group.service understudy-config-$group.service understudy-start-$group.service
 
 [Service]
 ExecStartPre=-+/bin/rm -f /run/understudy/$group/redis-options
@@ -64,11 +64,12 @@ EnvironmentFile=-/run/understudy/$group/redis-options
 ExecStart=
 ExecStart=$1 \${UNDERSTUDY_REDIS_ROOT}$arguments \$UNDERSTUDY_REDIS_OPTIONS
 ExecStopPost=-+/bin/sh $script after-redis-stop $group
+Environment=UNDERSTUDY_REDIS_OPENER=yes
 END
 # It stops after the handover and before Redis, so it sees the role with which Redis exits.
 cat >"$out/understudy-redis-$group.service" <<END
 [Unit]
-Description=Understudy: lets replicas reconnect after a clean restart of Redis ($group)
+Description=Understudy: records the role and position of Redis before it stops ($group)
 PartOf=$unit
 After=$unit
 Before=understudy-handover-$group.service
@@ -76,11 +77,23 @@ StartLimitIntervalSec=0
 
 [Service]
 RemainAfterExit=yes
-ExecStart=-/bin/sh $script after-redis-start $group
+ExecStart=/bin/true
 ExecStop=-/bin/sh $script before-redis-stop $group
 TimeoutStopSec=5
 END
-# The unit above stays active when Redis crashes, so it does not run at every start. This one does.
+# The unit above stays active when Redis crashes, so it does not run at every start. The next two do.
+cat >"$out/understudy-start-$group.service" <<END
+[Unit]
+Description=Understudy: opens Redis and admits replicas while no controller runs ($group)
+BindsTo=$unit
+After=$unit
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/bin/sh $script after-redis-start $group
+Restart=on-failure
+RestartSec=1
+END
 cat >"$out/understudy-config-$group.service" <<END
 [Unit]
 Description=Understudy: points Redis back at its own config file ($group)

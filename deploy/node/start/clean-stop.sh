@@ -1,9 +1,7 @@
 # Proves that a server has restarted with all its data: it saved everything, exited in order, and finds the same files.
 #
-# The proof passes through three files. Each has the replication ID in its first line and the storage settings in its second.
-#   $run/last-state        before the stop
-#   $lib/start/clean-stop  after the exit, with the sizes and times of the data files
-#   $run/restarted-whole   before the next start
+#   $run/last-state        before the stop: the position and, if Redis will save everything, the storage settings
+#   $lib/start/clean-stop  after the exit: the replication ID, those settings, and the sizes and times of the data files
 
 # Prints which files Redis would load: "rdb PATH" or "aof PATTERN".
 storage_settings() {
@@ -30,9 +28,10 @@ will_save_everything() { # STORAGE
 }
 
 note_last_state() { # $info: INFO replication
-  local storage
-  storage=$(storage_settings) && will_save_everything "$storage" && field master_replid || return 0
-  mkdir -p "$run" && replace "$run/last-state" "$value$newline$storage"
+  local position storage
+  position=$(position) && is_loaded || return 0
+  { storage=$(storage_settings) && will_save_everything "$storage"; } || storage=''
+  mkdir -p "$run" && replace "$run/last-state" "$position$newline$storage"
 }
 
 data_files() { # STORAGE: prints the size, time and name of each
@@ -42,20 +41,21 @@ data_files() { # STORAGE: prints the size, time and name of each
 
 # systemd sets SERVICE_RESULT, EXIT_CODE and EXIT_STATUS.
 after_redis_stop() {
-  local history storage files
-  { read -r history && read -r storage; } 2>/dev/null <"$run/last-state" || return 0
-  files=$(data_files "$storage")
+  local position storage files='' state=unclean
+  rm -f "$run/starting"
+  [ -d "$lib/start" ] && { read -r position && read -r storage; } 2>/dev/null <"$run/last-state" || return 0
+  [ -z "$storage" ] || files=$(data_files "$storage")
   # An RDB from before the stop shows that Redis did not save.
   case $storage in rdb\ *) [ ! "$run/last-state" -nt "${storage#* }" ] || files='' ;; esac
   rm -f "$run/last-state"
-  [ "${SERVICE_RESULT-} ${EXIT_CODE-} ${EXIT_STATUS-}" = 'success exited 0' ] && [ -n "$files" ] || return 0
-  replace "$lib/start/clean-stop" "$history$newline$storage$newline$files" && durable "$lib/start/clean-stop"
+  [ "${SERVICE_RESULT-} ${EXIT_CODE-} ${EXIT_STATUS-}" = 'success exited 0' ] && [ -n "$files" ] &&
+    store clean-stop "${position%% *}$newline$storage$newline$files" && state=clean
+  with_record_lock append_entry "stop $position $state"
 }
 
 # A proof serves for one start: after a later crash the files may be unchanged, and lack the newest writes.
-check_clean_stop() {
-  local history storage files
-  { read -r history && read -r storage && files=$(cat); } 2>/dev/null <"$lib/start/clean-stop" || return 0
-  rm -f "$lib/start/clean-stop" && durable "$lib/start" || return 0
-  [ -z "$files" ] || [ "$files" != "$(data_files "$storage")" ] || replace "$run/restarted-whole" "$history$newline$storage"
+take_clean_stop() { # $history and $storage
+  local files
+  { read -r history && read -r storage && files=$(cat); } 2>/dev/null <"$lib/start/clean-stop" || return 1
+  rm -f "$lib/start/clean-stop" && durable "$lib/start" && [ -n "$files" ] && [ "$files" = "$(data_files "$storage")" ]
 }

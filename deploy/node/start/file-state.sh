@@ -15,7 +15,7 @@ file_state() {
 # Takes over what was saved in the config file after the record: by the CONFIG REWRITE of a Redis that had the guard or,
 # with the guard off, by an edit of its replicaof. Fails if there is nothing. A template that is put back is neither.
 adopt_file_state() {
-  local state added kind value
+  local state added kind value recorded="$primary $fence"
   [ -s "$lib/start/file-state" ] && state=$(file_state) && [ -n "$state" ] || return 1
   added=$(printf '%s\n' "$state" | grep -vxFf "$lib/start/file-state") || return 1
   if [ "$own_user" = - ]; then
@@ -35,6 +35,9 @@ adopt_file_state() {
   done <<END
 $state
 END
+  # Nor does such an edit open a replaced primary.
+  case $newline$added in *"${newline}fence "* | *"${newline}rewritten"*) return 0 ;; esac
+  [ "$primary $recorded" != "- - $replaced_fence" ] || fence=$replaced_fence
 }
 
 # As print_declarations, but as the hook would start Redis: in the recorded role, and without admissions from its config.

@@ -3,6 +3,8 @@
 # The files in $lib/start:
 #   record      one line, USER PRIMARY FENCE PORT PEERS. USER is the node's guard user, or - with the guard off. PRIMARY is
 #               HOST:PORT, or - on the primary itself. FENCE is min-replicas-to-write, and PEERS is NAME=HOST:PORT,… or -
+#               A primary with the FENCE 1001 is assigned as a standby.
+#   epoch       that of the controller's last assignment
 #   directives  "# PATH" of the config file, then settings and users as lines of such a file
 #   passwords   the hash of every password that the group has had here
 #   file-state  the config file's lines on role and guard, as of the record
@@ -27,9 +29,23 @@ read_record() {
   is_record "$@" || return 1
   own_user=$1 primary=$2 fence=$3 redis_port=$4 named_peers=$5
 }
+is_assigned_primary() { [ "$primary" = - ] && [ "$fence" != $replaced_fence ]; } # needs read_record
+
+# A Redis that its start or the watchdog has closed says nothing new about its assignment.
 write_record() { # USER PRIMARY FENCE PORT PEERS
-  is_record "$@" && store record "$*" && store file-state "$(file_state)" && durable "$lib/start"
+  local own_user primary='' fence='' redis_port named_peers
+  is_record "$@" || return 1
+  read_record
+  case "$2 $3" in
+    "- $closed_at_start") is_assigned_primary || fence=$replaced_fence ;;
+    "- $never") [ "$fence" = $replaced_fence ] || fence=$3 ;;
+    *" $closed_at_start") fence=0 ;;
+    *) fence=$3 ;;
+  esac
+  store record "$1 $2 $fence $4 $5" && store file-state "$(file_state)" && durable "$lib/start"
 }
+# Not the lock of the commands, so that a slow disk cannot delay the start of a program.
+with_record_lock() { { flock -w 2 8 && "$@"; } 8<"$lib/start"; } # COMMAND...
 store() { # NAME TEXT
   local file="$lib/start/$1"
   [ ! -e "$file" ] || [ "$(cat "$file")" != "$2" ] || return 0
@@ -49,29 +65,57 @@ read_directives() {
   done
 }
 
-# It takes no lock, so that a slow disk cannot delay the start of a program.
 save_start() { # EPOCH USER PRIMARY FENCE PORT PEERS; stdin: directives, an empty line, and the credentials
-  local login_folder="$lib/start" directives
-  need number "${1-}" 'the epoch'
-  read_epoch
-  [ "$1" -ge "$epoch_here" ] || refuse EpochTooOld "epoch $1 is too old: this node has already accepted epoch $epoch_here"
+  local login_folder="$lib/start" directives epoch="${1-}"
+  need number "$epoch" 'the epoch'
+  need_current_epoch "$epoch"
   shift
   is_record "$@" || bad 'the start record is not valid'
   directives=$(read_directives)
   {
-    { [ -d "$login_folder" ] || { mkdir -p "$login_folder" && durable "$lib"; }; } && read_login && durable "$login_folder/login" &&
+    { [ -d "$login_folder" ] || { mkdir -p "$login_folder" && durable "$lib"; }; } && read_login &&
       store passwords "$({ cat "$lib/start/passwords" 2>/dev/null; printf '%s\n' "$directives" | hashes_in; } | sort -u)" &&
-      store directives "$directives" && write_record "$@"
-  } || unknown "cannot write to $lib/start. Check that its disk is writable and has free space"
+      store directives "$directives" && with_record_lock assign "$epoch" "$@"
+  } || not_stored
+}
+not_stored() { unknown "cannot write to $lib/start. Check that its disk is writable and has free space"; }
+assign() { # EPOCH USER PRIMARY FENCE PORT PEERS
+  need_current_epoch "$1"
+  store epoch "$1" && shift && write_record "$@"
 }
 
-has_start_hook() { [ -e "$root/run/systemd/generator/understudy-redis-$group.service" ]; }
+assign_standby() {
+  local own_user primary fence redis_port named_peers
+  read_record || refuse NotAllowed 'this node has no start record'
+  with_record_lock mark_replaced || not_stored
+}
+# $run/replaced: a Redis that still runs is open, but not because somebody has made it the primary again.
+mark_replaced() {
+  read_record && replace "$run/replaced" '' || return 1
+  [ "$primary" != - ] || fence=$replaced_fence
+  assign "$epoch_here" "$own_user" "$primary" "$fence" "$redis_port" "$named_peers"
+}
+
+# A daemon-reload deletes the generated units for a moment. systemd answers only after it.
+has_start_hook() {
+  local unit="understudy-redis-$group.service"
+  [ ! -e "$root/run/systemd/generator/$unit" ] || return 0
+  [ -e "$root/etc/systemd/system-generators/understudy-$group" ] &&
+    [ "$(systemd show --property=LoadState -- "$unit")" != LoadState=not-found ]
+}
 
 # For observe: $start_line is empty unless the hook is installed, so the controller sends no record that nothing would read.
 look_at_record() {
-  local own_user primary fence redis_port named_peers
+  local own_user primary fence redis_port named_peers role=standby epoch=0 entry entries=''
   start_line=''
   has_start_hook || return 0
   start_line="starts-with none$newline"
-  ! read_record || start_line="starts-with $own_user $primary $fence $redis_port $named_peers$newline"
+  read_record || return 0
+  ! is_assigned_primary || role=primary
+  [ ! -r "$lib/start/epoch" ] || read -r epoch <"$lib/start/epoch"
+  [ ! -r "$lib/start/journal" ] || while read -r entry; do entries=$entries,$entry; done <"$lib/start/journal"
+  start_line="starts-with $own_user $primary $fence $redis_port $named_peers
+assignment $role $epoch
+journal ${entries#,}
+"
 }

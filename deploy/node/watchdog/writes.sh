@@ -2,6 +2,8 @@
 
 # For min-replicas-to-write. With 1, a replica outside the group could keep Redis writable on its side of a partition.
 never=1000
+# As reconcilers/facts/closed-to-writes.ts has them.
+replaced_fence=1001 closed_at_start=1002
 
 # Whether a controller asked this Redis within the last 3 s: it is not isolated, though the way to this machine's ssh may
 # be broken, and the controller decides whether it takes writes alone.
@@ -21,8 +23,8 @@ controller_asks() (
 refuse_writes() {
   case $(ask_redis role) in master*) ;; slave*) return 0 ;; *) return 1 ;; esac
   ! controller_asks || return 0
-  # A controller has closed it as a second primary (1001): no replica may open that again.
-  case $(ask_redis config get min-replicas-to-write) in *1001*) return 0 ;; esac
+  # No replica may open what a controller or a start has closed.
+  case $(ask_redis config get min-replicas-to-write) in *"$replaced_fence"* | *"$closed_at_start"*) return 0 ;; esac
   note refusing ''
   [ "$(ask_redis config set min-replicas-to-write $never)" = OK ]
 }

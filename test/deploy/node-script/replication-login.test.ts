@@ -56,6 +56,18 @@ onShells('leaving the controller', (stage) => {
       assert.doesNotMatch(String(await redis.call('INFO', 'commandstats')), /rewrite/);
     });
 
+  it('uninstall opens a primary that has started closed, unless it was replaced', async (t) => {
+    const redis = await RedisServer.start({ settings: { 'min-replicas-to-write': '1002' } });
+    t.after(() => redis.stop());
+    await stage().useReal('redis-cli');
+    await stage().put(record, 'understudy-replica-a - 1001 6379 -\n');
+    await uninstall(redis);
+    await assert.rejects(redis.call('SET', 'key', 1), /NOREPLICAS/);
+    await stage().put(record, 'understudy-replica-a - 0 6379 -\n');
+    await uninstall(redis);
+    assert.equal(await redis.call('SET', 'key', 1), 'OK');
+  });
+
   it('uninstall goes on when Redis is down, and says what is left to do', async () => {
     const { code, stdout } = await uninstall({ port: 1, password: 'secret' });
     assert.equal(code, 0);

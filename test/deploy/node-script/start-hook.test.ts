@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { stat } from 'node:fs/promises';
+import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { it } from 'node:test';
-import { group, verdict } from './node-stage.ts';
+import { it, test } from 'node:test';
+import { group, NodeStage, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
 const start = `root/var/lib/understudy/${group}/start`;
@@ -24,7 +24,9 @@ onShells('the start hook', (stage) => {
   const options = async (config = 'masterauth secret\n', ...more: readonly string[]) => {
     await stage().put(`root${file}`, config);
     await stage().put(`root/run/understudy/${group}/redis-options`, '');
-    const { code, stderr } = await stage().run(['before-redis-start', group, file, ...more]);
+    const { code, stderr } = await stage().run(['before-redis-start', group, file, ...more], {
+      env: { UNDERSTUDY_REDIS_OPENER: 'yes' },
+    });
     assert.deepEqual([code, stderr], [0, '']);
     assert.equal(await stage().get(`root${file}`), config);
     const text = (await stage().get(`root/run/understudy/${group}/redis-options`)) ?? '';
@@ -34,11 +36,91 @@ onShells('the start hook', (stage) => {
 
   it('starts Redis with its guard user, its role and its write fence', async () => {
     assert.equal(await record(asPrimary), 'done');
-    assert.equal(await options(), `--min-replicas-to-write 1 --masteruser ${user}`);
+    assert.equal(await options(), `--min-replicas-to-write 1002 --masteruser ${user}`);
     assert.equal(await record(asReplica), 'done');
     assert.equal(await options(), replicaOptions);
     for (const secret of [`${start}/login`, `root/run/understudy-redis/${group}/own.conf`])
       assert.equal((await stat(join(stage().folder, secret))).mode & 0o077, 0);
+  });
+
+  it('starts a primary closed only if the node could open it', async () => {
+    await record(asPrimary);
+    await stage().put('root/same.acl', 'user default on >secret +@all\n');
+    await stage().put('root/other.acl', 'user default on >other +@all\n');
+    assert.match(await options('aclfile /same.acl\nbind 127.0.0.1 -::1\n'), /write 1002 /);
+    for (const line of [
+      'port 1',
+      'bind ::1',
+      'requirepass other',
+      'aclfile /other.acl',
+      'rename-command CONFIG x',
+      'include /unreadable',
+    ])
+      assert.match(await options(`${line}\n`), /write 1 /, line);
+    await stage().put(`root${file}`, 'port 6379\n');
+    await stage().run(['before-redis-start', group, file]);
+    assert.match(
+      (await stage().get(`root/run/understudy/${group}/redis-options`)) ?? '',
+      /write 1 /,
+      'an older generator',
+    );
+    await record(asPrimary.with(0, '-'));
+    assert.match(await options(), /write 1$/, 'the guard is off');
+  });
+
+  const probed = async (name: string) =>
+    new RegExp(`^${name} (.*)$`, 'm').exec(
+      (await stage().run(['observe', group, 'redis.service'])).stdout,
+    )?.[1];
+  const assignStandby = async (epoch: string) =>
+    verdict(await stage().run(['assign-standby', group, epoch, 'redis.service']));
+
+  it('keeps an assignment until the primary is saved open', async () => {
+    await stage().put(`root/run/systemd/generator/understudy-redis-${group}.service`, '');
+    assert.match(await assignStandby('3'), /^refused NotAllowed/);
+    await record(asPrimary);
+    await record(asPrimary.with(2, '1002'));
+    assert.equal(await probed('starts-with'), asPrimary.join(' '));
+    assert.match(await assignStandby('2'), /^refused EpochTooOld/);
+    assert.equal(await assignStandby('3'), 'done');
+    for (const fence of ['1000', '1002']) await record(asPrimary.with(2, fence));
+    assert.equal(await probed('starts-with'), asPrimary.with(2, '1001').join(' '));
+    assert.match(await options('port 1\n'), /write 1002 /);
+    await record(asPrimary);
+    assert.equal(await probed('assignment'), 'primary 3');
+    await assignStandby('4');
+    assert.equal(await probed('assignment'), 'standby 4');
+  });
+
+  it('keeps an assignment despite a rewrite of the closed Redis, or an edit of another line', async () => {
+    const saved = `${rewritten}masteruser ${user}\n`;
+    await afterChange('port 1\n', `${saved}min-replicas-to-write 1002\n`, asPrimary);
+    assert.match((await stage().get(`${start}/record`)) ?? '', / - 1 /);
+    await afterChange(saved, `${saved}aclfile /users\n`, asPrimary.with(2, '1001'));
+    assert.match((await stage().get(`${start}/record`)) ?? '', / - 1001 /);
+  });
+
+  it('reports the hook while a daemon-reload has deleted its units', async () => {
+    await stage().put(`root/etc/systemd/system-generators/understudy-${group}`, '');
+    assert.equal(await probed('starts-with'), undefined);
+    await stage().unit(`understudy-redis-${group}.service`);
+    assert.equal(await probed('starts-with'), 'none');
+  });
+
+  it('reads the offset of an RDB header in each encoding, and none that is cut off', async () => {
+    await record(asReplica);
+    const id = 'a'.repeat(40);
+    for (const [encoded, position] of [
+      ['\xc0\x00', `${id} 0`],
+      ['\xc2\xff\xff\xff\x7f', `${id} 2147483647`],
+      ['\x0b12345678901', `${id} 12345678901`],
+      ['\x0b1234', ''],
+    ]) {
+      const header = `REDIS0010\xfa\x07repl-id\x28${id}\xfa\x0brepl-offset${encoded}`;
+      await writeFile(join(stage().folder, 'dump.rdb'), header, 'latin1');
+      await options(`dir ${stage().folder}\n`);
+      assert.equal((await stage().get(`root/run/understudy/${group}/starting`))?.split('\n')[2], position);
+    }
   });
 
   it('makes a copy of the config only to leave out a line that no option undoes', async () => {
@@ -163,14 +245,23 @@ onShells('the start hook', (stage) => {
   });
 
   it('reports its record only where the hook is installed', async () => {
-    const reported = async () =>
-      /^starts-with (.*)$/m.exec((await stage().run(['observe', group, 'redis.service'])).stdout)?.[1];
+    const reported = () => probed('starts-with');
     assert.equal(await reported(), undefined);
     await stage().put(`root/run/systemd/generator/understudy-redis-${group}.service`, '');
     assert.equal(await reported(), 'none');
     await record(asPrimary);
     assert.equal(await reported(), asPrimary.join(' '));
   });
+});
+
+test('the credentials of a start record are synced before their rename', async (t) => {
+  const stage = await NodeStage.set(['dash']);
+  t.after(() => stage.strike());
+  await stage.command('sync', '#!/bin/sh\necho "$2"\n');
+  const { stdout } = await stage.run(['save-start', group, '3', ...asPrimary], {
+    stdin: '\n\nsecret\nPEM\n',
+  });
+  assert.match(stdout, /\/login\.\d+\n.*\/ca\.\d+\n/);
 });
 
 onShells('the generator of the start hook', (stage) => {

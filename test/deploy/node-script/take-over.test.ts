@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { it } from 'node:test';
 import { group } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
@@ -17,14 +19,23 @@ onShells('take-over at the console', (stage) => {
     await stage().put(`${run}/lease`, `${until}\n`);
     await stage().put(`${run}/login`, 'default\nsecret\n');
     await stage().put('state/role', 'slave\n');
+    await stage().put(
+      'state/replication',
+      '# Replication\r\nrole:slave\r\nmaster_host:10.92.3.28\r\nmaster_link_down_since_seconds:42\r\n',
+    );
     await stage().put('state/min-replicas', '1000\n');
   };
-  const takeOver = async (stdin = 'yes\n') => (await stage().run(['take-over', group], { stdin })).stdout;
+  const takeOver = async (stdin = 'yes\n') => {
+    const { code, stdout } = await stage().run(['take-over', group], { stdin });
+    assert.equal(code, stdout.includes('done: ') ? 0 : 1);
+    return stdout;
+  };
 
   it('makes Redis primary, takes the watch off and starts the programs', async () => {
     await set();
     const said = await takeOver();
-    assert.match(said, /^A program that runs twice .* First power off every other node/);
+    assert.match(said, /^Last role .*: replica of 10.92.3.28.\nAge of its data: at least 42 s/);
+    assert.match(said, /^A program that runs twice .* First power off every other node/m);
     assert.match(said, /done: .* quantshift-equity\.service quantshift-crypto\.service\n$/);
     assert.deepEqual([await stage().stateOf(equity), await stage().stateOf(crypto)], ['active', 'active']);
     assert.deepEqual(
@@ -42,11 +53,23 @@ onShells('take-over at the console', (stage) => {
     assert.equal(await stage().stateOf(equity), 'active');
   });
 
+  it('uses the password of the config file on a rebooted node without a start record', async () => {
+    await set();
+    await rm(join(stage().folder, run), { recursive: true });
+    await stage().unit('r', 'active', { ExecStart: '{ argv[]=redis-server /redis.conf ; }' });
+    await stage().put('root/redis.conf', 'requirepass filed\n');
+    assert.match(await takeOver(), /done: /);
+    assert.match((await stage().get('state/passwords')) ?? '', /^(filed\n)+$/);
+  });
+
   it('does nothing without a yes', async () => {
     await set();
     assert.match(await takeOver('y\n'), /nothing was changed\n$/);
     assert.match(await takeOver(''), /nothing was changed\n$/);
-    assert.deepEqual(await stage().called(), []);
+    assert.deepEqual(
+      (await stage().called()).filter((line) => !/ (ping|info replication)$/.test(line)),
+      [],
+    );
   });
 
   it('does nothing while a controller renews the lease', async () => {

@@ -335,14 +335,18 @@ onShells('the watch', (stage) => {
     assert.ok((await configSets()).length >= 4);
   });
 
-  it('leaves a second primary alone that a controller has closed, also when a replica is attached', async () => {
-    await set('');
-    await stage().put('state/min-replicas', '1001\n');
-    await stage().put(`${run}/refusing`, '');
-    await stage().put('state/later', replica(acked));
-    await watch(stage(), { after: { 100600: 'cp state/later state/replication' }, end: 1009 });
-    assert.deepEqual(await configSets(), []);
-  });
+  for (const [who, fence] of [
+    ['a controller', 1001],
+    ['its start', 1002],
+  ])
+    it(`leaves a primary alone that ${who} has closed, also when a replica is attached`, async () => {
+      await set('');
+      await stage().put('state/min-replicas', `${fence}\n`);
+      await stage().put(`${run}/refusing`, '');
+      await stage().put('state/later', replica(acked));
+      await watch(stage(), { after: { 100600: 'cp state/later state/replication' }, end: 1009 });
+      assert.deepEqual(await configSets(), []);
+    });
 
   it('ends what somebody starts while there is no lease', async () => {
     await set('');

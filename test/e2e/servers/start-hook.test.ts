@@ -1,5 +1,6 @@
 /** The node script's hooks around real servers, called as systemd calls them. No controller runs. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -15,6 +16,7 @@ const aof = { appendonly: true };
 async function pair(t: TestContext, options: RedisServerOptions): Promise<[HookedNode, HookedNode]> {
   const common = { password: 'secret', ...options, settings: { 'repl-diskless-sync-delay': '0' } };
   const { password } = common;
+  const login = password && `user default on #${hash('sha256', password)} ~* &* +@all\n`;
   const a = await RedisServer.start(common);
   t.after(() => a.stop());
   const b = await RedisServer.start({ ...common, replicaOf: a.endpoint });
@@ -28,7 +30,7 @@ async function pair(t: TestContext, options: RedisServerOptions): Promise<[Hooke
     const node = await HookedNode.around(t, redis);
     await redis.call('CONFIG', 'SET', 'masteruser', userOf(name));
     const record = ['save-start', group, '1', userOf(name), ...words];
-    assert.equal(verdict(await node.host.run(record, { stdin: `\n\n${password}\n` })), 'done');
+    assert.equal(verdict(await node.host.run(record, { stdin: `${login}\n\n${password}\n` })), 'done');
     return node;
   };
   await a.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
@@ -58,13 +60,14 @@ test('both nodes come back from their AOF, though its command line makes the pri
   await a.start(['--replicaof', b.redis.host, String(b.redis.port)]);
   await b.start();
   await b.host.put('state/hold', '');
-  const showing = b.hook('after-redis-start');
+  const showing = b.runFor(1);
   await until('the replica to show its history', async () =>
     String(await b.redis.call('CLIENT', 'LIST')).includes('name=understudy-history:'),
   );
   await assertWorks(a, b);
   await rm(join(b.host.folder, 'state/hold'));
   await showing;
+  assert.equal((await a.probe()).journal?.at(-1)?.event, 'promotion');
 });
 
 type Doubt = readonly [string, RedisServerOptions, (a: HookedNode, b: HookedNode) => Promise<unknown>];
@@ -133,4 +136,118 @@ test('a clean stop records what was changed by hand: the role, or a guard that i
   for (const node of [a, b]) await node.stop();
   assert.match((await record(a)) ?? '', /^- - 1 /);
   assert.match((await record(b)) ?? '', /^understudy-replica-b - 0 /);
+  assert.deepEqual(
+    (await b.probe()).journal?.map(({ event }) => event),
+    ['promotion', 'stop'],
+  );
+});
+
+async function crash(node: HookedNode): Promise<void> {
+  await node.redis.kill();
+  await node.start();
+}
+const lastStart = async (node: HookedNode) =>
+  (await node.probe()).journal?.findLast((entry) => entry.event === 'start') ?? assert.fail('no start');
+const cli = ({ redis }: HookedNode): string => `REDISCLI_AUTH=secret redis-cli -p ${redis.port}`;
+
+test('a primary opens at once after a clean restart, and its journal shows what it has loaded', async (t) => {
+  const [a] = await pair(t, rdb);
+  const replicationId = await a.redis.info('master_replid');
+  await a.stop();
+  await a.start();
+  assert.equal(await a.fenceAfter(0), '1');
+  const [stop, start] = (await a.probe()).journal ?? [];
+  assert.ok(stop?.event === 'stop' && start?.event === 'start');
+  assert.deepEqual([stop.replicationId, stop.role, stop.isClean], [replicationId, 'primary', true]);
+  assert.deepEqual(
+    [start.runId, start.isClean, start.header?.replicationId],
+    [await a.redis.info('run_id'), true, replicationId],
+  );
+  assert.ok(stop.offset > 0 && Number(start.header?.offset) >= stop.offset);
+  await crash(a);
+  assert.equal(await a.fenceAfter(1), '1002');
+  const { isClean, header } = await lastStart(a);
+  assert.deepEqual([isClean, header], [false, start.header]);
+});
+
+test('a crashed primary opens after 2 s with its peer down, and names no RDB that it has not loaded', async (t) => {
+  const [a, b] = await pair(t, aof);
+  await a.redis.call('SAVE');
+  await b.redis.kill();
+  await a.host.put(
+    `root/var/lib/understudy/${group}/start/journal`,
+    `stop ${'a'.repeat(40)} 1 primary clean\n`.repeat(8),
+  );
+  await crash(a);
+  assert.equal(await a.fenceAfter(2), '1');
+  const { isClean, header } = await lastStart(a);
+  assert.deepEqual([isClean, header, (await a.probe()).journal?.length], [false, undefined, 8]);
+});
+
+test('a primary is left to a controller, and opens if that dies first', async (t) => {
+  const [a] = await pair(t, rdb);
+  await crash(a);
+  const controller = await a.redis.admin();
+  await controller.client('SETNAME', `understudy:${group}`);
+  const probing = setInterval(() => void controller.ping().catch(() => undefined), 100);
+  t.after(() => clearInterval(probing));
+  assert.equal(await a.fenceAfter(3), '1002');
+  await a.host.put('state/at-1005', `${cli(a)} client kill type normal`);
+  assert.equal(await a.fenceAfter(5), '1');
+});
+
+test('a primary stays closed once it has seen its successor, and a clean stop keeps its recorded fence', async (t) => {
+  const [a, b] = await pair(t, rdb);
+  await b.redis.call('REPLICAOF', 'NO', 'ONE');
+  await crash(a);
+  await a.host.put('state/at-1002', `${cli(b)} shutdown nosave`);
+  assert.equal(await a.fenceAfter(3), '1002');
+  await a.stop();
+  assert.match((await a.probe()).startRecord ?? '', / - 1 /);
+});
+
+test('a primary opens beside a former primary that is fenced', async (t) => {
+  const [, b] = await pair(t, rdb);
+  await b.redis.call('REPLICAOF', 'NO', 'ONE');
+  await b.stop();
+  await b.start();
+  assert.equal(await b.fenceAfter(2), '0');
+});
+
+test('an assigned standby stays closed through clean restarts, until take-over', async (t) => {
+  const [a] = await pair(t, rdb);
+  assert.equal(verdict(await a.host.run(['assign-standby', group, '2', 'redis.service'])), 'done');
+  for (const stopped of ['open', 'closed']) {
+    await a.stop();
+    await a.start();
+    assert.equal(await a.fenceAfter(3), '1002', stopped);
+  }
+  const { stdout } = await a.host.run(['take-over', group], { stdin: 'yes\n' });
+  assert.match(stdout, /closed or replaced.*at least \d+ s, since its files.*done: /s);
+  assert.equal(await a.redis.call('SET', 'later', 1), 'OK');
+  assert.deepEqual((await a.probe()).assignment, { role: 'primary', epoch: 2 });
+});
+
+test('take-over on a replica notes where it has branched off', async (t) => {
+  const [a, b] = await pair(t, aof);
+  const previousReplicationId = await a.redis.info('master_replid');
+  await a.redis.kill();
+  const offset = Number(await b.redis.info('master_repl_offset'));
+  assert.equal((await b.host.run(['take-over', group], { stdin: 'yes\n' })).code, 0);
+  const replicationId = await b.redis.info('master_replid');
+  assert.deepEqual((await b.probe()).journal, [
+    { event: 'promotion', replicationId, offset, previousReplicationId },
+  ]);
+});
+
+test('the start of a replica that has already linked proves nothing about its files', async (t) => {
+  const [a, b] = await pair(t, rdb);
+  assert.equal(await a.admits('b'), true);
+  await b.stop();
+  await b.start();
+  await b.redis.untilLinked();
+  await a.redis.kill();
+  await b.runFor(0);
+  const { isClean, header } = await lastStart(b);
+  assert.deepEqual([isClean, header], [false, undefined]);
 });

@@ -154,7 +154,7 @@ export const withoutController: Scenario = {
     await recorded(stage, 'ct100');
     await stage.stopController();
     // The watchdog must do it alone, as on a node whose Redis has run for long.
-    await stage.on('ct100', `systemctl kill understudy-redis-${groupName} || :`);
+    await stage.on('ct100', `systemctl kill understudy-start-${groupName} || :`);
     await stage.lab.redis('ct100', 'ACL', 'LOAD');
     await stage.lab.redis('ct100', 'CLIENT', 'KILL', 'TYPE', 'replica');
     await works(stage, 'ct100', 'ct101');

@@ -1,0 +1,68 @@
+# Starts a primary closed to writes, and opens it if no controller does (docs/design/start-hook.md#a-primary-starts-closed).
+
+# How long a controller has to connect to a Redis that has loaded, in hundredths of a second.
+controller_grace=200
+
+# Prints min-replicas-to-write for this start. Needs read_record and $directives.
+fence_at_start() {
+  if [ "$primary" = - ] && { [ "$fence" = $replaced_fence ] || { [ "$own_user" != - ] && can_open; }; }; then
+    echo $closed_at_start
+  else
+    echo $((fence > 0))
+  fi
+}
+
+# Whether after_redis_start will run, reach Redis and log in. An older generator does not run it after a crash.
+can_open() {
+  local login password port=port
+  [ "${UNDERSTUDY_REDIS_OPENER-}" = yes ] && { command -v redis-cli || command -v valkey-cli; } >/dev/null || return 1
+  { IFS= read -r login && IFS= read -r password; } 2>/dev/null <"$lib/start/login" || return 1
+  [ ! -e "$lib/start/ca" ] || port=tls-port
+  [ "$(configured $port 6379)" = "$redis_port" ] && is_bound_within_reach || return 1
+  ! printf '%s\n' "$directives" | grep -qiE '^([^ ]+ ){3}(#unread|rename-command (config|info) )' || return 1
+  [ "$(state_of_passwords)" != new ] && is_in_acl_file
+}
+is_bound_within_reach() {
+  local address
+  for address in $(configured bind '*'); do
+    case " * 0.0.0.0 127.0.0.1 localhost $(own_addresses) " in *" ${address#-} "*) return 0 ;; esac
+  done
+  return 1
+}
+is_in_acl_file() {
+  local file rules hash
+  file=$(configured aclfile '')
+  case $file in '') return 0 ;; [!/]*) file=$(configured dir "$PWD")/$file ;; esac
+  rules=$($limiter 1 grep -s "^[[:space:]]*user ${login:-default} " "$root$file") || { [ -z "$login$password" ]; return; }
+  hash=$(printf %s "$password" | sha256sum)
+  case "$rules " in *' off '*) return 1 ;; *' nopass '* | *" >$password "* | *" #${hash%% *} "*) return 0 ;; esac
+  return 1
+}
+
+# A Redis that does not answer may be closed.
+awaits_opening() { is_assigned_primary && { ! setting min-replicas-to-write || [ "$value" = $closed_at_start ]; }; }
+
+# Needs $history and $open_at. Keeps $successor, since a successor that is down for a moment is still one.
+open_unless_replaced() {
+  local peer info value left are_replicas=yes
+  for peer in $(IFS=,; echo ${named_peers#-}); do
+    info=$(ask_peer "${peer#*=}" info replication)
+    field role
+    [ "$value" = slave ] || are_replicas=no
+    [ "$value $peer" != "slave $successor" ] || successor=''
+    { [ "$value" = master ] && [ -z "$successor" ] && is_successor; } || continue
+    successor=$peer
+    echo "Redis refuses writes, because ${peer%%=*} is a primary too. Start the controller, and run there: understudy status"
+  done
+  [ -z "$successor" ] || return 0
+  time_until "$open_at"
+  [ $left -le 0 ] || { [ -n "$history" ] && [ $are_replicas = yes ]; } || return 0
+  # The peers may have taken seconds.
+  ! controller_asks && read_record && is_assigned_primary && setting min-replicas-to-write && [ "$value" = $closed_at_start ] &&
+    [ "$(ask_redis config set min-replicas-to-write $((fence > 0)))" = OK ] &&
+    echo 'Opened Redis to writes: no controller is connected, and no other node answers as its successor.'
+}
+# A primary that refuses writes is usually the one that this node has replaced.
+is_successor() { # $info: the peer's INFO replication
+  { field master_replid2 && [ "$value" = "$history" ]; } || ! field min_slaves_good_slaves || [ "$value" != 0 ]
+}

@@ -1,0 +1,71 @@
+# The node's journal of its Redis, oldest first (docs/design/start-hook.md#the-journal). An entry is true or absent.
+#   start ID OFFSET ROLE clean|unclean RUN_ID [HEADER_ID HEADER_OFFSET]
+#   stop ID OFFSET ROLE clean|unclean
+#   promotion ID OFFSET PREVIOUS_ID
+
+append_entry() { # ENTRY; call it through with_record_lock
+  store journal "$(tail -n 7 "$lib/start/journal" 2>/dev/null; echo "$1")" && durable "$lib/start"
+}
+
+position() { # $info: prints ID OFFSET ROLE
+  local value id role=primary
+  ! field master_link_status || role=replica
+  field master_replid && id=$value && field master_repl_offset && echo "$id $value $role"
+}
+
+note_promotion() {
+  local info value id offset
+  info=$(ask_redis info replication) && ! field master_link_status && field master_replid && id=$value || return 0
+  field second_repl_offset && is_number "$value" && offset=$((value - 1)) && field master_replid2 || return 0
+  grep -qs "^promotion $id " "$lib/start/journal" || with_record_lock append_entry "promotion $id $offset $value"
+}
+
+# Leaves what is known of the data files in $run/starting, a line each: the ID and the storage settings of a clean stop,
+# the position in the RDB's header, and that file's size, time and name. Needs $directives.
+inspect_files() {
+  local history storage rdb
+  take_clean_stop || history='' storage=''
+  rdb=$(cd -- "$(configured dir .)" 2>/dev/null && pwd -P)/$(configured dbfilename dump.rdb)
+  replace "$run/starting" "$history$newline$storage$newline$(rdb_position "$rdb")$newline$(data_files "rdb $rdb")"
+}
+
+# After 9 bytes of magic, each field of the header is the byte 250 and two strings. A string begins with its length, or
+# with 192, 193 or 194 for an integer of 1, 2 or 4 bytes. Any other encoding ends the search.
+rdb_position() { # FILE: prints ID OFFSET
+  [ -f "$1" ] && $limiter 1 od -An -v -tu1 -j9 -N512 "$1" | awk '
+    function string(   kind, size, text, n) {
+      kind = byte[++at]
+      size = kind < 64 ? kind : 2 ^ (kind - 192)
+      if (size < 1 || kind > 194 || at + size > count) exit
+      for (n = 1; n <= size; n++) text = kind < 64 ? text sprintf("%c", byte[at + n]) : text + byte[at + n] * 256 ^ (n - 1)
+      at += size
+      return kind < 64 ? text : sprintf("%.0f", text)
+    }
+    { for (n = 1; n <= NF; n++) byte[++count] = $n + 0 }
+    END {
+      while (byte[++at] == 250) {
+        name = string()
+        found[name] = string()
+        if (name == "repl-offset") print found["repl-id"], found[name]
+      }
+    }' | grep -m 1 -xE '[0-9a-f]{40} [0-9]+'
+}
+
+# Sets $process and, if that has all the data of a clean stop, $history. Fails if Redis does not answer.
+note_start() {
+  local storage header rdb loaded position state=unclean
+  { read -r history && read -r storage && read -r header && read -r rdb; } <"$run/starting"
+  loaded=$(storage_settings) && info=$(ask_redis info all) && position=$(position) && field run_id || return 1
+  process=$value
+  rm -f "$run/starting"
+  has_only_its_files || history='' header=''
+  [ "$loaded" = "$storage" ] || history=''
+  { [ "${loaded%% *}" = rdb ] && [ "$(data_files "$loaded")" = "$rdb" ]; } || header=''
+  [ -z "$history" ] || case $(tail -n 1 "$lib/start/journal" 2>/dev/null) in "stop $history "*' clean') state=clean ;; esac
+  with_record_lock append_entry "start $position $state $process${header:+ $header}" || :
+}
+has_only_its_files() { # $info: INFO all
+  ! field cmdstat_replicaof && ! field cmdstat_slaveof || return 1
+  field master_sync_in_progress || return 0
+  [ "$value" = 0 ] && field master_link_down_since_seconds && [ "$value" = -1 ]
+}
