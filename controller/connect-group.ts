@@ -150,7 +150,12 @@ async function connectNode(
   const machine =
     local === undefined
       ? bySsh?.host(node)
-      : new LocalHost({ directory: local.directory, units, redisUnit: spec.redis.unit });
+      : new LocalHost({
+          directory: local.directory,
+          units,
+          redisUnit: spec.redis.unit,
+          redis: { ...common, host, port },
+        });
   const fence = bySsh?.fence(node);
   const hasController = await isOwnNode(node);
   const peers = spec.nodes.map((peer) => peer.name).filter((peer) => peer !== name);

@@ -5,6 +5,7 @@
 # Waits for "go" on stdin: if the controller dies before that, nothing is started.
 # After SIGTERM it does not start the command again. The sender has to end the command itself.
 # RECORD is replaced as a whole at every change: see controller/hosts/local/unit-record.ts.
+# With UNDERSTUDY_START_RECORD the command is Redis, and local-redis.sh adds options to each start.
 # Our names begin with us_, since all other variables belong to the unit.
 
 us_write() { # PHASE: the record as it is from now on
@@ -26,6 +27,19 @@ us_run() { # replaces this subshell by the command; nothing runs that is not on 
   us_identify && us_main=$us_id && us_write running || exit 125
   PATH=$us_unit_path
   exec "$us_setsid" "$@"
+}
+
+us_prepare_redis() { # COMMAND...: sets us_options, and us_opener if Redis starts closed
+  us_options= us_opener= us_hook=${0%/*}/local-redis.sh
+  [ -n "${UNDERSTUDY_START_RECORD-}" ] || return 0
+  us_options=$(/bin/sh "$us_hook" print_options "$UNDERSTUDY_START_RECORD" "$@")
+  case $us_options in *' 1002') ;; *) return 0 ;; esac
+  /bin/sh "$us_hook" open_unattended "$UNDERSTUDY_START_RECORD" "$@" &
+  us_opener=$!
+}
+
+us_end_opener() { # it may have exited long ago, and its pid may be another process's by now
+  [ -n "$us_opener" ] && grep -qs "^PPid:.$$\$" "/proc/$us_opener/status" && kill "$us_opener"
 }
 
 us_find_main() { # from the record, which the subshell wrote
@@ -87,14 +101,18 @@ us_supervise() {
   IFS= read -r us_go && [ "$us_go" = go ] || return 0
   exec </dev/null
   while [ -z "$us_stopping" ]; do
+    us_prepare_redis "$@"
+    [ -z "$us_stopping" ] || break
     us_code= us_ended=
     read -r us_began us_idle </proc/uptime
-    (us_run "$@")
+    # shellcheck disable=SC2086 # several words
+    (us_run "$@" $us_options)
     us_code=$?
     read -r us_ended us_idle </proc/uptime
     us_last="$us_code $us_began $us_ended${us_stopping:+ asked}"
     us_find_main
     us_sweep
+    us_end_opener
     us_runs_again || break
     us_write restarting
     "$us_sleep" "$us_restart_seconds" &

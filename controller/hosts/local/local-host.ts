@@ -24,7 +24,13 @@ import { answers, touched } from './local-sign.ts';
 import { bootId, uptimeSeconds } from './process-stat.ts';
 import { RecordWatch } from './record-watch.ts';
 import { configLeftovers, roleAtStart } from './redis/redis-config.ts';
-import { LocalStartRecord } from './redis/start-record.ts';
+import {
+  assignmentOf,
+  type HookedUnit,
+  LocalStartRecord,
+  type RedisAddress,
+  takesRedisOptions,
+} from './redis/start-record.ts';
 import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { lastExitOf, lookAtUnit } from './unit-look.ts';
@@ -39,6 +45,8 @@ export interface LocalHostOptions {
   readonly units: readonly string[];
   /** The unit that runs Redis. If the folder has no file for it, something else runs Redis. */
   readonly redisUnit: string;
+  /** Absent: the host could not open a closed Redis, so only a replaced primary starts closed. */
+  readonly redis?: RedisAddress;
 }
 
 /** A fenced Redis gets at most this long (s) to stop, whatever its unit says: it often hangs, and writers are waiting. */
@@ -58,7 +66,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #options: LocalHostOptions;
   readonly #watch = new RecordWatch();
   readonly #copies = new KeptCopies();
-  readonly #startRecord = new LocalStartRecord();
+  readonly #startRecord: LocalStartRecord;
   readonly #cache = new Map<string, CachedUnit>();
   /** Units that are being stopped. */
   readonly #ending = new Set<string>();
@@ -68,6 +76,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   constructor(options: LocalHostOptions) {
     this.#options = options;
+    this.#startRecord = new LocalStartRecord(options.redis);
   }
 
   async observe(): Promise<HostView> {
@@ -77,11 +86,13 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       const [redis, ...views] = await Promise.all(
         [redisUnit, ...units].map((name) => this.#view(folder, name)),
       );
+      const hooked = this.#hookedUnit();
       const { bavail, bsize } = statfsSync(folder.directory);
       return {
         state: 'answers',
         bootId: bootId(),
         ...(redis === undefined || redis.state === 'unknownUnit' ? {} : { redisUnit: redis }),
+        ...(hooked && { assignment: assignmentOf(hooked) }),
         units: views,
         epoch: readEpoch(folder.epochFile),
         freeDiskBytes: bavail * bsize,
@@ -100,6 +111,8 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return this.#under(lock, epoch, async (folder) => {
       // All are checked before any is started.
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
+      const hooked = lock === 'redis' ? this.#hookedUnit() : undefined;
+      if (hooked !== undefined) attempt(() => this.#startRecord.announceController(hooked));
       for (const unit of prepared) {
         new LocalGate(unit.place.gate).open(epoch);
         await startPrepared(unit);
@@ -174,12 +187,25 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         return this.#stopRedis(epoch);
       case 'startRedis':
         return this.#start('redis', [this.#options.redisUnit], epoch);
-      // Nothing waits here before Redis stops, and such a node has no address of its own.
       case 'assignStandby':
+        return this.#assignStandby(epoch);
+      // Nothing waits here before Redis stops, and such a node has no address of its own.
       case 'allowStop':
       case 'expectAddress':
         return { kind: 'done' };
     }
+  }
+
+  #assignStandby(epoch: number): Promise<Outcome> {
+    return this.#under('redis', epoch, async () => {
+      const hooked = this.#hookedUnit();
+      if (hooked === undefined)
+        throw new HostFault(
+          'UnknownUnit',
+          `No unit ${this.#options.redisUnit} runs redis-server or valkey-server here.`,
+        );
+      await this.#startRecord.assignStandby(hooked, epoch);
+    });
   }
 
   async #stopRedis(epoch: number): Promise<Outcome> {
@@ -263,12 +289,17 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   recordStart(record: StartRecord, epoch: number): Promise<void> {
-    return this.#startRecord.store(record, () => {
+    return this.#startRecord.store(record, epoch, () => {
       const folder = this.#open();
-      const place = folder.place(this.#options.redisUnit);
-      const isOurs = this.#parsed(place) !== undefined && epoch >= readEpoch(folder.epochFile);
-      return isOurs ? place.startRecord : undefined;
+      const hooked = epoch >= readEpoch(folder.epochFile) ? this.#hookedUnit() : undefined;
+      return hooked && { ...hooked, command: prepareUnit(folder.place(this.#options.redisUnit)).command };
     });
+  }
+
+  #hookedUnit(): HookedUnit | undefined {
+    const unit = this.#redisDefinition();
+    if (unit === undefined || !takesRedisOptions(unit.command)) return undefined;
+    return { ...unit, recordFile: this.#open().place(this.#options.redisUnit).startRecord };
   }
 
   #redisDefinition(): UnitDefinition | undefined {
@@ -284,6 +315,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   close(): void {
     this.#closed = true;
+    this.#startRecord.close();
     this.#watch.close();
   }
 

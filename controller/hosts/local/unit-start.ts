@@ -8,7 +8,7 @@ import { parseEnvironmentFile } from './environment-file.ts';
 import { holdingFolder } from './folder-lock.ts';
 import { HostFault } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
-import { applyStartRecord } from './redis/start-record.ts';
+import { takesRedisOptions } from './redis/start-record.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
 import { UnitFolder, type UnitPlace } from './unit-folder.ts';
 import { isLaunched, lookAtUnit, recordOf } from './unit-look.ts';
@@ -74,12 +74,7 @@ export async function startPrepared(unit: StartableUnit): Promise<void> {
   if (look.state === 'running') return;
   // First stop what is left of an earlier run, such as a supervisor that waits to restart the unit.
   if (processesOf(place, recordOf(place)).length > 0) await stopProcesses(place, unit.definition);
-  // The supervisor would repeat these options at each restart, however old they are by then.
-  const options =
-    unit.definition.restart === 'no'
-      ? await applyStartRecord(place.startRecord, { ...unit.definition, command: unit.command })
-      : [];
-  await untilLaunched(place, launch({ ...unit, command: [...unit.command, ...options] }));
+  await untilLaunched(place, launch(unit));
 }
 
 /** Starts the supervisor and gives its pid. The supervisor waits for a line from this process before it goes on. */
@@ -92,7 +87,10 @@ function launch({ place, definition, command, environment }: StartableUnit): num
     const terms = [restart, String(restartSeconds), String(Math.ceil(stopSeconds)), cleanCodes];
     const supervisor = spawn('/bin/sh', [supervisorScript, place.record, ...terms, ...command], {
       cwd: workingDirectory,
-      env: { ...environment },
+      env: {
+        ...environment,
+        ...(takesRedisOptions(command) && { UNDERSTUDY_START_RECORD: place.startRecord }),
+      },
       detached: true,
       stdio: ['pipe', log, log],
     });

@@ -4,7 +4,7 @@ import { appendFile, chmod, chown, lchown, mkdir, rm, symlink, writeFile } from 
 import { dirname, join } from 'node:path';
 import { it, test } from 'node:test';
 import fc from 'fast-check';
-import { readRedisConfig } from '../../../controller/hosts/local/redis/redis-config.ts';
+import { type RedisUnit, runReader } from '../../../controller/hosts/local/redis/redis-config.ts';
 import { decodedWord } from '../../../controller/hosts/ssh/config-report.ts';
 import { shippedFile } from '../../../controller/ports/shipped-files.ts';
 import { propertyRuns } from '../../properties/property-runs.ts';
@@ -85,6 +85,13 @@ test('the reader and a real Redis take the same values from any config files', a
   });
   await fc.assert(property, { ...runs, numRuns: Math.ceil(numRuns / 12) });
 });
+
+async function readRedisConfig(file: string, unit?: RedisUnit) {
+  return (await runReader('read_config', file, unit))?.map((text) => {
+    const [file = '', line, origin, name = '', ...values] = text.split(' ').map(decodedWord).map(String);
+    return { file, line: Number(line), isGenerated: origin === 'generated', name, values };
+  });
+}
 
 test('each directive has its file, its line and its side of the marker of CONFIG REWRITE', async (t) => {
   const server = await RedisServer.prepare();

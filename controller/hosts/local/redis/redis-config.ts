@@ -3,30 +3,11 @@ import { promisify } from 'node:util';
 import type { Leftover } from '../../../../reconcilers/doctor/patient.ts';
 import type { RoleAtStart } from '../../../ports/host.ts';
 import { shippedFile } from '../../../ports/shipped-files.ts';
-import { decodedWord, leftoversIn, roleAtStartIn } from '../../ssh/config-report.ts';
+import { leftoversIn, roleAtStartIn } from '../../ssh/config-report.ts';
 import type { UnitDefinition } from '../unit-file.ts';
-
-export interface Directive {
-  /** `-` for the command line. */
-  readonly file: string;
-  readonly line: number;
-  /** It stands below the marker of CONFIG REWRITE. */
-  readonly isGenerated: boolean;
-  /** In lower case. `#unread` marks an include or a command line that could not be read. */
-  readonly name: string;
-  readonly values: readonly string[];
-}
 
 /** Absent where something else runs Redis. */
 export type RedisUnit = Pick<UnitDefinition, 'command' | 'workingDirectory'>;
-
-/** Every directive in Redis's order, passwords included. undefined: the file cannot be read. */
-export async function readRedisConfig(file: string, unit?: RedisUnit): Promise<Directive[] | undefined> {
-  return (await runReader('read_config', file, unit))?.map((text) => {
-    const [file = '', line, origin, name = '', ...values] = text.split(' ').map(decodedWord).map(String);
-    return { file, line: Number(line), isGenerated: origin === 'generated', name, values };
-  });
-}
 
 export async function roleAtStart(file: string, unit?: RedisUnit): Promise<RoleAtStart | undefined> {
   return roleAtStartIn((await runReader('print_declarations', file, unit)) ?? []);
@@ -43,7 +24,7 @@ const script = `set -uf; root='' parts=$0; . "$parts/coreutils.sh"
 for part in config declarations leftovers; do . "$parts/redis-$part.sh"; done; "$@"`;
 
 /** Runs a function of the node script, so that both kinds of host read a file alike. */
-async function runReader(name: string, file: string, unit?: RedisUnit): Promise<string[] | undefined> {
+export async function runReader(name: string, file: string, unit?: RedisUnit): Promise<string[] | undefined> {
   const env = {
     PATH: `${process.env.PATH ?? '/usr/local/bin'}:/usr/bin:/bin`,
     LC_ALL: 'C',

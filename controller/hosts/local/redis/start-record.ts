@@ -1,87 +1,103 @@
-import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
-import { guardUserPrefix } from '../../../../reconcilers/facts/replication/resync-guard.ts';
+import { execFile } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { closedAtStart } from '../../../../reconcilers/facts/closed-to-writes.ts';
+import type { HostView } from '../../../../reconcilers/facts/observation.ts';
+import { attempt } from '../../../ports/error-code.ts';
 import type { StartRecord } from '../../../ports/host.ts';
-import { placeholderPassword } from '../../../redis/guard/guard-users.ts';
-import { type Directive, type RedisUnit, readRedisConfig } from './redis-config.ts';
+import { shippedFile } from '../../../ports/shipped-files.ts';
+import type { RedisNodeOptions } from '../../../redis/options.ts';
+import { writeDurably } from '../../../stores/file/durable-write.ts';
+import { readOrAbsent } from '../../../stores/file/stamp.ts';
+import { processStat } from '../process-stat.ts';
+import type { RedisUnit } from './redis-config.ts';
 
-/** Stores the start record of a local Redis unit, one write at a time and only when it changes. */
+/** How the start hook reaches Redis. It takes the password from the config file. */
+export type RedisAddress = Pick<RedisNodeOptions, 'host' | 'port' | 'username' | 'tls'>;
+type Assignment = NonNullable<Extract<HostView, { state: 'answers' }>['assignment']>;
+
+export interface HookedUnit extends RedisUnit {
+  readonly recordFile: string;
+}
+
+/** A wrapper might not pass options on. */
+export const takesRedisOptions = ([program = '']: readonly string[]): boolean =>
+  /(redis|valkey)-server$/.test(program);
+
+const beside = ({ recordFile }: HookedUnit, name = ''): string => join(`${recordFile}.d`, name);
+
+/** Earlier releases stored no epoch. */
+const storedRecord = ({ recordFile }: HookedUnit): Partial<StartRecord & { epoch: number }> =>
+  attempt(() => JSON.parse(readFileSync(recordFile, 'utf8'))) ?? {};
+
+export function assignmentOf(unit: HookedUnit): Assignment {
+  const assigned = readOrAbsent(beside(unit, 'standby'));
+  if (assigned !== undefined) return { role: 'standby', epoch: Number(assigned) || 0 };
+  const { replicaOf, epoch = 0 } = storedRecord(unit);
+  return { role: replicaOf === undefined ? 'primary' : 'standby', epoch };
+}
+
+/** Stores what deploy/local-redis.sh applies at each start of a Redis unit, one write at a time and only when it changes. */
 export class LocalStartRecord {
+  readonly #address: RedisAddress | undefined;
   #stored: string | undefined;
   #writing: Promise<void> = Promise.resolve();
+  #announcement: string | undefined;
+  #isClosed = false;
 
-  /** Never rejects: the next call retries. `file` is asked only if there is something to write. */
-  store(record: StartRecord, file: () => string | undefined): Promise<void> {
-    const text = record.user === undefined ? '' : JSON.stringify(record);
+  constructor(address: RedisAddress | undefined) {
+    this.#address = address;
+  }
+
+  /** Never rejects: the next call retries. `unit` is asked only if there is something to write. */
+  store(record: StartRecord, epoch: number, unit: () => HookedUnit | undefined): Promise<void> {
+    const text = JSON.stringify([record, epoch]);
     if (text === this.#stored) return this.#writing;
     this.#stored = text;
     this.#writing = this.#writing
-      .then(() => write(file(), text))
+      .then(() => this.#write(unit(), record, epoch))
       .catch(() => {
         this.#stored = undefined;
       });
     return this.#writing;
   }
-}
 
-async function write(file: string | undefined, text: string): Promise<void> {
-  if (file === undefined) return;
-  if (text === '') return rm(file, { force: true });
-  await mkdir(dirname(file), { recursive: true });
-  await writeFile(`${file}.new`, text, { flush: true });
-  await rename(`${file}.new`, file);
-}
+  /** The assignment lasts until the next record. */
+  async assignStandby(unit: HookedUnit, epoch: number): Promise<void> {
+    await this.#writing;
+    this.#stored = undefined;
+    this.announceController(unit);
+    await writeDurably(beside(unit, 'standby'), String(epoch));
+  }
 
-/**
- * Applies the start record, and returns what it adds to the unit's command line: nothing if it is missing or damaged.
- * Redis may also be started without it here, so its config file is rewritten too, and wins if that was later.
- */
-export async function applyStartRecord(recordFile: string, unit: RedisUnit): Promise<string[]> {
-  const [program = '', configFile = ''] = unit.command;
-  if (!/(redis|valkey)-server$/.test(program) || !configFile.startsWith('/')) return [];
-  try {
-    const record: StartRecord = JSON.parse(readFileSync(recordFile, 'utf8'));
-    const { user, replicaOf, minReplicas, hasPassword } = record;
-    const config = (await readRedisConfig(configFile, unit)) ?? [];
-    const isNewer = statSync(configFile).mtimeMs > statSync(recordFile).mtimeMs;
-    if (!user?.startsWith(guardUserPrefix) || (isNewer && isSavedWithGuard(config))) return [];
-    if (replicaOf === undefined) disableReplicaOf(configFile, config);
-    const mayHavePassword =
-      hasPassword && config.some(({ name }) => /^(masterauth|primaryauth|#unread)$/.test(name));
-    return [
-      ...['--masteruser', user],
-      ...(mayHavePassword ? [] : ['--masterauth', placeholderPassword]),
-      ...(replicaOf === undefined ? [] : ['--replicaof', replicaOf.host, String(replicaOf.port)]),
-      ...(minReplicas > 0 ? ['--min-replicas-to-write', '1'] : []),
-    ];
-  } catch {
-    return [];
+  /** From now on, and while this process lives, a primary starts closed. */
+  announceController(unit: HookedUnit): void {
+    mkdirSync(beside(unit), { recursive: true });
+    if (this.#address === undefined || this.#isClosed) return;
+    const { host, port, username, tls } = this.#address;
+    const user = username === undefined ? '' : `--user ${username}\n`;
+    writeFileSync(beside(unit, 'client-options'), `-h ${host}\n-p ${port}\n${user}`);
+    if (tls === undefined) rmSync(beside(unit, 'ca'), { force: true });
+    else writeFileSync(beside(unit, 'ca'), tls.ca ?? '');
+    this.#announcement = beside(unit, 'controller');
+    writeFileSync(this.#announcement, `${process.pid} ${processStat(process.pid)?.startTicks}\n`);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    attempt(() => this.#announcement && rmSync(this.#announcement));
+  }
+
+  async #write(unit: HookedUnit | undefined, record: StartRecord, epoch: number): Promise<void> {
+    if (unit === undefined) return;
+    const { recordFile, command, workingDirectory: cwd } = unit;
+    const isClosed = String(record.minReplicas) === closedAtStart['min-replicas-to-write'];
+    const { minReplicas = 0 } = isClosed ? storedRecord(unit) : record;
+    this.announceController(unit);
+    rmSync(beside(unit, 'standby'), { force: true });
+    await writeDurably(recordFile, JSON.stringify({ ...record, minReplicas, epoch }));
+    const words = [shippedFile('deploy/local-redis.sh'), 'note_file_state', recordFile, ...command];
+    await promisify(execFile)('/bin/sh', words, { cwd, env: { PATH: '/usr/local/bin:/usr/bin:/bin' } });
   }
 }
-
-/** No option undoes a replicaof. CONFIG REWRITE would delete the same lines. */
-function disableReplicaOf(file: string, config: readonly Directive[]): void {
-  const roles = config.filter((one) => one.file === file && ['replicaof', 'slaveof'].includes(one.name));
-  if (roles.length === 0) return;
-  const lines = readFileSync(file, 'latin1').split('\n');
-  for (const { line } of roles)
-    lines[line - 1] = `# Understudy: this node is the primary. ${lines[line - 1]}`;
-  try {
-    writeFileSync(`${file}.new`, lines.join('\n'), {
-      encoding: 'latin1',
-      mode: statSync(file).mode,
-      flush: true,
-    });
-    renameSync(`${file}.new`, file);
-  } catch {
-    // Redis then starts as a guarded replica.
-  }
-}
-
-const isSavedWithGuard = (config: readonly Directive[]): boolean =>
-  config.some(({ isGenerated }) => isGenerated) &&
-  config.some(
-    ({ name, values }) =>
-      name === 'aclfile' || (name.endsWith('user') && values[0]?.startsWith(guardUserPrefix)),
-  );

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { appendFile } from 'node:fs/promises';
+import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { startUnit } from '../../../../controller/hosts/local/unit-start.ts';
 import { killAndWait } from '../../../support/kill.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
@@ -65,7 +65,7 @@ test('a Redis that has written its title over its environment, and lost its supe
   await closed;
 });
 
-test('a Redis unit starts as its start record says, and as its config file says once that is deleted', async (context) => {
+test('a Redis unit starts as its start record says, and as its config file says once the guard is off', async (context) => {
   const stage = await UnitFolderStage.during(context);
   const server = await RedisServer.prepare();
   context.after(() => server.stop());
@@ -87,4 +87,72 @@ test('a Redis unit starts as its start record says, and as its config file says 
   await appendFile(server.configFile, `replicaof ${replicaOf.host} ${replicaOf.port}\n`);
   await host.recordStart({ ...record, user }, 1);
   assert.deepEqual(await afterRestart(), ['master', 'masteruser', user]);
+});
+
+const asPrimary = { minReplicas: 0, hasPassword: true, peers: [], directives: assert.fail };
+const guarded = { ...asPrimary, user: 'understudy-replica-a' };
+
+async function supervised(context: TestContext) {
+  const stage = await UnitFolderStage.during(context);
+  const server = await RedisServer.prepare();
+  context.after(() => server.stop());
+  await stage.write('redis.service', `ExecStart=${server.binary} ${server.configFile}`, 'Restart=always');
+  const fence = async () => ((await server.call('CONFIG', 'GET', 'min-replicas-to-write')) as string[])[1];
+  const crash = async () => killAndWait(await stage.pidOf('redis.service'));
+  return { stage, server, host: stage.host(server.endpoint), fence, crash };
+}
+
+test('a primary starts closed while a controller lives, and a saved closed start does not outlast it', async (context) => {
+  const { server, host, fence, crash } = await supervised(context);
+  assert.deepEqual(await host.order('startRedis', 1), { kind: 'done' });
+  await assert.rejects(server.call('SET', 'key', 1), /NOREPLICAS/);
+  await host.recordStart({ ...asPrimary, minReplicas: 1002 }, 1);
+  await crash();
+  assert.equal(await fence(), '1002');
+  await server.call('CONFIG', 'REWRITE');
+  host.close();
+  await crash();
+  assert.equal(await fence(), '0');
+});
+
+test('a closed primary that no controller probes gets its recorded fence back', async (context) => {
+  const { host, fence } = await supervised(context);
+  await host.recordStart({ ...guarded, minReplicas: 1 }, 1);
+  await host.order('startRedis', 1);
+  assert.equal(await fence(), '1002');
+  await until('it is opened', async () => (await fence()) === '1');
+});
+
+test('a replaced primary starts closed without a controller, until the next record', async (context) => {
+  const { stage, server, host, fence, crash } = await supervised(context);
+  const assignment = async () => {
+    const view = await stage.host().observe();
+    return view.state === 'answers' && view.assignment;
+  };
+  await host.recordStart(guarded, 1);
+  assert.deepEqual(await assignment(), { role: 'primary', epoch: 1 });
+  assert.deepEqual(await host.order('assignStandby', 2), { kind: 'done' });
+  assert.equal((await host.order('assignStandby', 1)).kind, 'refused');
+  await host.recordStart(guarded, 1);
+  assert.deepEqual(await assignment(), { role: 'standby', epoch: 2 });
+  host.close();
+  await startUnit(stage.directory, 'redis.service');
+  assert.equal(await fence(), '1002');
+  await stage.host().recordStart({ ...guarded, replicaOf: { host: server.host, port: await freePort() } }, 2);
+  await crash();
+  assert.deepEqual([await server.info('role'), await fence()], ['slave', '0']);
+});
+
+test('the record of an earlier release applies until a promotion is saved in the config file', async (context) => {
+  const { stage, server, crash } = await supervised(context);
+  const records = join(stage.directory, '.understudy/start-records');
+  const replicaOf = { host: server.host, port: await freePort() };
+  await mkdir(records, { recursive: true });
+  await writeFile(join(records, 'redis.service'), JSON.stringify({ ...guarded, replicaOf }));
+  await startUnit(stage.directory, 'redis.service');
+  assert.equal(await server.info('master_port'), String(replicaOf.port));
+  await server.call('REPLICAOF', 'NO', 'ONE');
+  await server.call('CONFIG', 'REWRITE');
+  await crash();
+  assert.equal(await server.info('role'), 'master');
 });

@@ -33,9 +33,14 @@ export class UnitFolderStage {
     return stage;
   }
 
-  host(): LocalHost {
+  host(redis?: { host: string; port: number }): LocalHost {
     const units = ['bot.service', 'second.service'];
-    const host = new LocalHost({ directory: this.directory, units, redisUnit: 'redis.service' });
+    const host = new LocalHost({
+      directory: this.directory,
+      units,
+      redisUnit: 'redis.service',
+      ...(redis && { redis }),
+    });
     this.#hosts.push(host);
     return host;
   }
