@@ -3,6 +3,7 @@ import type { Status } from '../crd/status.ts';
 import { managedSettings } from '../reconcilers/plan/settings/redis-config.ts';
 import { LocalHost } from './hosts/local/local-host.ts';
 import { PulledSnapshots } from './hosts/local/pulled-snapshots.ts';
+import { haveSameAppends } from './hosts/local/redis/append-only-proof.ts';
 import type { SshReach } from './hosts/ssh/transport/connect-ssh.ts';
 import type { ConnectGroup } from './loop/connected-groups.ts';
 import { isOwnNode } from './loop/own-machine.ts';
@@ -179,6 +180,10 @@ async function connectNode(
       const { compareContent } = await import('./backup/keys/compare-content.ts');
       return compareContent(keys, primary, order);
     },
+    ...(local && {
+      hasSameAppends: async (primary, since) =>
+        primary.hasSameAppends !== undefined && haveSameAppends(keys, primary, since),
+    }),
     compareSnapshot: async (order) => {
       const { compareSnapshot } = await import('./backup/keys/compare-snapshot.ts');
       return compareSnapshot({ name, ...keys }, order);

@@ -19,6 +19,18 @@ export interface ComparisonOrder {
   readonly signal: AbortSignal;
 }
 
+export type AofSizes = Required<Pick<ServerView, 'aofBytes' | 'aofBaseBytes'>>;
+
+/** The AOFs of a replica and its primary at the last probe that showed both at one offset. */
+export interface SinceInSync {
+  /** Unix time (ms), no later than that probe. */
+  readonly time: number;
+  readonly replica: AofSizes;
+  readonly primary: AofSizes;
+  /** What the replica has appended since. */
+  readonly appendedBytes: number;
+}
+
 export interface SnapshotOrder {
   readonly snapshot: PreservedSnapshot;
   /** The nodes of the group, one of which has the file. */
@@ -42,6 +54,8 @@ export interface GroupNode {
   readonly snapshot?: () => Promise<RdbStream>;
   /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
   readonly compareWith?: (primary: GroupNode, order: ComparisonOrder) => Promise<ContentResult>;
+  /** Whether their AOFs prove that a restarted primary has every write of this replica. Absent: its files are out of reach. */
+  readonly hasSameAppends?: (primary: GroupNode, since: SinceInSync) => Promise<boolean>;
   /** Compares a preserved snapshot with the keys of this primary, if its process is still that one. May reject. */
   readonly compareSnapshot?: (order: SnapshotOrder) => Promise<Omit<SnapshotContent, 'time'>>;
   /** What CONFIG REWRITE would write. */

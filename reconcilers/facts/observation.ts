@@ -70,6 +70,8 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'> {
   readonly aofBytes?: number;
   /** Size of that file after its last rewrite. */
   readonly aofBaseBytes?: number;
+  /** A rewrite of that file runs or is scheduled, so the one on disk may lack data. */
+  readonly isAofRewriting?: boolean;
   /** Changes to its data since its last snapshot. */
   readonly unsavedChanges?: number;
   /** A snapshot (BGSAVE) is being written. */

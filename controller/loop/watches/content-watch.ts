@@ -3,6 +3,7 @@ import { compare } from '../../../reconcilers/lineage/compare.ts';
 import type { ContentComparison, ContentResult } from '../../../reconcilers/lineage/content.ts';
 import type { Ledger } from '../../../reconcilers/lineage/history.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
+import { InSyncProbes } from './in-sync-probes.ts';
 
 /** A disconnected or promoted replica and its primary, whose histories do not show how their data relates. */
 export interface Pair {
@@ -27,6 +28,7 @@ interface Job {
 export class ContentWatch {
   readonly #onResult: () => void;
   readonly #jobs = new Map<string, Job>();
+  readonly #inSync = new InSyncProbes();
 
   constructor(onResult: () => void) {
     this.#onResult = onResult;
@@ -38,6 +40,7 @@ export class ContentWatch {
     seen: Observation,
     ledger: Ledger,
   ): Pick<Observation, 'comparisons'> {
+    this.#inSync.note(seen);
     const comparisons: ContentComparison[] = [];
     for (const node of seen.nodes) {
       const pair = pairOf(node, { seen, nodes, ledger });
@@ -65,7 +68,8 @@ export class ContentWatch {
   }
 
   #begin(pair: Pair, nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Job | undefined {
-    const [compareWith, primary] = [nodes.get(pair.replica)?.compareWith, nodes.get(pair.primary)];
+    const { compareWith, hasSameAppends } = nodes.get(pair.replica) ?? {};
+    const primary = nodes.get(pair.primary);
     if (compareWith === undefined || primary === undefined) return undefined;
     const changes = changesOf(pair.primary, seen);
     const job: Job = { pair, changes, abort: new AbortController(), result: { state: 'running' } };
@@ -74,10 +78,26 @@ export class ContentWatch {
       job.result = result;
       if (!signal.aborted) this.#onResult();
     };
-    compareWith(primary, { ...pair, signal }).then(finish, () => finish({ state: 'failed' }));
+    const compareKeys = (): Promise<ContentResult> => compareWith(primary, { ...pair, signal });
+    const since = this.#inSync.since(pair, seen);
+    const result =
+      since && hasSameAppends
+        ? proveOrCompare(() => hasSameAppends(primary, since), compareKeys)
+        : compareKeys();
+    result.then(finish, () => finish({ state: 'failed' }));
     this.#jobs.set(pair.replica, job);
     return job;
   }
+}
+
+/** The proof needs a write of the new process, and the first one may come while the keys are compared. */
+async function proveOrCompare(
+  prove: () => Promise<boolean>,
+  compareKeys: () => Promise<ContentResult>,
+): Promise<ContentResult> {
+  if (await prove()) return { state: 'equal' };
+  const result = await compareKeys();
+  return result.state === 'different' && (await prove()) ? { state: 'equal' } : result;
 }
 
 function changesOf(node: string, seen: Observation): number | undefined {

@@ -55,6 +55,7 @@ const listed = [
   'evicted_keys',
   'aof_last_write_status',
   'aof_rewrite_in_progress',
+  'aof_rewrite_scheduled',
   'rdb_current_bgsave_time_sec',
   'aof_current_rewrite_time_sec',
 ] as const;
@@ -145,6 +146,8 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
     diskFailing: isAofFailing || (info.get('rdb_last_bgsave_status') ?? 'ok') !== 'ok',
   };
   if (isAofFailing) data.isAofFailing = true;
+  if (info.get('aof_rewrite_in_progress') === '1' || info.get('aof_rewrite_scheduled') === '1')
+    data.isAofRewriting = true;
   const configFile = configFileOf(info);
   if (configFile !== undefined) data.configFile = configFile;
   const maxMemoryBytes = natural(info, 'maxmemory');
@@ -286,7 +289,7 @@ function history(info: InfoFields): { previousReplicationId?: string; previousEn
 }
 
 /** Upper limit for the size of an AOF base file that holds only its header. */
-const emptyBaseBytes = 100;
+export const emptyBaseBytes = 100;
 
 /**
  * The size includes buffered writes, as the offset does. It excludes an empty base file, which Redis 7 and later count only
