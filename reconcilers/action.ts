@@ -67,7 +67,7 @@ export type Effect =
       /** The old primary did not answer. If the candidate hears it now, it is alive, and the candidate is not promoted. */
       readonly onlyIfPrimaryUnreachable?: boolean;
       /** The data that the node is promoted for. With another history, or with less of this one, it is not promoted. */
-      readonly expectedData?: History;
+      readonly expectedData?: Omit<History, 'loaded'>;
     }
   | {
       readonly kind: 'repoint';

@@ -31,8 +31,8 @@ interface Promotion extends Position {
 export type Journal = readonly (Start | Stop | Promotion)[];
 
 /** The bounds of what a process has loaded. */
-export interface Files {
-  readonly least: Position;
+interface Files {
+  readonly least: Position | undefined;
   readonly most: Position;
 }
 
@@ -40,10 +40,10 @@ export function filesAt(journal: Journal, start: Start): Files | undefined {
   const { header, isClean } = start;
   const stop = journal[journal.indexOf(start) - 1];
   if (!isClean || stop?.event !== 'stop') return header && { least: header, most: header };
-  const { replicationId, offset, role } = stop;
+  const { replicationId, role } = stop;
   const all = { replicationId, offset: endOfHistory };
-  // Nobody but its primary extends a history.
-  return { least: role === 'primary' ? all : (header ?? { replicationId, offset }), most: header ?? all };
+  // Nobody but its primary extends a history. A replica may have been flushed under its ID.
+  return { least: role === 'primary' ? all : header, most: header ?? all };
 }
 
 export const startOf = (journal: Journal, { runId }: Pick<Server, 'runId'>): Start | undefined =>
@@ -57,7 +57,7 @@ export function loadedBy(
 ): Position | undefined {
   const { role, previousReplicationId, replicationId } = server;
   if (role === 'primary' ? !isClosedSinceStart : !hasOnlyItsDisk(server)) return undefined;
-  if (role === 'primary' && previousReplicationId !== undefined)
+  if (role === 'primary' && previousReplicationId !== undefined && server.aofBytes === undefined)
     return { ...branchOf(server), replicationId: previousReplicationId };
   const start = startOf(journal, server);
   if (start?.role !== role || start.replicationId !== replicationId) return undefined;

@@ -16,10 +16,10 @@ export interface Verdict {
 
 type DataSet = History & Pick<LastSeen, 'keys' | 'persistentKeys' | 'aofBytes' | 'idleFrom'>;
 
-export function verdictOn(ledger: Ledger, process: DataSet, expected: DataSet): Verdict {
-  const missing = missingBytes(ledger, expected, process);
-  const bytes = missing ?? (hasLostMostKeys(expected, process) ? allBytesOf(expected) : 0);
-  if (compare(ledger, expected, process).kind !== 'unknown')
+export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): Verdict {
+  const missing = missingBytes(ledger, expected, server);
+  const bytes = missing ?? (hasLostMostKeys(expected, server) ? allBytesOf(expected) : 0);
+  if (compare(ledger, expected, server).kind !== 'unknown')
     return { kind: bytes > 0 ? 'lacksWrites' : 'whole', bytes, by: 'history' };
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }

@@ -2,7 +2,7 @@ import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
-import { refusesAlone } from '../facts/closed-to-writes.ts';
+import { isClosedSinceStart, refusesAlone } from '../facts/closed-to-writes.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -50,8 +50,17 @@ function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict,
 
 /** The write fence is ours, so it is lifted whatever else is going on, even beside another failover agent. */
 function fenceLift(group: GroupFacts, { current, settled, blocked }: PrimaryVerdict): Effect | undefined {
-  const isPrimary = settled || group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
-  return isPrimary && current !== undefined ? liftWriteFence(group, nodeOf(group, current)) : undefined;
+  const isIdle = group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
+  const primary = (isIdle ? startedAlone(group) : undefined) ?? (settled || isIdle ? current : undefined);
+  return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
+}
+
+/** Somebody else has made it the only primary. Its host does not open it while a controller is connected. */
+function startedAlone({ nodes }: GroupFacts): string | undefined {
+  const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
+  if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
+    return undefined;
+  return only.host.state === 'answers' && only.host.assignment?.role === 'primary' ? only.name : undefined;
 }
 
 function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | undefined): Plan {

@@ -1,4 +1,5 @@
 import type { Effect, Repairing } from '../action.ts';
+import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { isOursToStart, isRestarted } from '../primary/remedy.ts';
@@ -9,10 +10,10 @@ const start = (node: string): Effect => ({ kind: 'startRedis', node });
 const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
-/** Assigns each former primary whose Redis is down, so that its host never opens it. A demotion saves the role of the others. */
+/** Assigns each former primary whose Redis is down or has started closed, so that its host never opens it. */
 export function assignments({ nodes }: GroupFacts, primary: string): Effect[] {
   return nodes
-    .filter(({ name, data }) => name !== primary && data === undefined)
+    .filter(({ name, data }) => name !== primary && (data === undefined || isClosedSinceStart(data)))
     .filter(({ host }) => host.state === 'answers' && host.assignment?.role === 'primary')
     .map(({ name }) => ({ kind: 'assignStandby', node: name }));
 }

@@ -147,3 +147,16 @@ test('two servers that have never been a group both stay open while the operator
   assert.equal(group.condition('Ready')?.reason, 'SplitBrainUndecided');
   assert.ok([...world.servers.values()].every((server) => takesWrites(server, world.now)));
 });
+
+test('a paused controller opens a primary that was promoted by hand and has restarted', async () => {
+  const { group, world, a, b } = await written();
+  group.edit({ paused: true });
+  await runLoop(group, 2);
+  endProcess(a, 'stopped', world.now);
+  world.promote(b);
+  afterTakeOver(b);
+  endProcess(b, 'stopped', world.now);
+  startProcess(b, world.now);
+  await runLoop(group, 2);
+  assert.ok(takesWrites(b, world.now));
+});
