@@ -21,7 +21,7 @@ import { HeldConnection } from './transport/held-connection.ts';
 /** Every release reads this as epoch 0. The second digit tells it from a claim. */
 const tripwireSuffix = ':00';
 
-export const isTripwire = ({ name }: ListedClient): boolean => name.endsWith(tripwireSuffix);
+export const isTripwire = ({ name }: Pick<ListedClient, 'name'>): boolean => name.endsWith(tripwireSuffix);
 
 /** How long (ms) a caller waits for a scan. The scan itself goes on. */
 const patienceMs = 3_000;

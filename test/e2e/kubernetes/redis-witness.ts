@@ -1,4 +1,5 @@
 import { closeAdmin } from '../../../controller/demo/admin-connection.ts';
+import { isTripwire } from '../../../controller/redis/controller-list.ts';
 import { CommandTrial } from '../../../controller/redis/probe/command-trial.ts';
 import { emptyWrite } from '../../../controller/redis/probe/write-trial.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
@@ -95,6 +96,6 @@ function isLook({ command, from }: Effect): boolean {
   if (looks.has(name) || looks.has(`${name}|${sub}`)) return true;
   // It ends a connection of its own that it has lost sight of, so that nothing comes late by that.
   if (name === 'client' && sub === 'kill' && command.includes(` ADDR ${from}:`)) return true;
-  // A name without an epoch claims nothing, nor does the tripwire's :00 (controller/redis/controller-list.ts).
-  return name === 'client' && sub === 'setname' && !/:(?!00$)\d+$/.test(value);
+  // A name without an epoch claims nothing, nor does the tripwire's.
+  return name === 'client' && sub === 'setname' && (!/:\d+$/.test(value) || isTripwire({ name: value }));
 }

@@ -65,7 +65,7 @@ export class RedisCommands {
     if (server.process === 'loading') return name === 'client' ? ok : loading;
     switch (name) {
       case 'info':
-        return words[0] === 'persistence' ? lastSave(server) : { value: positionOf(server) };
+        return words[0] === 'persistence' ? lastSave(server) : { value: shownPosition(server) };
       case 'client':
         return this.#client(server, words, { from, by });
       case 'replicaof':
@@ -246,7 +246,7 @@ function writeBlockOf(server: Server, now: number): Pick<PrimaryView, 'writeBloc
   return server.pausedUntil > now ? { writeBlock: 'pause' } : {};
 }
 
-export function positionOf({ role, data, integrity: { errorReplies } }: Server): ReplicationPosition {
+export function shownPosition({ role, data, integrity: { errorReplies } }: Server): ReplicationPosition {
   return { role, replicationId: data.segment.id, offset: toldOffset(data), errorReplies };
 }
 

@@ -9,7 +9,7 @@ import type { HostView, RedisView } from '../../../reconcilers/facts/observation
 import { HostCalls, type HostCommand } from '../node/host-calls.ts';
 import { done, lost, stillPowered } from '../node/outcomes.ts';
 import { outcomeOf, RedisCalls } from '../node/redis-calls.ts';
-import { positionOf, RedisCommands, redisPort } from '../node/redis-commands.ts';
+import { RedisCommands, redisPort, shownPosition } from '../node/redis-commands.ts';
 import { hears, isThere, type Server } from '../node/server.ts';
 import { isPastGate } from '../node/unit.ts';
 import type { World } from './world.ts';
@@ -96,7 +96,7 @@ class DirectRedis extends RedisCalls implements RedisNodePort {
     this.#meddling.between('position', this.#server.name);
     this.#world.advance(0.1);
     const { state } = await this.observe();
-    if (state === 'answers') return { kind: 'done', value: positionOf(this.#server) };
+    if (state === 'answers') return { kind: 'done', value: shownPosition(this.#server) };
     return state === 'silent' ? lost : unsent;
   }
 
@@ -104,7 +104,7 @@ class DirectRedis extends RedisCalls implements RedisNodePort {
     const outcome = await this.send('pause', ['client', 'PAUSE', milliseconds, 'WRITE']);
     if (outcome.kind !== 'done') return outcome;
     this.#probed = this.#server.incarnation;
-    return { kind: 'done', value: positionOf(this.#server) };
+    return { kind: 'done', value: shownPosition(this.#server) };
   }
 
   onLost(): void {}
