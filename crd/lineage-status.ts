@@ -44,7 +44,7 @@ export const lastSeenSchema = z
 const restartSchema = z
   .strictObject({
     replicationId: z.string().describe('The replication ID that the node had before'),
-    offset: bytes.describe('Its offset at the last probe'),
+    offset: bytes.describe('Its offset at the last probe, plus what its AOF has grown since'),
     lostBytes: bytes.describe('An estimate of how much of that data it lacked when it was back'),
     aofBytes: bytes.optional().describe('Size of its AOF when it was back'),
     keys: z.int().min(0).optional().describe('Number of its keys when it was back'),

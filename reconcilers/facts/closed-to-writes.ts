@@ -11,7 +11,9 @@ export const closedToWrites = { 'min-replicas-to-write': '1001' } as const;
 export const closedAtStart = { 'min-replicas-to-write': '1002' } as const;
 
 export const isClosedSinceStart = ({ config }: ServerView): boolean =>
-  config['min-replicas-to-write'] === closedAtStart['min-replicas-to-write'];
+  config['min-replicas-to-write'] === closedAtStart['min-replicas-to-write'] &&
+  // That turns the fence off.
+  config['min-replicas-max-lag'] !== '0';
 
 export function isClosedToWrites({ config }: ServerView): boolean {
   return Number(config['min-replicas-to-write'] ?? 0) >= Number(closedToWrites['min-replicas-to-write']);

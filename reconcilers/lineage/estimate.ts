@@ -26,7 +26,9 @@ function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number 
       entry.restart === restart ? { ...entry, restart: undefined } : entry,
     );
     const before = missingByHistory(earlier, probe, restart);
-    return before === undefined ? [] : [(areEmpty(probe, restart) ? 0 : before) + restart.lostBytes];
+    if (before === undefined) return [];
+    const hadAll = areEmpty(probe, restart) || isOnlyProtocol(before, 1);
+    return [(hadAll ? 0 : before) + restart.lostBytes];
   });
   return estimates.length === 0 ? undefined : Math.min(...estimates);
 }

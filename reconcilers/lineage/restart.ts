@@ -25,8 +25,10 @@ export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(
 
 /** Estimates what a restart has cost a server that does not name its previous history. */
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
-  const { replicationId, offset } = before;
+  const { replicationId } = before;
   const { aofBytes, keys } = server;
+  // Writes after the last probe show in the file.
+  const offset = before.offset + Math.max(0, (aofBytes ?? 0) - (before.aofBytes ?? Number.POSITIVE_INFINITY));
   const file = aofBytes === undefined ? {} : { aofBytes };
   return { replicationId, offset, lostBytes: lostAtRestart(before, server), keys, ...file };
 }

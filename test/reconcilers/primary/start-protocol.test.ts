@@ -160,3 +160,14 @@ test('a paused controller opens a primary that was promoted by hand and has rest
   await runLoop(group, 2);
   assert.ok(takesWrites(b, world.now));
 });
+
+test('without the start hook, writes after the last probe that are in the AOF are not reported as lost', async () => {
+  const { group, world, a } = await written({ appendOnly: true, hasHook: false });
+  world.write();
+  world.advance(1);
+  endProcess(a, 'stopped', world.now);
+  await group.pass();
+  startProcess(a, world.now);
+  await runWithWrites(group, 10_000);
+  assertNothingLost(group, 1);
+});

@@ -1806,7 +1806,7 @@ spec:
                             description: The replication ID that the node had before
                             type: string
                           offset:
-                            description: Its offset at the last probe
+                            description: Its offset at the last probe, plus what its AOF has grown since
                             type: integer
                             format: int64
                             minimum: 0
