@@ -16,8 +16,10 @@ import * as programs from './cases/programs.ts';
 import * as reboots from './cases/reboots.ts';
 import * as redis from './cases/redis.ts';
 import * as repairs from './cases/repairs.ts';
+import { restartsUnderWrites } from './cases/restarts-under-writes.ts';
 import { slowLogin } from './cases/slow-login.ts';
 import * as startHook from './cases/start-hook.ts';
+import { manualTakeOver } from './cases/take-over.ts';
 import { timer } from './cases/timers.ts';
 import * as store from './cases/two-machines.ts';
 import * as warm from './cases/warm-programs.ts';
@@ -102,11 +104,13 @@ export const catalogue: readonly Row[] = [
   [changes.removedNode],
   [lifeCycle.passwordChange, ...short, ...shortOnTwo],
   [data.restore, ...short, 'variant'],
+  [manualTakeOver, 'gate deb'],
   // The group stays in Git until its removal.
   [followedRepository, 'gate deb'],
   [lifeCycle.rebuiltController, ...short],
   [store.moveToFileAndBack],
   [lifeCycle.removal, ...short],
+  [lifeCycle.packageUpgrade],
   [lifeCycle.upgrade, 'gate deb', 'gate helm'],
 
   [reboots.rollingReboot],
@@ -137,6 +141,8 @@ export const catalogue: readonly Row[] = [
   [startHook.managedConfig, gate],
   [startHook.rewriteAfterCrash, 'variant', gate],
   [startHook.withoutController, 'variant'],
+  [restartsUnderWrites('rdb'), 'variant'],
+  [restartsUnderWrites('aof'), gate],
   [hosts.hostFrozen, gate],
   [hosts.sshdDead, 'variant'],
   [programs.unitCrashLoops],

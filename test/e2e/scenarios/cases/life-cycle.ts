@@ -10,6 +10,7 @@ import { botUnits } from '../shipped/bots.ts';
 import { allFeatures } from '../shipped/features.ts';
 import { releaseCheckout } from '../shipped/release-checkout.ts';
 import type { Site } from '../shipped/site.ts';
+import { crash } from './redis.ts';
 
 /** Lets the controller's key run the guide's fence script on the hypervisor. */
 async function authorizeFence(site: Site): Promise<void> {
@@ -90,6 +91,37 @@ export const removal: Scenario<ShippedWay> = {
       await site.replicates(standby);
     });
     return { primary, isUnmanaged: true };
+  },
+};
+
+/** It ends with a removal of its own, so that the next upgrade finds the same hosts. */
+export const packageUpgrade: Scenario<'deb'> = {
+  name: 'upgrade from 57238ae3',
+  about: 'The package of that release is upgraded, and the primary crashes before and after `setup`.',
+  on: ['deb'],
+  follows: removal,
+  async run(site, start) {
+    const { primary, standby, check } = start;
+    const { target } = site;
+    assert.ok(target.installReleasedPackage && target.upgradePackage);
+    for (const node of nodeNames) await site.configFiles.watch(node);
+    await target.installReleasedPackage(await releaseCheckout('57238ae3'));
+    await everyFeature.run(site, start);
+    await site.undisturbed(primary, async () => {
+      await target.upgradePackage?.();
+      await site.settled(primary);
+    });
+    await check({ primary });
+    await crash.run(site, start);
+    await site.undisturbed(standby, async () => {
+      await target.updateNodes();
+      await site.settled(standby);
+    });
+    await crash.run(site, { primary: standby, standby: primary, check });
+    await check({ primary, mayLose: true });
+    await removal.run(site, start);
+    // The count of what the crashes lost has gone with the status.
+    return { primary, isUnmanaged: true, mayLose: 'uncounted' };
   },
 };
 

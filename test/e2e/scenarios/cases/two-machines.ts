@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../support/redis/until.ts';
-import { blocksOf, guide } from '../../lab/page-blocks.ts';
 import { otherThan } from '../group-document.ts';
 import type { Scenario, Start } from '../scenario.ts';
 import { botUnits } from '../shipped/bots.ts';
@@ -11,6 +10,7 @@ import type { Site } from '../shipped/site.ts';
 import type { Ending } from '../verdict.ts';
 import { losesPower } from './hosts.ts';
 import { isolatePrimary, outlasts, unplug } from './network.ts';
+import { takeOver } from './take-over.ts';
 
 export interface Failure extends Pick<Scenario, 'name' | 'about'> {
   run(site: Site, start: Start & { readonly leader: string }): Promise<Ending> | Promise<void>;
@@ -175,14 +175,7 @@ export const databaseAndLeaderDown: Failure = {
     await delay(leaseOverMs);
     const { code, stdout } = await site.lab.ssh(survivor, 'understudy status');
     assert.equal(code, 1);
-    const [, takeOver] = blocksOf(guide('troubleshooting'), 'The programs stopped while');
-    assert.ok(takeOver && stdout.includes(takeOver.script.trim()), stdout);
-    await until(
-      'the manual takeover',
-      async () => (await site.lab.ssh(survivor, takeOver.script, { input: 'yes\n' })).code === 0,
-      patience,
-    );
-    await site.bots.untilWriting(survivor);
+    assert.ok(stdout.includes(await takeOver(site, survivor)), stdout);
     await site.database.launch();
     await site.until('the takeover is adopted', ({ currentPrimary }) => currentPrimary === survivor);
     await site.lab.boot(leader);

@@ -84,6 +84,15 @@ class DebTarget implements Target {
     await this.#on('systemctl kill -s KILL understudy');
   }
 
+  powerOff(): Promise<void> {
+    return this.#lab.kill(controller);
+  }
+
+  async powerOn(): Promise<void> {
+    await this.#lab.boot(controller);
+    await this.#hideCheckout();
+  }
+
   async rebuildController(): Promise<void> {
     const [save, restore] = blocksOf(guide('maintenance'), 'Rebuild the controller');
     assert.ok(save && restore);
@@ -133,6 +142,21 @@ class DebTarget implements Target {
       await this.#on('readlink /proc/$(systemctl show -P MainPID understudy)/exe'),
       /^\/usr\/lib\/understudy\//,
     );
+  }
+
+  async installReleasedPackage(checkout: string): Promise<void> {
+    await this.#replaceMachine();
+    await upload(this.#lab, controller, await buildPackage(this.#lab, checkout));
+    await this.#follow('two-hosts', '1. ');
+    await this.#on('rm understudy_*.deb');
+    assert.match(await this.#follow('two-hosts', '2. '), /quantshift is protected/);
+  }
+
+  async upgradePackage(): Promise<void> {
+    const pid = (): Promise<string> => this.#on('systemctl show -P MainPID understudy');
+    const before = await pid();
+    await this.#installPackage();
+    assert.notEqual(await pid(), before, 'the package has not restarted the controller');
   }
 
   log(): Promise<string> {

@@ -4,9 +4,10 @@ import { repository } from '../../../support/tiers/tiers.ts';
 import { run } from '../../lab/command.ts';
 import type { Lab } from '../../lab/lab.ts';
 
-/** Builds the package into the lab's folder, and returns its path. */
-export async function buildPackage(lab: Lab): Promise<string> {
-  const release = ['release', '--', '--only', 'deb-amd64', '--fast', '--out', join(lab.folder, 'dist')];
+/** Builds the package of a checkout into the lab's folder, and returns its path. */
+export async function buildPackage(lab: Lab, checkout: string = repository): Promise<string> {
+  const out = join(lab.folder, 'dist', basename(checkout));
+  const release = ['release', '--', '--only', 'deb-amd64', '--fast', '--out', out];
   const env = {
     SOURCE_DATE_EPOCH: '1700000000',
     DEBFULLNAME: 'Understudy',
@@ -14,7 +15,7 @@ export async function buildPackage(lab: Lab): Promise<string> {
     ...process.env,
   };
   const [file] =
-    /^.*\.deb$/m.exec(await run(['npm', '--prefix', repository, 'run', '-s', ...release], { env })) ?? [];
+    /^.*\.deb$/m.exec(await run(['npm', '--prefix', checkout, 'run', '-s', ...release], { env })) ?? [];
   assert.ok(file);
   return file;
 }

@@ -53,6 +53,9 @@ export interface Target {
   redisPassword(): Promise<string>;
   /** Kills the controller's process and has it started again. */
   restartController(): Promise<void>;
+  /** Cuts the power of the controller's own machine. */
+  powerOff?(): Promise<void>;
+  powerOn?(): Promise<void>;
   /** Destroys the controller with its local state, and rebuilds it as documented. */
   rebuildController(): Promise<void>;
   /** Uninstalls as documented, from the nodes too. */
@@ -61,6 +64,10 @@ export interface Target {
   installRelease(checkout: string, features: Features): Promise<void>;
   /** Upgrades that installation to the artifact, as documented. */
   upgrade(): Promise<void>;
+  /** After `remove`: like `install`, with the package of the release in that folder. */
+  installReleasedPackage?(checkout: string): Promise<void>;
+  /** Replaces that package with the artifact. The nodes keep their scripts until `updateNodes`. */
+  upgradePackage?(): Promise<void>;
   /** The controller's log. */
   log(): Promise<string>;
   /** Stops what the target has started outside the lab's hosts. */
