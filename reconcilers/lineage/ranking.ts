@@ -111,7 +111,9 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   const wasInSync = recorded?.inSync === true;
   const differsSinceStart =
     wasInSync && content?.state === 'different' && content.isPrimaryUnchanged && data.role === 'replica';
-  const isFuller = wasInSync && hasMoreKeys(data, primary, differsSinceStart ? 1 : 2);
+  // A replica keeps expired keys until its primary deletes them.
+  const hasMoreLasting = (data.persistentKeys ?? data.keys) > (primary.persistentKeys ?? primary.keys);
+  const isFuller = wasInSync && (hasMoreKeys(data, primary, 2) || (differsSinceStart && hasMoreLasting));
   const isNameless = !namesRecorded(past, data);
   // It has restarted too, so either may have lost the last writes.
   const lead = isNameless || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;

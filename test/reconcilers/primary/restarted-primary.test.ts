@@ -87,6 +87,12 @@ const cases: readonly (readonly [string, NodeTerms, NodeTerms, string])[] = [
     standby(written, rebooted),
     'stays',
   ],
+  [
+    'both restarted, and keys have expired on the primary',
+    restarted({ keys: 990, persistentKeys: 900 }),
+    standby(different, { ...rebooted, persistentKeys: 900 }),
+    'stays',
+  ],
   ['both restarted, and have as many keys', restarted(), standby(different, rebooted), 'stays'],
   ['it is empty, and the standby is still loading', restarted({ keys: 0 }, 89), away, 'PrimaryUnverified'],
   ['it is empty, and the standby stays away', restarted({ keys: 0 }, 90), away, 'stays'],
