@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
 import { emptyData } from '../../support/node/history.ts';
-import { positionOf } from '../../support/node/redis-commands.ts';
+import { shownPosition } from '../../support/node/redis-commands.ts';
 import type { Server } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { act, settledGroup } from '../../support/world/sim-steps.ts';
@@ -166,7 +166,7 @@ test('a replica whose data was copied takes what its new primary writes at once'
 test('a rescue whose node copied the poorer data set at the last moment is not taken for one (seed 1823)', async () => {
   const group = await begin(['a', 'b', 'c']);
   const { world, meddling } = group;
-  const { replicationId, offset } = positionOf(world.get('c'));
+  const { replicationId, offset } = shownPosition(world.get('c'));
   const promote = {
     kind: 'promote',
     node: 'c',

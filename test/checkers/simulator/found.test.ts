@@ -14,7 +14,7 @@ import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import { isUnderWay, openTransition } from '../../../reconcilers/transition/open-transition.ts';
 import { emptyData } from '../../support/node/history.ts';
-import { positionOf } from '../../support/node/redis-commands.ts';
+import { shownPosition } from '../../support/node/redis-commands.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { SimGroup, simSpec } from '../../support/world/sim-group.ts';
@@ -92,7 +92,7 @@ test('what a primary that was demoted by hand alone has is copied before it foll
 
 test('a replica that took another data set meanwhile is not promoted to rescue the one it had (seed 152)', async () => {
   const group = await begin();
-  const { replicationId, offset } = positionOf(group.world.get('b'));
+  const { replicationId, offset } = shownPosition(group.world.get('b'));
   const rescue = { kind: 'promote', node: 'b', evenWhileSyncing: true } as const;
   const other = { replicationId: 'what it held before', offset };
   assert.equal((await act(group, { ...rescue, expectedData: other })).kind, 'refused');

@@ -125,7 +125,8 @@ test('the ledger relates any two data sets of a tree of histories, as their byte
 });
 
 test('the ledger keeps the 16 newest replication IDs, and is unchanged by a probe that shows nothing new', () => {
-  let [copy, ledger] = [start('root'), []];
+  let copy = start('root');
+  let ledger: Ledger = [];
   for (let at = 1; at <= 20; at += 1) {
     copy = grow(branch(copy, `id-${at}`), 5);
     ledger = probed(ledger, copy.history);
