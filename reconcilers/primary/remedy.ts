@@ -111,7 +111,7 @@ function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[
   if (primary.lastSeen?.aofBytes !== undefined) return false;
   const hasGuard = conditionOf(status, 'ResyncGuarded')?.status === 'True';
   return others.some(({ data, follows, redis, off, recorded }) => {
-    if (hasGuard && (data === undefined || isGuarded({ data }))) return false;
+    if (hasGuard && isGuarded({ data })) return false;
     if (data !== undefined) return data.keys > 0 && follows === primary.name;
     return redis.state !== 'refused' && off === undefined && recorded?.inSync === true;
   });

@@ -84,7 +84,7 @@ reasons:
   SettingLeftOver:
     title: A setting has left the spec but still applies
     meaning: In the last 24 hours a setting was removed from `spec.redis.config`, and Redis still has its value.
-    remedy: Run the command in the message, or keep the value in the spec or in `redis.conf`.
+    remedy: Run the command in the message, or keep the value in the spec or in redis.conf.
     repaired:
       ground: choice
       detail: an earlier `maxmemory` or `appendonly` could cost data
