@@ -4,6 +4,7 @@ import { inspect } from 'node:util';
 import type { Endpoint, RedisNodePort } from '../../../controller/ports/redis-node.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import type { PrimaryView, RedisView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
+import { historyOf } from '../../../reconcilers/lineage/history.ts';
 import { until } from '../../support/redis/until.ts';
 
 /** A Redis server, real or not, and what tests may do to it. */
@@ -172,7 +173,7 @@ function looking(suite: Suite): void {
     await done(node.setConfig({ maxmemory: '0' }));
     refusedWith(await node.promote(), 'NotConnected');
     assert.equal((await position(node)).role, 'replica');
-    await done(node.promote());
+    await promote(node);
   });
 
   suite('a wrong password is unauthorised', async ({ primary }) => {
@@ -217,19 +218,19 @@ function changing(suite: Suite): void {
     await stage.inSync();
     const node = await claimed(stage.replica, 1);
     const before = await replicaView(node);
-    await done(node.promote());
+    await promote(node);
     const after = await primaryView(node);
     assert.notEqual(after.replicationId, before.replicationId);
     assert.equal(after.previousReplicationId, before.replicationId);
     assert.ok((after.previousEndOffset ?? 0) > before.offset);
-    await done(node.promote());
+    await promote(node);
     assert.equal((await position(node)).replicationId, after.replicationId);
   });
 
   suite('following makes a replica that refuses writes, and only once', async (stage) => {
     const [old, next] = [await claimed(stage.primary, 1), await claimed(stage.replica, 1)];
     await done(old.follow(stage.replica.endpoint));
-    await done(next.promote());
+    await promote(next);
     await done(old.follow(stage.replica.endpoint));
     await stage.inSync();
     const view = await replicaView(old);
@@ -435,4 +436,12 @@ async function replicaView(node: RedisNodePort): Promise<ReplicaView> {
   const view: RedisView = await node.observe();
   assert.ok(view.state === 'answers' && view.role === 'replica', inspect(view));
   return view;
+}
+
+/** A promotion answers with the history that the next probe shows. */
+async function promote(node: RedisNodePort): Promise<void> {
+  const outcome = await node.promote();
+  const view = await node.observe();
+  assert.ok(view.state === 'answers' && outcome.kind === 'done');
+  assert.deepEqual({ ...outcome.promoted, offset: 0 }, { ...historyOf(view), offset: 0 });
 }
