@@ -19,12 +19,12 @@ async function inline(text: string, folder: string): Promise<string> {
     const [, indent, command, name] = reference.exec(line) ?? [];
     const part = name === undefined ? undefined : await readFile(join(folder, name), 'utf8');
     if (part === undefined) lines.push(line);
-    else if (command === '.') lines.push(await inline(withoutComments(part), folder));
+    else if (command === '.') lines.push(await inline(withoutLayout(part), folder));
     else lines.push(`${indent}cat <<'END_OF_PART'\n${part}END_OF_PART`);
   }
   return lines.join('\n');
 }
 
 /** A piped script is one argument, which Linux limits to 128 KiB. Here-documents stay as they are. */
-const withoutComments = (code: string): string =>
-  code.replace(/(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n/gm, '$1');
+const withoutLayout = (code: string): string =>
+  code.replace(/(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|^ +|^\n/gm, '$1');
