@@ -82,7 +82,8 @@ export const undone: readonly Undone[] = [
   },
   {
     scenario: 'the primary dies, and the last snapshot of its standby failed',
-    mutation: { 'data-before-disk': '$isPlanned && $isFailing -> $isFailing' },
+    // The controller would start the crashed primary instead.
+    mutation: { ...shared.redisIsNotStarted, 'data-before-disk': '$isPlanned && $isFailing -> $isFailing' },
   },
   {
     scenario: 'Redis crashes while the standby is in maintenance',
