@@ -73,7 +73,9 @@ function judge(
     const writes = lostBy.get(record) ?? [];
     return writes.length === 0 ? [] : [lossOf(record, writes, history, ledger)];
   });
-  const counts = judgeCounts(history, losses, { lost: lostBy, strays }, ledger);
+  const unexcused = new Set(blameable);
+  const evicted = lost.filter((write) => !unexcused.has(write));
+  const counts = judgeCounts(history, losses, { lost: lostBy, strays, evicted }, ledger);
   const both = bothTookWrites(history.acked);
   const beside = judgeBeside(history, timeline, both, ledger);
   const bothMs = both.map(({ from, to }) => to - from);

@@ -1,6 +1,7 @@
+import type { TransitionRecord } from '../../../crd/status.ts';
 import { isPlanned, wasMissingBefore } from './attribution.ts';
 import type { History, PastFault } from './history.ts';
-import type { WriteRecord } from './write-log.ts';
+import { keyOf, type WriteRecord } from './write-log.ts';
 
 /**
  * A node with too little memory drops keys as soon as it is primary. A failover may have no other choice. A planned move must
@@ -26,4 +27,18 @@ export function evictedBy(write: WriteRecord, history: History): PastFault | und
         );
       }),
   );
+}
+
+/** Those that the new primary may never have received. Replication keeps the order, so none is older than a write that it has. */
+export function mayBeUnreplicated(
+  evicted: readonly WriteRecord[],
+  { from, completionTime }: TransitionRecord,
+  { acked, missing, wallOffsetMs }: History,
+): WriteRecord[] {
+  const end = Date.parse(completionTime) - wallOffsetMs;
+  const isOfOld = ({ node, sent }: WriteRecord): boolean => node === from && sent <= end;
+  const lastKept = acked
+    .filter((write) => isOfOld(write) && !missing.has(keyOf(write)))
+    .reduce((latest, { sent }) => Math.max(latest, sent), 0);
+  return evicted.filter((write) => isOfOld(write) && write.answered >= lastKept);
 }

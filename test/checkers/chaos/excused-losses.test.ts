@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TransitionRecord } from '../../../crd/status.ts';
 import { checkHistory } from './check-history.ts';
-import { bytes, failover } from './example-histories.ts';
+import { bytes, failover, probe, write } from './example-histories.ts';
 import type { History, PastFault } from './history.ts';
+import { bytesOf } from './losses.ts';
+import { keyOf } from './write-log.ts';
 
 const problems = (record: Partial<TransitionRecord>, fault: PastFault, volatile: readonly string[] = []) =>
   checkHistory(
@@ -41,4 +43,17 @@ test('an excuse is counted only where the loss would otherwise be a problem', ()
 test('eviction does not excuse a write that was found missing before memory ran short', () => {
   const small: PastFault = { kind: 'too little memory', node: 'b', from: 60_000, to: 65_000 };
   assert.match(problems({}, small).join(), /in no copy of a/);
+});
+
+test('a count may include the last writes of the old primary although the new one evicts, but no earlier ones', () => {
+  const acked = Array.from({ length: 1_000 }, (_, seq) => write(seq, 'a', 9_900 + seq / 10));
+  const isRight = (survivor: number) => {
+    const lost = acked.filter(({ seq }) => seq !== survivor);
+    const missing = new Set(lost.map(keyOf));
+    const faults: PastFault[] = [{ kind: 'too little memory', node: 'b', from: 9_000, to: 15_000 }];
+    const counted = { lostBytes: bytesOf(lost), lostBytesExact: true };
+    return checkHistory(failover(counted, { acked, missing, faults, probes: [probe(2, 10_150, missing)] }))
+      .lostBytesCountedRight;
+  };
+  assert.deepEqual([isRight(0), isRight(900)], [true, false]);
 });

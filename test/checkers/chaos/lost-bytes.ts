@@ -1,6 +1,7 @@
 import type { TransitionRecord } from '../../../crd/status.ts';
 import type { ChaosLedger } from '../excuses/ledger.ts';
 import { isPlanned } from './attribution.ts';
+import { mayBeUnreplicated } from './evicted.ts';
 import type { History } from './history.ts';
 import type { Loss } from './losses.ts';
 import { bytesOf, words } from './losses.ts';
@@ -22,14 +23,19 @@ const botBytesPerMs = (2 * 60) / 10;
 const aroundMs = 250;
 const onceBytes = 2_000;
 
-/** `lost`: by the change that lost them; `strays`: taken by nodes that did not lead. */
+interface LostWrites {
+  /** By the change that lost them. */
+  readonly lost: ReadonlyMap<TransitionRecord, readonly WriteRecord[]>;
+  /** Taken by nodes that did not lead. */
+  readonly strays: readonly WriteRecord[];
+  /** Missing on a primary with too little memory. */
+  readonly evicted: readonly WriteRecord[];
+}
+
 export function judgeCounts(
   history: History,
   losses: readonly Loss[],
-  {
-    lost,
-    strays,
-  }: { lost: ReadonlyMap<TransitionRecord, readonly WriteRecord[]>; strays: readonly WriteRecord[] },
+  { lost, strays, evicted }: LostWrites,
   ledger: ChaosLedger,
 ): Counts {
   const tooLow = losses.filter(
@@ -45,9 +51,10 @@ export function judgeCounts(
   for (const record of history.transitions) {
     const { kind, epoch, lostBytes, lostBytesExact, lostBytesKnown } = record;
     if (lostBytes === undefined) continue;
-    const own = [...(lost.get(record) ?? []), ...alone(record, strays, history)];
+    const certain = [...(lost.get(record) ?? []), ...alone(record, strays, history)];
+    if (lostBytes >= bytesOf(certain)) for (const write of certain) uncounted.delete(write);
+    const own = isPlanned(kind) ? certain : [...certain, ...mayBeUnreplicated(evicted, record, history)];
     const above = lostBytes - bytesOf(own);
-    if (above >= 0) for (const write of own) uncounted.delete(write);
     if (lostBytesExact !== true && lostBytesKnown !== true) estimatedAbove = Math.max(estimatedAbove, above);
     else if (above > (isPlanned(kind) ? 0 : overheadOf(own)))
       problems.push(
