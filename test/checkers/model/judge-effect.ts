@@ -244,6 +244,8 @@ export function judgePromotion(state: ModelState, node: string, change: Transiti
   const byHand = state.meddled.includes(old.name);
   const stillLeads = isPlanned(change) && isAlive(world, old) && old.role === 'primary' && !byHand;
   if (stillLeads) world.violate(`S2: ${node} is promoted in a ${change.kind} while ${old.name} leads`);
+  if (isPlanned(change) && !gaveItUp && !byHand)
+    world.violate(`S2: a ${change.kind} goes on as one, though ${old.name} died before it handed over`);
   if (isPlanned(change) && gaveItUp && !byHand && missing.length > 0 && !hasAccepted(state, node))
     world.violate(`S2: ${change.kind} to ${node} loses ${missing.length} acknowledged writes`);
   // What a server took that came back without its data is kept in the copy of it, and no part of what was lost before.

@@ -216,7 +216,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'carries a dead primary’s switchover on as one',
-    breaks: 'S7',
+    breaks: 'S2',
     world: after(2, ['request', 'crash'], { amidst: 'anything' }),
     mutation: { 'becomes-failover': 'false' },
   },
