@@ -17,7 +17,7 @@ export const excuses = {
   // A promoted replica lacks over maxLagBytes, but not of what its controller saw. The unseen writes span at most
   // 36 s + unreachableAfterSeconds + leaseSeconds.
   'unobserved-lag': { row: 'Replication is asynchronous', checkers: ['simulator'] },
-  // As unobserved-lag, for any span, if the link of the replica is slow.
+  // As unobserved-lag, for any span, if the link was slow when the replica last heard its primary.
   'slow-link': { row: 'Replication is asynchronous', checkers: ['simulator'] },
   // As unobserved-lag, for any span, if the replica hung until after the last write and its controller never saw
   // the old primary.

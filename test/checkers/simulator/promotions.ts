@@ -162,7 +162,7 @@ export class Promotions {
     // It hung meanwhile, so Redis says that its link was lost just now, and who promotes it never saw the old primary.
     if (seen === undefined && server.hung.since > 0 && server.runsSince > log.writtenAt(past))
       return 'hung-replica-lag';
-    return server.lagging ? 'slow-link' : undefined;
+    return server.isBehindSlowLink ? 'slow-link' : undefined;
   }
 
   /** S5 */

@@ -54,6 +54,7 @@ function hasClosedLinks(stage: Peers, source: Server): boolean {
 function sync(stage: Peers, server: Server, source: Server, before: number): void {
   server.heardAt = stage.now;
   source.acknowledgedAt.set(server.name, stage.now);
+  server.isBehindSlowLink = server.lagging;
   if (server.lagging) return;
   if (server.link === 'syncing') {
     if (stage.now < server.syncDoneAt) return;

@@ -72,6 +72,8 @@ export interface Server extends Linked {
   saveMs: number;
   /** Takes nothing from its primary for now. */
   lagging: boolean;
+  /** It was lagging when it last heard its primary, so it has had no chance to catch up. */
+  isBehindSlowLink: boolean;
   savedRole: { role: 'primary' | 'replica'; of: string | undefined };
   hook: SimHook | undefined;
   /** It keeps an append-only file (`appendonly yes`). */
@@ -149,6 +151,7 @@ export function freshServer(name: string, now: number): Server {
     strangerSince: undefined,
     saveMs: 300,
     lagging: false,
+    isBehindSlowLink: false,
     savedRole: { role: 'primary', of: undefined },
     hook: undefined,
     appendOnly: false,
