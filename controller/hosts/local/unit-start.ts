@@ -193,5 +193,7 @@ function readEnvironmentFile(path: string, optional: boolean): [string, string][
 /** Like `systemctl start`: for a person, without an epoch. Resolves when the unit runs; rejects with a HostFault. */
 export async function startUnit(directory: string, name: string): Promise<void> {
   const folder = new UnitFolder(directory);
-  await holdingFolder(folder.directory, () => startPrepared(prepareUnit(folder.place(name))));
+  const unit = prepareUnit(folder.place(name));
+  const lock = takesRedisOptions(unit.command) ? 'redis' : 'programs';
+  await holdingFolder(folder.directory, () => startPrepared(unit), lock);
 }
