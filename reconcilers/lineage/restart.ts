@@ -17,8 +17,12 @@ type Sized = Pick<BeforeRestart, 'offset' | 'keys' | 'persistentKeys' | 'aofByte
 /** Keys with a TTL may have expired meanwhile, so their number shows no loss. */
 const lastingKeys = ({ keys, persistentKeys = keys }: Sized): number | undefined => persistentKeys;
 
+/** The probe of an earlier release does not count those apart. */
+const keysLeft = (before: Sized, after: Sized): number | undefined =>
+  before.persistentKeys === undefined ? after.keys : lastingKeys(after);
+
 export const hasLostMostKeys = (before: Sized, after: Sized): boolean =>
-  2 * (after.keys ?? Number.POSITIVE_INFINITY) < (lastingKeys(before) ?? 0);
+  2 * (keysLeft(before, after) ?? Number.POSITIVE_INFINITY) < (lastingKeys(before) ?? 0);
 
 /** The size of all its data. The offset of a server that started from an AOF began with 0 then. */
 export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(offset, aofBytes, 1);
@@ -57,7 +61,7 @@ function lostFromFile(before: BeforeRestart, server: Server): number | undefined
 }
 
 function lostByKeys(before: BeforeRestart, server: Server): number {
-  const left = (before.persistentKeys === undefined ? server.keys : lastingKeys(server)) ?? 0;
+  const left = keysLeft(before, server) ?? 0;
   const keys = lastingKeys(before) ?? left;
   if (before.isOld === true || keys === left) return 0;
   return Math.ceil((allBytesOf(before) * Math.abs(keys - left)) / Math.max(keys, left));

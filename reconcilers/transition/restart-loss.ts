@@ -32,8 +32,8 @@ export function lossFound(
   const isItself = group.status.currentPrimary === name;
   const own = [...heldByReplicas(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
   const losses = [
-    ...recorded.map((seen) => lossOf(group, seen, view, isItself ? seen.offset : replicatedOffset(seen))),
-    ...own.map((seen) => lossOf(group, seen, view, seen.offset)),
+    ...recorded.map((seen) => missingOf(group, seen, view, isItself ? seen.offset : replicatedOffset(seen))),
+    ...own.map((seen) => missingOf(group, seen, view, seen.offset)),
     ...(dropped === undefined ? [] : writesOfFailedTarget(group, view, dropped)),
   ];
   const [greatest] = losses.sort((one, other) => other.lostBytes - one.lostBytes);
@@ -52,7 +52,7 @@ function sightsOfRecorded(group: GroupFacts): LastSeen[] {
 }
 
 /** Where the ledger relates nothing, a primary that has most of the keys is assumed to have the data up to `keptOffset`. */
-function lossOf(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
+function missingOf(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
   const isUnrelated = kind === 'unknown' && by === 'keys';
   return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - keptOffset) : bytes };
@@ -83,7 +83,7 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
   const { data } = nodeOf(group, to);
   if (data === undefined || data.replicationId !== group.progress?.promotedAs) return [];
   return [
-    lossOf(group, { ...historyOf(data), keys: data.keys, time: isoTime(group.now) }, view, data.offset),
+    missingOf(group, { ...historyOf(data), keys: data.keys, time: isoTime(group.now) }, view, data.offset),
   ];
 }
 

@@ -26,6 +26,11 @@ test('keys that may have expired during a restart are not missed', () => {
   assert.equal(verdictOn([], process, { ...old, persistentKeys: 2 }).kind, 'unknown');
 });
 
+test('new keys with a TTL do not hide that the others are gone', () => {
+  const process = { replicationId: 'other', offset: 0, keys: 16, persistentKeys: 1 };
+  assert.equal(verdictOn([], process, { ...old, persistentKeys: 8 }).kind, 'lacksWrites');
+});
+
 const fromRdb = { replicationId: 'next', previousReplicationId: 'old', previousEndOffset: 501, offset: 900 };
 const fromAof = { replicationId: 'next', offset: 0, aofBytes: 700 };
 
