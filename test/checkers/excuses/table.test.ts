@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { test } from 'node:test';
 import { read, root } from '../../docs/pages.ts';
+import { restartExcuses } from '../restarts/excuses.ts';
 import { allowances } from './allowances.ts';
 import { type Excuse, excuses } from './table.ts';
 
@@ -10,7 +11,9 @@ const table: readonly (readonly [string, Excuse])[] = Object.entries(excuses);
 test('every excuse and allowance names a row of the known limits', () => {
   const [, limits = ''] = read('docs/guarantees.md').split('\n## Known limits\n');
   const rows = [...limits.matchAll(/^\| \*\*(.+?)\.\*\*/gm)].map(([, row]) => row);
-  const uncovered = [...table, ...Object.entries(allowances)].filter(([, { row }]) => !rows.includes(row));
+  const uncovered = [...table, ...Object.entries({ ...allowances, ...restartExcuses })].filter(
+    ([, { row }]) => !rows.includes(row),
+  );
   assert.deepEqual(uncovered, []);
 });
 

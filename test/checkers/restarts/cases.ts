@@ -12,9 +12,10 @@ export const dimensions = {
   'primary-files': fileStates,
   'standby-files': fileStates,
   config: ['current', 'original'],
-  controller: ['running', 'away', 'paused'],
+  controller: ['running', 'away', 'paused', 'promoted', 'taken-over'],
   hosts: ['none', 'programs', 'redis-unit'],
   data: ['grew', 'changed', 'shrank', 'emptied'],
+  client: ['writing', 'idle'],
 } as const;
 
 export type Dimension = keyof typeof dimensions;
@@ -36,6 +37,9 @@ const startOrders: Readonly<Record<Case['restart'], readonly Role[]>> = {
 /** The nodes that stop, in the order in which they start again. */
 export const restarted = (one: Case): readonly Role[] => startOrders[one.restart];
 export const filesOf = (one: Case, role: Role): FileState => one[`${role}-files`];
+/** Whether an operator makes the standby the primary while the controller is away. */
+export const isPromotedByHand = ({ controller }: Case): boolean =>
+  controller === 'promoted' || controller === 'taken-over';
 const has = (one: Case, state: FileState): boolean => roles.some((role) => filesOf(one, role) === state);
 
 const exclusions: readonly (readonly [reason: string, applies: (one: Case) => boolean])[] = [
@@ -46,6 +50,10 @@ const exclusions: readonly (readonly [reason: string, applies: (one: Case) => bo
   [
     'a server that stays up does not read its files',
     (one) => roles.some((role) => !restarted(one).includes(role) && filesOf(one, role) !== 'current'),
+  ],
+  [
+    'an operator promotes the standby when only the primary is down',
+    (one) => isPromotedByHand(one) && one.restart !== 'primary',
   ],
   ['Redis does not start from a truncated RDB', (one) => one.persistence === 'rdb' && has(one, 'truncated')],
   ['only an AOF has a first rewrite', (one) => one.persistence === 'rdb' && has(one, 'first-rewrite')],
@@ -108,6 +116,7 @@ export const nameOf = (one: Case): string => dimensionNames.map((name) => wordOf
 /** The inverse of nameOf. Throws a UsageError for a malformed name or an excluded case. */
 export function caseNamed(text: string): Case {
   const words = text.split(',');
+  if (words.length === dimensionNames.indexOf('client')) words.push('idle');
   if (words.length !== dimensionNames.length)
     throw new UsageError(`--case: "${text}" does not have ${dimensionNames.length} parts; see --list`);
   const entries = dimensionNames.map((name, at) => {

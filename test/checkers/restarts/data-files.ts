@@ -1,9 +1,9 @@
-import { cp, mkdir, readdir, rm, stat, truncate } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import type { Case, FileState } from './cases.ts';
-import { allKeys, type Data } from './writes.ts';
+import { allKeys, type Data, steadyBits, steadyWrite } from './writes.ts';
 
 const dataFilesIn = async (directory: string): Promise<string[]> =>
   (await readdir(directory)).filter((name) => /^(dump\.rdb$|appendonly)/.test(name));
@@ -25,10 +25,12 @@ export async function damageFiles(directory: string, state: FileState, old: stri
       .filter((one) => one.endsWith('.aof'))
       .sort()
       .at(-1) ?? 'appendonly.aof';
-  const [before, after] = await Promise.all([stat(join(old, name)), stat(join(directory, name))]);
-  if (after.size <= before.size) throw new Error(`${name} has not grown, so it has no tail to lose`);
-  // Three bytes past the middle are inside a command, as after a torn write.
-  await truncate(join(directory, name), Math.floor((before.size + after.size) / 2) + 3);
+  const [before, content] = await Promise.all([stat(join(old, name)), readFile(join(directory, name))]);
+  const later = [...content.toString('latin1', before.size).matchAll(/key:/g)];
+  const middle = later[Math.floor(later.length / 2)];
+  if (middle === undefined) throw new Error(`${name} lacks the later writes, so it has no tail to lose`);
+  // That is inside a command, as after a torn write.
+  await truncate(join(directory, name), before.size + middle.index);
 }
 
 /** Starts a save or rewrite that outlasts the case. A first rewrite leaves the file on disk without any later write. */
@@ -55,8 +57,12 @@ export async function beginRewrite(
 }
 
 export async function readData(client: Redis): Promise<Data> {
-  const values = await client.mget(...allKeys);
-  return Object.fromEntries(allKeys.flatMap((key, at) => (values[at] == null ? [] : [[key, values[at]]])));
+  const [bits, ...values] = await client.mgetBuffer(steadyBits, ...allKeys);
+  const digits = [...(bits ?? [])].flatMap((byte) => [...byte.toString(2).padStart(8, '0')]);
+  return Object.fromEntries([
+    ...allKeys.flatMap((key, at) => (values[at] == null ? [] : [[key, String(values[at])]])),
+    ...digits.flatMap((digit, at) => (digit === '0' ? [] : [[steadyWrite(at).key, digit]])),
+  ]);
 }
 
 /** Loads the files in a scratch folder with a server of their own, and removes the folder. */

@@ -59,6 +59,7 @@ async function writeObstacle(
   stage: RestartStage,
   { currentPrimary = '' }: Status,
 ): Promise<string | undefined> {
+  await stage.writer.stop();
   const confirmed = await tryReading(stage.node(currentPrimary), async (client) => {
     await client.multi().set('probe', '1').del('probe').exec();
     return client.wait(1, 5_000);

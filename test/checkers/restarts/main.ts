@@ -20,6 +20,7 @@ import {
   possibleCases,
   type Selection,
 } from './cases.ts';
+import { ceilingOf, excuseIds } from './excuses.ts';
 import { ruleNames } from './oracle.ts';
 import { type CaseResult, runCase } from './run-case.ts';
 import { allPairs, randomCases } from './sampling.ts';
@@ -36,7 +37,7 @@ all pairs of values. Progress goes to stderr. See test/checkers/restarts/README.
   --json       print the results as one JSON document
 Limit a dimension to some of its values:
 ${dimensionNames.map((name) => `  --${name.padEnd(14)} ${dimensions[name].join(', ')}`).join('\n')}
-Exit codes: 0 all passed, 1 a case could not be played, 2 a rule was violated, 64 wrong usage.`;
+Exit codes: 0 all passed, 1 a case could not be played, 2 a rule was violated or an excuse is above its ceiling, 64 wrong usage.`;
 
 const list = { type: 'string', multiple: true } as const;
 const flags = {
@@ -81,10 +82,11 @@ function chooseCases(options: Options): { cases: Case[]; seed?: number } {
   return { cases: randomCases(possibleCases(selection), count, seed), seed };
 }
 
-function linesOf({ name, ok, seconds, violations, error, logs }: CaseResult): string {
+function linesOf({ name, ok, seconds, violations, excuses, error, logs }: CaseResult): string {
   return [
     `${ok ? 'ok' : 'FAILED'} ${name} (${seconds} s)`,
     ...violations.map(({ rule, message }) => `    ${rule}: ${message}`),
+    ...excuses.map((id) => `    excused: ${id}`),
     ...(error === undefined ? [] : [`    could not be played: ${error}`]),
     ...(logs === undefined ? [] : [`    logs: ${logs}`]),
   ].join('\n');
@@ -132,7 +134,12 @@ async function main(): Promise<number> {
   const violations = Object.fromEntries(
     ruleNames.map((rule) => [rule, count((result) => result.violations.some((one) => one.rule === rule))]),
   );
-  const ok = passed === cases.length;
+  const excuses = excuseIds.map((id) => ({
+    id,
+    count: count((result) => result.excuses.includes(id)),
+    ceiling: ceilingOf(id, cases.length),
+  }));
+  const ok = passed === cases.length && excuses.every((one) => one.count <= one.ceiling);
   const summary = {
     ok,
     seed,
@@ -141,6 +148,7 @@ async function main(): Promise<number> {
     failed: cases.length - passed - errors,
     errors,
     violations,
+    excuses,
   };
   console.log(options.json ? JSON.stringify({ ...summary, results }) : JSON.stringify(summary, null, 2));
   if (errors > 0) return 1;

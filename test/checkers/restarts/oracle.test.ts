@@ -12,7 +12,7 @@ const both = (data: Data) => ({ primary: data, standby: data });
 /** The primary restarted cleanly with all data, and nothing else happened. */
 const harmless: Evidence = {
   case: caseNamed(
-    'redis-8,aof,restart-primary,clean,primary-current,standby-current,config-current,running,hosts-programs,grew',
+    'redis-8,aof,restart-primary,clean,primary-current,standby-current,config-current,running,hosts-programs,grew,writing',
   ),
   writes: [
     { key: 'changed', value: '1' },
@@ -21,6 +21,8 @@ const harmless: Evidence = {
     { key: 'added', value: '1' },
     { key: 'deleted' },
   ],
+  afterPromotion: [],
+  steadyWrites: [],
   survived: both(newest),
   programStarts: [{ on: 'primary', data: newest, isOtherUp: true }],
   records: [],
@@ -59,6 +61,21 @@ const table: readonly (readonly [sentence: string, change: Partial<Evidence>, vi
     [
       'an overwritten only copy is lost, even if that is reported',
       { ...overwritten, ...reported },
+      ['write-lost'],
+    ],
+    [
+      'a promotion by hand must keep its writes',
+      { afterPromotion: [{ key: 'new', value: '1' }] },
+      ['promotion-undone'],
+    ],
+    [
+      'the loss of an unconfirmed write may be reported',
+      { ...reported, steadyWrites: [{ key: 'new', value: '1' }] },
+      [],
+    ],
+    [
+      'an unconfirmed write that has survived must be kept',
+      { steadyWrites: [{ key: 'new', value: '1' }], survived: { primary: { ...newest, new: '1' } } },
       ['write-lost'],
     ],
     ['a silent overwrite violates two rules', overwritten, ['write-lost', 'loss-unreported']],
@@ -164,6 +181,6 @@ test('each rule has a case that violates it', () => {
 test('a violation says how many writes were lost, and who had them', () => {
   assert.equal(
     violationsOf({ ...harmless, ...overwritten })[0]?.message,
-    '3 confirmed writes (such as SET changed 2) survived on the standby, but are neither on the primary nor in a listed snapshot',
+    '3 writes (such as SET changed 2) survived on the standby, but are neither on the primary nor in a listed snapshot',
   );
 });

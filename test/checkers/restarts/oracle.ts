@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
-import { type Case, type Role, roles } from './cases.ts';
+import { type Case, isPromotedByHand, type Role, roles } from './cases.ts';
 import { type Data, heldBy, type Write } from './writes.ts';
 
 export interface ProgramStart {
@@ -15,6 +15,10 @@ export interface Evidence {
   readonly case: Case;
   /** In order. WAIT confirmed each of them. */
   readonly writes: readonly Write[];
+  /** What a standby acknowledged after an operator had promoted it. */
+  readonly afterPromotion: readonly Write[];
+  /** What the steady writer sent and no server refused. No replica has confirmed these. */
+  readonly steadyWrites: readonly Write[];
   /** What each node still had, in memory or in its files. A node that restarted without files has no entry. */
   readonly survived: Partial<Record<Role, Data>>;
   readonly programStarts: readonly ProgramStart[];
@@ -51,7 +55,7 @@ function onlyIn(
 function described(writes: readonly Write[]): string {
   const [first] = writes;
   const example = first?.value === undefined ? `DEL ${first?.key}` : `SET ${first.key} ${first.value}`;
-  return `${writes.length} confirmed writes (such as ${example})`;
+  return `${writes.length} writes (such as ${example})`;
 }
 
 /** The data that clients get in the end; undefined if the group has not settled. */
@@ -63,6 +67,8 @@ function missingFrom(data: Data, writes: readonly Write[]): Write[] {
   return writes.filter((write) => !held.includes(write));
 }
 
+const allWrites = ({ writes, steadyWrites }: Evidence): Write[] => [...writes, ...steadyWrites];
+
 const reportedLoss = ({ records }: Evidence): Evidence['records'][number] | undefined =>
   records.find(({ lostBytes = 0, lostKeys = 0 }) => lostBytes > 0 || lostKeys > 0);
 
@@ -73,13 +79,22 @@ export const questionIn = (findings: Evidence['findings']): Evidence['findings']
 /** Each rule returns one line that says what happened, or undefined if it holds. */
 const rules = {
   'write-lost': (evidence) => {
-    const { survived, final, snapshots, writes } = evidence;
+    const { survived, final, snapshots } = evidence;
+    const writes = allWrites(evidence);
     // While the group has not settled, a write on either node can still be saved.
     const nodes = served(evidence) === undefined ? Object.values(final) : [served(evidence)];
     const lost = onlyIn(Object.values(survived), [...nodes, ...snapshots.map(({ data }) => data)], writes);
     if (lost.length === 0) return undefined;
     const holders = roles.filter((role) => onlyIn([survived[role]], nodes, writes).length > 0);
     return `${described(lost)} survived on the ${holders.join(' and the ')}, but are neither on the primary nor in a listed snapshot`;
+  },
+
+  'promotion-undone': (evidence) => {
+    const data = served(evidence);
+    const missing = data === undefined ? [] : missingFrom(data, evidence.afterPromotion);
+    return missing.length === 0
+      ? undefined
+      : `the primary lacks ${described(missing)} that followed the promotion`;
   },
 
   'loss-unreported': (evidence) => {
@@ -91,7 +106,7 @@ const rules = {
 
   'false-loss': (evidence) => {
     const [data, record] = [served(evidence), reportedLoss(evidence)];
-    if (data === undefined || record === undefined || missingFrom(data, evidence.writes).length > 0)
+    if (data === undefined || record === undefined || missingFrom(data, allWrites(evidence)).length > 0)
       return undefined;
     const how = [record.kind, record.cause, ...(record.lostBytesExact === false ? ['estimate'] : [])];
     return `the primary has every write, but status reports ${record.lostBytes ?? 0} bytes and ${record.lostKeys ?? 0} keys as lost (${how.join(', ')})`;
@@ -125,6 +140,7 @@ const rules = {
       : undefined,
 
   'needless-failover': ({ case: one, survived, writes, records, primary }) => {
+    if (isPromotedByHand(one)) return undefined;
     // A primary that gets its original config file back restarts as a replica, so some node must be promoted.
     const isHarmless = one.restart === 'standby' || (one.stop === 'clean' && one.config === 'current');
     const hasAll = survived.primary !== undefined && missingFrom(survived.primary, writes).length === 0;

@@ -1,12 +1,13 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Redis } from 'ioredis';
 import type { Status } from '../../../crd/status.ts';
 import { info } from '../../support/redis/info.ts';
-import { filesOf, type Role, restarted, roles } from './cases.ts';
+import { filesOf, isPromotedByHand, type Role, restarted, roles } from './cases.ts';
 import { beginRewrite, copyDataFiles, damageFiles, loadData, readData } from './data-files.ts';
 import type { Evidence } from './oracle.ts';
 import { type RestartStage, tick, tryReading } from './restart-stage.ts';
-import { firstWrites, laterWrites, type Write } from './writes.ts';
+import { firstWrites, laterWrites, type Write, writesAfterPromotion } from './writes.ts';
 
 export const isTrue = ({ conditions }: Status, type: string): boolean =>
   conditions?.some((one) => one.type === type && one.status === 'True') === true;
@@ -33,6 +34,7 @@ export async function startGroup(stage: RestartStage): Promise<OriginalConfigs> 
   stage.writeSpec({ primary: 'a' });
   await stage.launchController();
   await stage.untilReady();
+  if (stage.case.client === 'writing') stage.writer.start();
   if (stage.case.config === 'original') {
     stage.writeSpec();
     await stage.untilPrimary(stage.b);
@@ -51,6 +53,11 @@ export async function startGroup(stage: RestartStage): Promise<OriginalConfigs> 
     const sections = await Promise.all(stage.nodes.map((node) => node.call('INFO', 'persistence')));
     return !/(bgsave_in_progress|rewrite_in_progress|rewrite_scheduled):1/.test(sections.join());
   });
+  if (stage.case.client === 'writing')
+    await stage.until(
+      'an eviction',
+      async () => (await stage.server('primary').info('evicted_keys')) !== '0',
+    );
   return originals;
 }
 
@@ -81,16 +88,14 @@ export async function writeData(stage: RestartStage): Promise<readonly Write[]> 
   for (const role of restarted(stage.case))
     if (persistence === 'rdb' && filesOf(stage.case, role) === 'current')
       await stage.server(role).call('SAVE');
-  // No controller can report the loss of writes that it never saw, nor rule out a loss unless it saw them end.
-  await stage.untilProbed(stage.server('primary'), 3);
-  for (let ticks = 0; ticks < 3; ticks += 1) await tick();
+  // No controller can report the loss of writes that it never saw.
   await stage.untilProbed(stage.server('primary'), 3);
   return [...firstWrites, ...laterWrites[data]];
 }
 
 /** Stops the controller or pauses the group, if the case says so. */
 export async function withdrawController(stage: RestartStage): Promise<void> {
-  if (stage.case.controller === 'away') {
+  if (stage.case.controller === 'away' || isPromotedByHand(stage.case)) {
     stage.step('stop the controller');
     await stage.killController('SIGTERM');
   } else if (stage.case.controller === 'paused') {
@@ -130,6 +135,27 @@ export async function stopNodes(
     if (persistence !== 'none' && filesOf(stage.case, role) !== 'missing')
       survived[role] = await loadData(copyOf(stage, role, 'survived'), binary, persistence === 'aof');
   return survived;
+}
+
+/** What `take-over` sends to Redis after the promotion. The script itself needs systemd, so it runs in the lab. */
+async function releaseGuard(client: Redis): Promise<void> {
+  const [, own] = (await client.config('GET', 'masteruser')) as string[];
+  for (const user of await client.acl('USERS'))
+    if (user.startsWith('understudy-replica-') && user !== own) await client.acl('SETUSER', user, 'on');
+  for (const name of ['masteruser', 'masterauth']) await client.config('SET', name, '');
+  await client.config('REWRITE');
+}
+
+/** Promotes the standby as an operator would, if the case says so. Returns what clients then write to it. */
+export async function promoteByHand(stage: RestartStage): Promise<readonly Write[]> {
+  if (!isPromotedByHand(stage.case)) return [];
+  const server = stage.server('standby');
+  stage.step(`${server.name} is ${stage.case.controller}`);
+  await server.call('REPLICAOF', 'NO', 'ONE');
+  if (stage.case.controller === 'taken-over') await server.withClient(releaseGuard);
+  stage.promoted = { server, epoch: (await stage.status()).epoch };
+  await server.call('MSET', ...writesAfterPromotion.flatMap(({ key, value = '' }) => [key, value]));
+  return writesAfterPromotion;
 }
 
 /** Starts the nodes in order. A controller gets about a second to act on the first one alone. */

@@ -10,7 +10,8 @@ import { info } from '../../support/redis/info.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
 import { until } from '../../support/redis/until.ts';
-import { type Case, type Role, restarted } from './cases.ts';
+import type { Case, Role } from './cases.ts';
+import { evictingSettings, SteadyWriter } from './steady-writer.ts';
 
 const probeMs = 100;
 const redisUnit = 'redis-server.service';
@@ -50,6 +51,14 @@ export class RestartStage extends RedisStage {
   readonly case: Case;
   /** What the checker did and when, to read beside the logs. */
   readonly steps: string[] = [];
+  /** The node to which an operator has sent the clients, until the controller has recorded a change. */
+  promoted: { readonly server: RedisServer; readonly epoch: number | undefined } | undefined;
+  readonly writer: SteadyWriter = new SteadyWriter(async () => {
+    const { currentPrimary = 'a', epoch } = await this.status();
+    return this.promoted !== undefined && this.promoted.epoch === epoch
+      ? this.promoted.server
+      : this.node(currentPrimary);
+  });
   readonly #abandon = (): void => {
     killAllIn(this.folder);
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
@@ -66,7 +75,13 @@ export class RestartStage extends RedisStage {
         password: '',
         appendonly: one.persistence === 'aof',
         save: one.persistence === 'rdb' ? '3600 1' : '',
-        settings: { appendfsync: 'no', 'repl-diskless-sync-delay': '0', hz: '50', logfile: 'redis.log' },
+        settings: {
+          appendfsync: 'no',
+          'repl-diskless-sync-delay': '0',
+          hz: '50',
+          logfile: 'redis.log',
+          ...evictingSettings,
+        },
       },
     });
     this.case = one;
@@ -96,8 +111,6 @@ export class RestartStage extends RedisStage {
       // A restart on a busy machine must not take so long that it counts as an outage.
       failover: { stoppedGraceSeconds: 30, unreachableAfterSeconds: 10 },
       switchover: { trialSeconds: 0 },
-      // Two servers that restart do so in the order of the case.
-      repair: { crashedRedis: restarted(this.case).length === 1 },
       ...(this.case.hosts !== 'none' && { units: [{ name: programUnit }] }),
     });
   }
@@ -177,6 +190,7 @@ export class RestartStage extends RedisStage {
   override async stop(): Promise<void> {
     await Promise.all(this.controllers.map((controller) => controller.kill()));
     killAllIn(this.folder);
+    await this.writer.stop();
     await super.stop();
     process.off('exit', this.#abandon);
   }

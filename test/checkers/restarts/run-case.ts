@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { type Case, nameOf } from './cases.ts';
 import { readEndState, settle, watchProgram } from './end-state.ts';
+import { excuseFor, type RestartExcuseId } from './excuses.ts';
 import { type Evidence, type ProgramStart, type Violation, violationsOf } from './oracle.ts';
 import {
+  promoteByHand,
   returnController,
   startGroup,
   startNodes,
@@ -19,6 +21,7 @@ export interface CaseResult {
   readonly ok: boolean;
   readonly seconds: number;
   readonly violations: readonly Violation[];
+  readonly excuses: readonly RestartExcuseId[];
   /** Why the case could not be played to its end. */
   readonly error?: string;
   /** The folder with its logs and files. */
@@ -35,6 +38,7 @@ async function evidenceOf(stage: RestartStage, binary: string): Promise<Evidence
   const watching = watchProgram(stage, programStarts, done.signal);
   try {
     const survived = await stopNodes(stage, originals, binary);
+    const afterPromotion = await promoteByHand(stage);
     await startNodes(stage);
     await returnController(stage);
     // Until then, status may still describe the group before the restarts.
@@ -44,6 +48,8 @@ async function evidenceOf(stage: RestartStage, binary: string): Promise<Evidence
       return {
         case: stage.case,
         writes,
+        afterPromotion,
+        steadyWrites: stage.writer.writes,
         survived,
         programStarts,
         unsettled,
@@ -76,13 +82,23 @@ export async function runCase(one: Case, binary: string, logsIn?: string): Promi
     const outcome = await evidenceOf(stage, binary).catch((cause: unknown) =>
       cause instanceof Error ? cause : new Error(String(cause)),
     );
-    const violations = outcome instanceof Error ? [] : violationsOf(outcome);
+    const found = outcome instanceof Error ? [] : violationsOf(outcome);
+    const violations = found.filter(({ rule }) => excuseFor(one, rule) === undefined);
+    const excuses = found.flatMap(({ rule }) => excuseFor(one, rule) ?? []);
     const error = outcome instanceof Error ? outcome.message.split('\n')[0] : undefined;
     const ok = error === undefined && violations.length === 0;
     const logs = ok || logsIn === undefined ? undefined : join(logsIn, name);
     if (logs !== undefined) await keepLogs(stage, logs, outcome);
     const seconds = Math.round((performance.now() - begun) / 100) / 10;
-    return { name, ok, seconds, violations, ...(error !== undefined && { error }), ...(logs && { logs }) };
+    return {
+      name,
+      ok,
+      seconds,
+      violations,
+      excuses,
+      ...(error !== undefined && { error }),
+      ...(logs && { logs }),
+    };
   } finally {
     await stage.stop();
   }

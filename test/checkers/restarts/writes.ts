@@ -23,8 +23,18 @@ export const laterWrites: Readonly<Record<Case['data'], readonly Write[]>> = {
   emptied: range(0, 40).map((key) => ({ key })),
 };
 
-/** Every key that a case may write. */
-export const allKeys: readonly string[] = range(0, 60);
+/** What clients write to a standby that an operator has promoted. */
+export const writesAfterPromotion: readonly Write[] = range(60, 70).map((key) => ({
+  key,
+  value: 'promoted',
+}));
+
+/** The key in which each write of the steady writer sets a bit. Data shows that bit as a key of its own. */
+export const steadyBits = 'steady';
+export const steadyWrite = (number: number): Write => ({ key: `${steadyBits}:${number}`, value: '1' });
+
+/** Every key of a confirmed write. */
+export const allKeys: readonly string[] = range(0, 70);
 
 /** The writes that the data reflects: it has their result, or that of a later write to the same key. */
 export const heldBy = (data: Data, writes: readonly Write[]): Write[] =>
