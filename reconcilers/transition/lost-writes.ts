@@ -1,7 +1,7 @@
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
-import { sightOnRecord } from '../facts/last-seen.ts';
+import { sightAheadOf, sightOnRecord } from '../facts/last-seen.ts';
 import { copyHolding } from '../facts/replication/kept-copies.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
 import { branchOf, type History } from '../lineage/history.ts';
@@ -48,7 +48,10 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   const lostBytes = Math.max(
     // What it has accepted since its restart.
     nodeOf(group, from).primary === undefined ? 0 : lost(seen),
-    recorded?.replicationId === lastSeen?.replicationId ? 0 : lost(recorded),
+    // The probe may be of another history, or of a replica that has lost writes itself.
+    lost(
+      recorded?.replicationId === lastSeen?.replicationId ? sightAheadOf(group.status, from, seen) : recorded,
+    ),
     // An operator has chosen data that is no copy of it.
     isDataAccepted(group, to) && verdictOn(ledgerOf(group), data, seen).by !== 'history' ? seen.offset : 0,
   );

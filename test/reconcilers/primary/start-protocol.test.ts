@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { emptyData } from '../../support/node/history.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import { afterTakeOver } from '../../support/node/start-hook.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
@@ -170,4 +171,19 @@ test('without the start hook, writes after the last probe that are in the AOF ar
   startProcess(a, world.now);
   await runWithWrites(group, 10_000);
   assertNothingLost(group, 1);
+});
+
+test('a rescue by a replica with an older file counts its loss from the position in status', async () => {
+  const { group, world, a, b } = await written();
+  const saved = b.data;
+  await runWithWrites(group, 3_000);
+  group.exit();
+  const lostBytes = (group.status.primaryLastSeen?.offset ?? 0) - saved.offset;
+  assert.ok(lostBytes > 0);
+  for (const server of [a, b]) endProcess(server, 'crashed', world.now);
+  [a.snapshot, b.snapshot] = [emptyData('a-empty'), saved];
+  for (const server of [a, b]) startProcess(server, world.now);
+  await runLoop(group, 20);
+  const { lastTransition: last } = group.status;
+  assert.deepEqual([last?.kind, last?.to, last?.lostBytes], ['Failover', 'b', lostBytes]);
 });

@@ -11,6 +11,7 @@ import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
+import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
 import { simAddress, simAddressUnit } from '../node/held-address.ts';
 import { toldOffset } from '../node/history.ts';
 import { comparedContent } from './compared-content.ts';
@@ -120,6 +121,12 @@ export class SimGroup {
     this.#memory = emptyMemory;
     this.#observer = this.#newObserver();
     this.meddling.killAfter = undefined;
+  }
+
+  /** As restart(), but the old process exits in order. */
+  exit(): void {
+    this.status = statusAtExit(this.status, this.#memory) ?? this.status;
+    this.restart();
   }
 
   /** A node without `ssh` or `local` has no host. */
