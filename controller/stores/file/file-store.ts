@@ -25,7 +25,7 @@ const maxStartChecks = 100;
 const groupsPerTurn = 20;
 
 /** A file whose document is not in force, and why. */
-export interface FileProblem {
+interface FileProblem {
   readonly file: string;
   readonly problem: string;
 }
@@ -121,15 +121,6 @@ export class FileStore implements StorePort {
   /** The file in use for a group. */
   fileOf(key: string): string | undefined {
     return this.#owners.get(key)?.source.file;
-  }
-
-  /** Files without a usable group, and files whose newest text is not in use. */
-  problems(): readonly FileProblem[] {
-    const told = [...this.#files.values()].flatMap((file) => {
-      const problem = this.#problemOf(file);
-      return problem === undefined ? [] : [{ file: file.file, problem }];
-    });
-    return [...told, ...this.#shadowed].sort((a, b) => (a.file < b.file ? -1 : 1));
   }
 
   /** The file's own problem, and the other files that define the same group: each of them reports it. */

@@ -18,13 +18,14 @@ import { FileStore } from '../../../../controller/stores/file/file-store.ts';
 import { until } from '../../../support/redis/until.ts';
 import { Changes } from '../../conformance/changes.ts';
 import { group } from '../../conformance/store.suite.ts';
-import { folderStage, replaceFile, textOf } from './file-stage.ts';
+import { folderStage, replaceFile, skippedAtStart, textOf } from './file-stage.ts';
 
 interface Act {
   readonly folder: string;
   readonly file: string;
   readonly store: FileStore;
   readonly changes: Changes;
+  readonly skipped: readonly string[];
 }
 
 function scene(
@@ -37,10 +38,11 @@ function scene(
     const changes = new Changes();
     await stage.put(group('one'));
     const file = (await arrange?.(stage.folder)) ?? stage.file('one');
-    const store = new FileStore(file);
+    const skipped: string[] = [];
+    const store = new FileStore(file, { onSkipped: ({ problem }) => skipped.push(problem) });
     try {
       await store.start(changes.tell);
-      await play({ folder: stage.folder, file, store, changes });
+      await play({ folder: stage.folder, file, store, changes, skipped });
     } finally {
       await store.stop();
       await stage.dispose();
@@ -179,7 +181,7 @@ test('two files with one name: the first stays in force and the other is told of
   const store = new FileStore(stage.folder);
   await store.start(() => undefined);
   assert.equal(store.get('one')?.group.spec.primary, 'a');
-  assert.match(store.problems()[0]?.problem ?? '', /one\.yaml is used/);
+  assert.match(store.get('one')?.problem ?? '', /one\.yaml is used/);
   await store.stop();
   await stage.dispose();
 });
@@ -187,11 +189,9 @@ test('two files with one name: the first stays in force and the other is told of
 test('a file that is bad from the start is not in force and is told of', async () => {
   const stage = await folderStage();
   await stage.put(group('one', 'nowhere'));
-  const store = new FileStore(stage.folder);
-  await store.start(() => undefined);
-  assert.deepEqual(store.keys(), []);
-  assert.match(store.problems()[0]?.problem ?? '', /spec\.primary/);
-  await store.stop();
+  const { keys, problems } = await skippedAtStart(stage.folder);
+  assert.deepEqual(keys, []);
+  assert.match(problems[0] ?? '', /spec\.primary/);
   await stage.dispose();
 });
 
@@ -228,25 +228,25 @@ test('the start waits for a file to settle, however often something else in its 
   const noise = setInterval(() => writeFileSync(join(stage.folder, 'other.log'), 'line'), 1);
   t.after(() => clearInterval(noise));
   for (let round = 0; round < 30; round += 1) {
-    const store = new FileStore(stage.folder);
-    await store.start(() => undefined);
-    const problems = store.problems();
-    await store.stop();
+    const { problems } = await skippedAtStart(stage.folder);
     assert.equal(problems.length, 1);
   }
   clearInterval(noise);
   await stage.dispose();
 });
 
-scene('a group that is removed is not gone on with later', async ({ folder, file, store, changes }) => {
-  assert.equal((await store.writeStatus('one', { epoch: 1 }, '')).kind, 'done');
-  await rm(file);
-  await changes.until(() => store.keys().length === 0);
-  await writeFile(file, textOf(group('one', 'nowhere')));
-  await until('the mistake is told of', async () => store.problems().length === 1);
-  assert.deepEqual(store.keys(), []);
-  assert.deepEqual(
-    (await readdir(folder)).filter((name) => name.endsWith('.spec')),
-    [],
-  );
-});
+scene(
+  'a group that is removed is not gone on with later',
+  async ({ folder, file, store, changes, skipped }) => {
+    assert.equal((await store.writeStatus('one', { epoch: 1 }, '')).kind, 'done');
+    await rm(file);
+    await changes.until(() => store.keys().length === 0);
+    await writeFile(file, textOf(group('one', 'nowhere')));
+    await until('the mistake is told of', async () => skipped.length === 1);
+    assert.deepEqual(store.keys(), []);
+    assert.deepEqual(
+      (await readdir(folder)).filter((name) => name.endsWith('.spec')),
+      [],
+    );
+  },
+);

@@ -8,7 +8,7 @@ import { FileStore } from '../../../../controller/stores/file/file-store.ts';
 import { until } from '../../../support/redis/until.ts';
 import { Changes } from '../../conformance/changes.ts';
 import { group } from '../../conformance/store.suite.ts';
-import { folderStage, replaceFile, textOf } from './file-stage.ts';
+import { folderStage, replaceFile, skippedAtStart, textOf } from './file-stage.ts';
 
 async function set(context: TestContext) {
   const stage = await folderStage();
@@ -33,13 +33,16 @@ test('unreadable files are reported, and the others are used', async (context) =
   await mkdir(stage.file('two'));
   const store = await start();
   assert.deepEqual(store.keys(), ['one']);
-  assert.match(store.problems()[0]?.problem ?? '', /two\.yaml: cannot be read \(EISDIR/);
+  assert.match(store.get('one')?.skippedFiles?.[0]?.problem ?? '', /two\.yaml: cannot be read \(EISDIR/);
 });
 
 test('a large file that is no group is skipped without being parsed', async (context) => {
-  const { stage, start } = await set(context);
+  const { stage } = await set(context);
   await writeFile(stage.file('symbols'), 'BTC: 1.5\n'.repeat(10_000));
-  assert.match((await start()).problems()[0]?.problem ?? '', /symbols\.yaml: has no "kind: FailoverGroup"$/);
+  assert.match(
+    (await skippedAtStart(stage.folder)).problems[0] ?? '',
+    /symbols\.yaml: has no "kind: FailoverGroup"$/,
+  );
 });
 
 test('a file that can no longer be read is reported, and its last content stays in use', async (context) => {
@@ -205,11 +208,7 @@ test('a group in two files stays in force where its status is, and both files ar
   const store = await start();
   assert.equal(store.get('one')?.group.spec.primary, 'b');
   assert.equal(store.get('one')?.status.epoch, 3);
-  assert.match(store.get('one')?.problem ?? '', /earlier\.yaml/);
-  assert.deepEqual(
-    store.problems().map(({ file }) => file.slice(stage.folder.length + 1)),
-    ['earlier.yaml', 'later.yaml'],
-  );
+  assert.match(store.get('one')?.problem ?? '', /earlier\.yaml.*later\.yaml is used/);
 });
 
 test('two files that would share one status file are not both in force', async (context) => {
@@ -218,7 +217,7 @@ test('two files that would share one status file are not both in force', async (
   await writeFile(join(stage.folder, 'one.yml'), textOf(group('other')));
   const store = await start();
   assert.deepEqual(store.keys(), ['one']);
-  assert.match(store.problems()[0]?.problem ?? '', /one\.yml: .*one\.yaml/);
+  assert.match(store.get('one')?.skippedFiles?.[0]?.problem ?? '', /one\.yml: .*one\.yaml/);
 });
 
 test('a file stays claimed when the link behind it is swapped', async (context) => {

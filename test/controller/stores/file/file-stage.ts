@@ -23,6 +23,18 @@ export async function folderStage(): Promise<
   };
 }
 
+/** The problems of the skipped files that a store reports at its start. */
+export async function skippedAtStart(
+  folder: string,
+): Promise<{ keys: readonly string[]; problems: string[] }> {
+  const problems: string[] = [];
+  const store = new FileStore(folder, { onSkipped: ({ problem }) => problems.push(problem) });
+  await store.start(() => undefined);
+  const found = { keys: store.keys(), problems: [...problems] };
+  await store.stop();
+  return found;
+}
+
 export async function replaceFile(file: string, text: string): Promise<void> {
   await writeFile(`${file}.new`, text);
   await rename(`${file}.new`, file);
