@@ -46,12 +46,12 @@ function plain(document: Document.Parsed): unknown {
 
 function read(text: string): Read {
   const limit = exceededLimit(text);
-  if (limit !== undefined) throw new EditError('Unreadable', limit.message);
+  if (limit !== undefined) throw new EditError(limit.message);
   const [first, ...others] = yamlDocuments(text, new LineCounter(), { keepSourceTokens: true });
   const map = first?.getIn(groupPath(first), true);
   if (first !== undefined && others.length === 0 && first.errors.length === 0 && isMap(map))
     return { map, data: plain(first) };
-  throw new EditError('Unreadable', 'the text is not one valid YAML map: fix it first');
+  throw new EditError('the text is not one valid YAML map: fix it first');
 }
 
 function dataOf(text: string): unknown {
@@ -96,7 +96,7 @@ function replacement(text: string, pair: Pair, value: Value): Splice {
     if (start !== undefined) return { start, end: start, text: ` ${written(value, Scalar.PLAIN)}` };
   }
   if ((!isScalar(node) && !isAlias(node)) || !node.range) {
-    throw new EditError('Unsupported', `${String(pair.key)} holds no single value: edit it by hand`);
+    throw new EditError(`${String(pair.key)} holds no single value: edit it by hand`);
   }
   const [start, end] = node.range;
   const style = isScalar(node) ? node.type : Scalar.PLAIN;
@@ -153,7 +153,7 @@ function insertInBlock(text: string, map: YAMLMap, entry: Entry): Splice {
   const [first, last] = [map.items[0], map.items.at(-1)];
   const key = first?.key;
   if (last === undefined || !isScalar(key) || !key.range) {
-    throw new EditError('Unsupported', `no place was found for ${entry.path.join('.')}: edit it by hand`);
+    throw new EditError(`no place was found for ${entry.path.join('.')}: edit it by hand`);
   }
   const column = key.range[0] - (text.lastIndexOf('\n', key.range[0] - 1) + 1);
   // The map itself is indented by this much against its parent, which starts at column 0 where maps are added.
@@ -176,12 +176,11 @@ function spliceFor(text: string, root: YAMLMap, entry: Entry): Splice {
     if (isMap(pair.value)) map = pair.value;
     else {
       const start = isEmpty(pair.value) ? colonEnd(pair) : undefined;
-      if (start === undefined)
-        throw new EditError('Unsupported', `${name} is no map that can be edited here`);
+      if (start === undefined) throw new EditError(`${name} is no map that can be edited here`);
       return { start, end: start, text: ` {${flowText(map, rest.path.slice(1), entry.value)}}` };
     }
   }
-  throw new EditError('Unsupported', 'an edit needs the name of a field');
+  throw new EditError('an edit needs the name of a field');
 }
 
 /**
@@ -194,23 +193,10 @@ export function setYamlValue(text: string, path: readonly string[], value: Value
   const edited = text.slice(0, start) + added + text.slice(end);
   if (data !== undefined && isDeepStrictEqual(dataOf(edited), withEntry(data, { path, value })))
     return edited;
-  throw new EditError(
-    'Unsupported',
-    `${path.join('.')} cannot be changed without changing something else: edit it by hand`,
-  );
+  throw new EditError(`${path.join('.')} cannot be changed without changing something else: edit it by hand`);
 }
 
-type EditErrorCode =
-  /** The text is not one valid YAML map. */
-  | 'Unreadable'
-  /** The value cannot be changed without changing others, for example because it is behind a shared anchor. */
-  | 'Unsupported';
-
+/** The text is not one valid YAML map, or a value cannot be changed without others, as behind a shared anchor. */
 export class EditError extends Error {
-  readonly code: EditErrorCode;
-  constructor(code: EditErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.name = 'EditError';
-    this.code = code;
-  }
+  override readonly name = 'EditError';
 }

@@ -93,22 +93,22 @@ test('an edited example is a good group still', () => {
 });
 
 test('what cannot be edited without touching something else is refused', () => {
-  const refused = (text: string, code: string) => {
+  const refused = (text: string, message: RegExp) => {
     assert.throws(
       () => setSpecPrimary(text, 'b'),
-      (error) => error instanceof EditError && error.code === code,
+      (error) => error instanceof EditError && message.test(error.message),
       text,
     );
   };
-  refused('spec:\n  primary: &p a\n  other: *p\n', 'Unsupported');
-  refused('a: &s {primary: a}\nspec: *s\n', 'Unsupported');
-  refused('spec: &s {primary: a}\nother: *s\n', 'Unsupported');
-  refused('spec:\n  primary: [a]\n', 'Unsupported');
-  refused('spec: text\n', 'Unsupported');
-  refused('spec: [\n', 'Unreadable');
-  refused('', 'Unreadable');
-  refused('- a\n', 'Unreadable');
-  refused('spec: {primary: a}\n---\nspec: {primary: a}\n', 'Unreadable');
-  refused('spec: {primary: a, primary: b}\n', 'Unreadable');
-  refused(`spec: ${'['.repeat(100_000)}`, 'Unreadable');
+  refused('spec:\n  primary: &p a\n  other: *p\n', /edit it by hand|is no map/);
+  refused('a: &s {primary: a}\nspec: *s\n', /edit it by hand|is no map/);
+  refused('spec: &s {primary: a}\nother: *s\n', /edit it by hand|is no map/);
+  refused('spec:\n  primary: [a]\n', /edit it by hand|is no map/);
+  refused('spec: text\n', /edit it by hand|is no map/);
+  refused('spec: [\n', /not one valid YAML map/);
+  refused('', /not one valid YAML map/);
+  refused('- a\n', /not one valid YAML map/);
+  refused('spec: {primary: a}\n---\nspec: {primary: a}\n', /not one valid YAML map/);
+  refused('spec: {primary: a, primary: b}\n', /not one valid YAML map/);
+  refused(`spec: ${'['.repeat(100_000)}`, /nested levels/);
 });
