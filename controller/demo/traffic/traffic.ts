@@ -5,14 +5,10 @@ import type { AckedKeys } from './acked-keys.ts';
 import { type ClientSettings, DEFAULT_BACKOFF_MS } from './endpoint-client.ts';
 import type { Gap, Window } from './gap.ts';
 
-/** After a write of unknown fate: write the same key again, or leave it and go on with the next number. */
-type OnUnknown = 'retry' | 'skip';
-
 export interface TrafficSettings {
   /** Concurrent writers, each with a connection of its own. */
   writers: number;
   client: ClientSettings;
-  onUnknown: OnUnknown;
   /** How long a writer rests after each acknowledgement, in ms; 0: not at all. */
   restMs: number;
 }
@@ -41,7 +37,7 @@ export interface TrafficReport {
   acked: AckedKeys[];
 }
 
-/** By default, 4 writers that never rest and skip a write of unknown fate. */
+/** By default, 4 writers that never rest. */
 export interface TrafficOptions
   extends Pick<ClientSettings, 'endpoints' | 'sentinels' | 'password'>,
     Partial<Omit<TrafficSettings, 'client'>> {
@@ -101,7 +97,6 @@ export class Traffic {
     const settings = {
       writers: options.writers ?? 4,
       client,
-      onUnknown: options.onUnknown ?? 'skip',
       restMs: options.restMs ?? 0,
     };
     child.send({ kind: 'start', settings } satisfies TrafficRequest);

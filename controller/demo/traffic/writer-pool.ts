@@ -114,7 +114,7 @@ class Writer {
         this.errors.set(outcome.error, (this.errors.get(outcome.error) ?? 0) + 1);
         if (outcome.kind === 'unknown') {
           this.unknownWrites += 1;
-          if (this.#settings.onUnknown === 'skip') seq += 1;
+          seq += 1;
         }
       }
     }

@@ -79,23 +79,21 @@ test('promoting before demoting loses acknowledged writes, and they are counted'
   assert.equal(sample.length, 10);
 });
 
-test('a write of unknown fate is skipped or retried as told, and a dead endpoint is left for the next', async (t) => {
-  for (const onUnknown of ['skip', 'retry'] as const) {
-    const first = await RedisServer.start();
-    t.after(() => first.stop());
-    const second = await RedisServer.start({ password: first.password });
-    t.after(() => second.stop());
-    const endpoints = [first.address, second.address];
-    const traffic = await Traffic.start({ endpoints, password: first.password, onUnknown });
-    t.after(() => traffic.close());
-    await traffic.acked(500);
-    await first.kill();
-    await traffic.acked((await traffic.report()).ackedWrites + 500);
-    await traffic.stop();
-    const { unknownWrites, acked, ackedWrites } = await traffic.report();
-    const holes = acked.reduce((sum, { ranges }) => sum + ranges.length - 1, 0);
-    assert.ok(unknownWrites > 0 && unknownWrites <= 4);
-    assert.equal(holes, onUnknown === 'skip' ? unknownWrites : 0);
-    assert.ok(ackedWrites >= 1_000);
-  }
+test('a write of unknown fate is skipped, and a dead endpoint is left for the next', async (t) => {
+  const first = await RedisServer.start();
+  t.after(() => first.stop());
+  const second = await RedisServer.start({ password: first.password });
+  t.after(() => second.stop());
+  const endpoints = [first.address, second.address];
+  const traffic = await Traffic.start({ endpoints, password: first.password });
+  t.after(() => traffic.close());
+  await traffic.acked(500);
+  await first.kill();
+  await traffic.acked((await traffic.report()).ackedWrites + 500);
+  await traffic.stop();
+  const { unknownWrites, acked, ackedWrites } = await traffic.report();
+  const holes = acked.reduce((sum, { ranges }) => sum + ranges.length - 1, 0);
+  assert.ok(unknownWrites > 0 && unknownWrites <= 4);
+  assert.equal(holes, unknownWrites);
+  assert.ok(ackedWrites >= 1_000);
 });
