@@ -67,18 +67,14 @@ async function run(
     case 'position':
       return located(await node.redis.position());
     case 'follow':
-      return plain(await node.redis.follow(to.endpoint));
+      return node.redis.follow(to.endpoint);
     case 'promote':
       return node.redis.promote();
     case 'resumeWrites':
-      return plain(await node.redis.resumeWrites());
+      return node.redis.resumeWrites();
     case 'dropClients':
-      return plain(await node.redis.dropClients());
+      return node.redis.dropClients();
   }
-}
-
-function plain(outcome: Outcome): HandOverReply {
-  return outcome.kind === 'done' ? { kind: 'done' } : outcome;
 }
 
 function located(reply: Reply<ReplicationPosition>): HandOverReply {

@@ -1,3 +1,4 @@
+import { refused, unknown } from '../action.ts';
 import { lacksKeys } from '../facts/replication/integrity.ts';
 import { hasReached } from '../lineage/compare.ts';
 import { Reason } from '../reasons.ts';
@@ -138,14 +139,7 @@ const finish = (state: HandOverState, end: HandOverEnd): HandOverStep => ({ stat
 /** Nothing irreversible has happened: resumes writes and ends with the reason. */
 const rollBack = (state: HandOverState, end: HandOverEnd): HandOverStep => go({ ...state, end }, 'rollBack');
 
-const refusal = (reason: string, message: string): HandOverEnd => ({ kind: 'refused', reason, message });
-const unknown = (message: string): HandOverEnd => ({
-  kind: 'unknown',
-  reason: Reason.OutcomeUnknown,
-  message,
-});
-
-const incomplete = refusal(
+const incomplete = refused(
   Reason.CandidateDataIncomplete,
   'The replica rejected writes, evicted keys or has fewer keys than the primary, so it needs a full resync. Check the log of its Redis.',
 );
@@ -159,14 +153,14 @@ type Advance = (state: HandOverState, reply: HandOverReply, now: number) => Hand
 
 /** The answer to the pause includes the old primary's position. */
 const afterPause: Advance = (state, reply, now) => {
-  if (reply.kind === 'refused') return finish(state, refusal(reply.reason, reply.message));
+  if (reply.kind === 'refused') return finish(state, refused(reply.reason, reply.message));
   const position = positionOf(reply);
   if (position === undefined) return rollBack(state, endOf(reply));
   if (position.role !== 'primary')
-    return rollBack(state, refusal(Reason.RoleChanged, 'The old primary is no longer a primary.'));
+    return rollBack(state, refused(Reason.RoleChanged, 'The old primary is no longer a primary.'));
   // A restarted primary may have less data than its replicas, which then copy from it.
   if (state.history !== undefined && position.replicationId !== state.history)
-    return rollBack(state, refusal(Reason.RoleChanged, 'The old primary restarted in the meantime.'));
+    return rollBack(state, refused(Reason.RoleChanged, 'The old primary restarted in the meantime.'));
   return withinPause({ ...state, target: position }, 'poll', now);
 };
 
@@ -175,7 +169,7 @@ const afterPoll: Advance = (state, reply, now) => {
   const target = state.target;
   if (position === undefined || target === undefined) return rollBack(state, endOf(reply));
   if (position.role !== 'replica')
-    return rollBack(state, refusal(Reason.RoleChanged, 'The new primary is no longer a replica.'));
+    return rollBack(state, refused(Reason.RoleChanged, 'The new primary is no longer a replica.'));
   // safeguard: caught-up
   const reached = hasReached(position, target);
   // safeguard: rejected-last-write
@@ -193,7 +187,7 @@ const afterConfirm: Advance = (state, reply, now) => {
   const position = positionOf(reply);
   if (position === undefined || state.target === undefined) return rollBack(state, endOf(reply));
   if (position.role !== 'primary' || position.replicationId !== state.target.replicationId)
-    return rollBack(state, refusal(Reason.RoleChanged, 'The old primary is no longer a primary.'));
+    return rollBack(state, refused(Reason.RoleChanged, 'The old primary is no longer a primary.'));
   if (position.offset !== state.target.offset || state.stage === 'watch')
     return withinPause({ ...state, target: position }, 'poll', now);
   return withinPause(state, 'demote', now);
@@ -205,7 +199,7 @@ function withinPause(state: HandOverState, stage: Stage, now: number): HandOverS
   if (left > state.reserveMs) return go(state, stage);
   return rollBack(
     state,
-    refusal(
+    refused(
       Reason.CatchUpTimeout,
       `The replica did not catch up within ${state.budgetMs / 1000} s (switchover.catchUpTimeoutSeconds).`,
     ),
@@ -216,7 +210,7 @@ const afterDemote: Advance = (state, reply) => {
   // safeguard: demotion-confirmed
   if (reply.kind === 'done') return go(state, 'promote');
   return reply.kind === 'refused'
-    ? rollBack(state, refusal(reply.reason, reply.message))
+    ? rollBack(state, refused(reply.reason, reply.message))
     : go(state, 'lookDemoted');
 };
 
@@ -235,7 +229,7 @@ const afterLookDemoted: Advance = (state, reply) => {
 const afterPromote: Advance = (state, reply, now) => {
   if (reply.kind === 'done') return go({ ...state, promotedAt: now }, 'drop');
   if (reply.kind === 'refused')
-    return go({ ...state, end: refusal(reply.reason, reply.message) }, 'promoteAgain');
+    return go({ ...state, end: refused(reply.reason, reply.message) }, 'promoteAgain');
   return go({ ...state, promotions: state.promotions + 1 }, 'lookPromoted');
 };
 
@@ -287,7 +281,7 @@ function positionOf(reply: HandOverReply): Position | undefined {
 
 function endOf(reply: HandOverReply): HandOverEnd {
   return reply.kind === 'refused'
-    ? refusal(reply.reason, reply.message)
+    ? refused(reply.reason, reply.message)
     : unknown(reply.kind === 'unknown' ? reply.message : 'Redis did not report its replication offset.');
 }
 
