@@ -20,18 +20,14 @@ import type { ExitCode } from '../exit-code.ts';
 import { done, type OutputOptions, printOutcome, refused } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
-export interface AdoptOptions extends OutputOptions {
+export interface AdoptOptions extends OutputOptions, Omit<SurveyTerms, 'sshOptions' | 'password'> {
   /** The file to write, or its folder. */
   readonly file: string;
-  readonly places: readonly string[];
   readonly name?: string | undefined;
   /** Write a manifest for this namespace. */
   readonly namespace?: string | undefined;
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
-  readonly as: string;
-  readonly identity?: string | undefined;
-  readonly port?: number | undefined;
   readonly passwordFrom?: string | undefined;
 }
 

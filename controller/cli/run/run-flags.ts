@@ -1,23 +1,14 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { HttpOptions } from '../../daemon/http-side.ts';
-import type { SentinelOptions } from '../../daemon/sentinel-side.ts';
+import type { ClusterRunOptions } from '../../daemon/run-in-kubernetes.ts';
 import type { GitOptions } from '../../git/git-options.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { type LogFormat, type LogLevel, logFormats, logLevels } from '../../telemetry/log.ts';
+import { logFormats, logLevels } from '../../telemetry/log.ts';
 import { withGitFlags } from '../git-flags.ts';
 import { type Frame, milliseconds } from '../program-frame.ts';
 
-interface RunFlags extends Partial<HttpOptions>, Partial<SentinelOptions>, GitOptions {
-  readonly probeMs: number;
-  readonly logLevel: LogLevel;
-  readonly logFormat: LogFormat;
+interface RunFlags extends Omit<ClusterRunOptions, 'over'>, Partial<HttpOptions>, GitOptions {
   readonly kubernetes?: boolean;
-  readonly namespace?: string;
-  readonly selector?: string;
-  readonly kubeconfig?: string;
-  readonly context?: string;
-  readonly leaseNamespace?: string;
-  readonly identity?: string;
   readonly slips: ReadonlyMap<string, string>;
 }
 

@@ -12,7 +12,6 @@ export interface ProcessId {
 export interface ProcessStat extends ProcessId {
   readonly command: string;
   readonly parent: number;
-  readonly group: number;
   readonly session: number;
   /** PF_EXITING: the process will run no more code but still exists. Its sockets are closed already. */
   readonly exiting: boolean;
@@ -42,7 +41,6 @@ export function processStat(pid: number): ProcessStat | undefined {
     pid,
     command: text.slice(text.indexOf('(') + 1, end),
     parent: number(1),
-    group: number(2),
     session: number(3),
     exiting: (number(6) & exitingFlag) !== 0,
     kernel: (number(6) & kernelFlag) !== 0,

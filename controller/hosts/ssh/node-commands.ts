@@ -8,7 +8,6 @@ import { loginMs, type Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';
 
 export interface Asked {
-  readonly kind: 'asked';
   readonly ran: Ran;
   readonly reply: ScriptReply;
 }
@@ -82,7 +81,7 @@ export class NodeCommands {
     const ran =
       (await this.#held(session, end, known, deadline)) ??
       (await session.run({ ...command, limitMs: limitOf(session, deadline) }));
-    return { kind: 'asked', ran, reply: scriptReply(ran) };
+    return { ran, reply: scriptReply(ran) };
   }
 
   /** What a verb prints beyond its greeting, as it comes. Throws UnderstudyError. */

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { lastLine } from '../../hosts/ssh/remote-text.ts';
+import type { SshTarget } from '../../hosts/ssh/transport/ssh-login.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 /** An unreachable machine fails after 10 s, and one that is lost later after 30 s. */
@@ -57,12 +58,9 @@ export async function runOverSsh(
 }
 
 /** What ssh_config(5) makes of a destination. */
-export interface SshConfig {
-  readonly host: string;
+export interface SshConfig extends SshTarget {
   /** Empty if the name does not resolve here. */
   readonly addresses: readonly string[];
-  readonly port: number;
-  readonly user: string;
   readonly proxy: 'ProxyJump' | 'ProxyCommand' | undefined;
   readonly hostKeyAlias: string | undefined;
   readonly knownHostsFiles: readonly string[];
