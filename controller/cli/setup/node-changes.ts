@@ -202,7 +202,7 @@ function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): 
   if (other === undefined) return;
   const remedy = node.isInstalled
     ? `Remove both before you set one up again: ${operatorCommand({}, 'teardown', '--group', metadata.name)}`
-    : `Use ${other} as metadata.name or --name. To rename the group, then remove it before you set it up again: ${operatorCommand({}, 'teardown', '--group', other)}`;
+    : `Set metadata.name or --name to ${other}: under another name, the controller cannot use this host. To rename the group after that, first run: ${operatorCommand({}, 'teardown', '--group', other)}`;
   throw new UnderstudyError(
     'BadUsage',
     `Nothing was changed: ${spec.redis.unit} on ${node.name} belongs to the group ${other}, so it cannot belong to ${metadata.name} too. ${remedy}`,

@@ -209,6 +209,9 @@ export class FileStore implements StorePort {
     for (const [key, owner] of this.#owners) {
       if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
       this.#leaving.add(key);
+      // The loop may remove the watchdogs of a group that is gone, while its record stays.
+      if (![...this.#files.values()].some(({ group }) => group?.metadata.name === key))
+        await owner.record.forgetLeases();
       await owner.settled();
     }
     const isVacant = (key: string): boolean => !this.#owners.has(key) || this.#leaving.has(key);

@@ -72,12 +72,14 @@ export class GroupRecord {
     this.#isCarriedOver = newest !== undefined && !isDeepStrictEqual(newest.record, own.record);
   }
 
-  /** Counts a new generation if the spec has changed. */
+  /** Counts a new generation if the spec has changed. Hosts keep leases by group name, so a new name has none. */
   accept(group: FailoverGroup): void {
     const specHash = hashOf(group.spec);
     const generation = this.#record.generation + (this.#record.specHash === specHash ? 0 : 1);
+    const { status, group: name = group.metadata.name } = this.#record;
     this.#record = {
       ...this.#record,
+      status: name === group.metadata.name ? status : withoutLeases(status),
       specHash,
       generation,
       group: group.metadata.name,
@@ -91,6 +93,15 @@ export class GroupRecord {
    */
   write(status: Status, version: string): Promise<Outcome> {
     return this.#inTurn(() => this.#write(status, version));
+  }
+
+  /** A lease on record proves that a silent node stops its programs. That no longer holds once its watchdog is removed. */
+  forgetLeases(): Promise<void> {
+    return this.#inTurn(async () => {
+      const { status } = this.#record;
+      if (!status.nodes?.some(({ lease }) => lease !== undefined)) return;
+      await this.#write(withoutLeases(status), this.#version);
+    });
   }
 
   /** Restores a file that Git deleted or rolled back: after a restart, nothing else says which node is primary. */
@@ -177,6 +188,11 @@ export class GroupRecord {
     this.#problem = problem;
   }
 }
+
+const withoutLeases = (status: Status): Status =>
+  status.nodes === undefined
+    ? status
+    : { ...status, nodes: status.nodes.map(({ lease: _lease, ...node }) => node) };
 
 /** A hash of the value, whatever the order of its keys. */
 export function hashOf(value: unknown): string {

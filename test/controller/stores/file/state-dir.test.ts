@@ -126,6 +126,25 @@ test('a renamed group keeps its state', async (context) => {
   assert.deepEqual(stateOf(store, 'two'), latest);
 });
 
+const departures: Readonly<Record<string, (git: Checkout) => Promise<void>>> = {
+  'another name': ({ file }) => replaceFile(file, textOf(group('two'))),
+  'no file': ({ file }) => rm(file),
+};
+
+for (const [what, depart] of Object.entries(departures))
+  test(`a group that had ${what} for a while does not count on its watchdogs`, async (context) => {
+    const git = await checkout(context);
+    const { store } = await git.start();
+    const node = { name: 'a', role: 'primary', reachable: true } as const;
+    const nodes = [{ ...node, lease: { state: 'armed', seconds: 5 } } as const];
+    await store.writeStatus('one', { epoch: 1, nodes }, store.get('one')?.version ?? '');
+    await depart(git);
+    await until('the group to go', async () => !store.keys().includes('one'));
+    await replaceFile(git.file, textOf(group('one')));
+    await until('the group to return', async () => store.keys().includes('one'));
+    assert.deepEqual(store.get('one')?.status, { epoch: 1, nodes: [node] });
+  });
+
 test('a group with the same path and name but other servers inherits nothing', async (context) => {
   const git = await checkout(context);
   await (await withHistory(git)).stop();
