@@ -1,6 +1,6 @@
 import type { LastSeen } from '../../crd/status.ts';
 import { compare } from './compare.ts';
-import { missingBytes } from './estimate.ts';
+import { missingBytes, restartsBehind } from './estimate.ts';
 import { branchOf, type History, hasNoPosition, type Ledger, type Server } from './history.ts';
 import { allBytesOf, hasLostMostKeys } from './restart.ts';
 import type { Run } from './run.ts';
@@ -24,6 +24,18 @@ export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): V
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }
 
+/**
+ * Whether the server seems to lack writes only because of where it was last seen before a restart. It may have received them
+ * after that: neither its files nor its keys show a loss.
+ */
+export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {
+  const { kind, by } = verdictOn(ledger, server, expected);
+  if (kind !== 'lacksWrites' || by !== 'files') return false;
+  return restartsBehind(ledger, server).every(
+    ({ lostBytes, keys = 0 }) => lostBytes === 0 && keys >= (expected.keys ?? 0),
+  );
+}
+
 /** The writes of an old primary that its successor is known to lack. */
 export interface Loss {
   readonly bytes: number;
@@ -39,7 +51,8 @@ export interface OldPrimary {
 }
 
 export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned, run }: OldPrimary): Loss {
-  const lacks = (data: DataSet): number => missingBytes(ledger, data, successor) ?? 0;
+  const lacks = (data: DataSet): number =>
+    mayHaveCaughtUp(ledger, successor, data) ? 0 : (missingBytes(ledger, data, successor) ?? 0);
   if (returned === undefined) return { bytes: lacks(lastSeen), isExact: false };
   if (returned.replicationId === lastSeen.replicationId) {
     // A Redis that restarts as a replica keeps the ID of its RDB, as if it had never died.
@@ -47,7 +60,8 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
     return { bytes: Math.max(lacks(lastSeen), lacks(returned)), isExact };
   }
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
-  const inRdb = returned.previousReplicationId === undefined ? 0 : lacks({ replicationId, offset });
+  const inRdb =
+    returned.previousReplicationId === undefined ? 0 : lacks({ replicationId, offset, keys: returned.keys });
   const ofBothProcesses = Math.max(lacks(lastSeen), inRdb) + writtenSinceStart(returned, run);
   return { bytes: Math.max(ofBothProcesses, lacks(inAof(lastSeen, returned))), isExact: false };
 }

@@ -4,8 +4,8 @@ import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
 import { sightAheadOf, sightOnRecord } from '../facts/last-seen.ts';
 import { copyHolding } from '../facts/replication/kept-copies.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
-import { branchOf, type History } from '../lineage/history.ts';
-import { lossOf, verdictOn } from '../lineage/verdict.ts';
+import { branchOf, type History, type Server } from '../lineage/history.ts';
+import { lossOf, mayHaveCaughtUp, verdictOn } from '../lineage/verdict.ts';
 import { type Change, isPlanned } from './change.ts';
 import { unreplicatedInAll } from './loss-bound.ts';
 
@@ -18,6 +18,7 @@ function counted(group: GroupFacts, change: Counted): Figure {
   const known = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
   const successor = nodeOf(group, to).data;
   if (successor === undefined || lastSeen === undefined) return known;
+  if (mayHaveCaughtUp(ledgerOf(group), successor, lastSeen)) return known;
   const { data, memory } = nodeOf(group, from);
   const returned = isBack(group, change) ? data : undefined;
   // safeguard: loss-by-ledger
@@ -52,10 +53,16 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
     lost(
       recorded?.replicationId === lastSeen?.replicationId ? sightAheadOf(group.status, from, seen) : recorded,
     ),
-    // An operator has chosen data that is no copy of it.
-    isDataAccepted(group, to) && verdictOn(ledgerOf(group), data, seen).by !== 'history' ? seen.offset : 0,
+    isDataAccepted(group, to) ? givenUp(group, data, seen) : 0,
   );
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
+}
+
+/** An operator may choose data that is no copy of the old primary's. An AOF names no history, so it may still be one. */
+function givenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
+  const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
+  if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
+  return data.aofBytes === undefined ? seen.offset : bytes;
 }
 
 /** The losses of a change of primary, as far as they are known when it is over. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LastSeen } from '../../../crd/status.ts';
 import type { Server } from '../../../reconcilers/lineage/history.ts';
-import { lossOf, verdictOn } from '../../../reconcilers/lineage/verdict.ts';
+import { lossOf, mayHaveCaughtUp, verdictOn } from '../../../reconcilers/lineage/verdict.ts';
 
 /** The successor has the old primary's stream up to 1000. */
 const successor = {
@@ -29,6 +29,14 @@ test('keys that may have expired during a restart are not missed', () => {
 test('new keys with a TTL do not hide that the others are gone', () => {
   const process = { replicationId: 'other', offset: 0, keys: 16, persistentKeys: 1 };
   assert.equal(verdictOn([], process, { ...old, persistentKeys: 8 }).kind, 'lacksWrites');
+});
+
+test('a standby that was last seen behind may have caught up before its restart, unless it shows a loss', () => {
+  const after = (keys: number, lostBytes: number) => {
+    const ledger = [{ replicationId: 'aof', node: 'b', restart: { ...old, offset: 500, keys, lostBytes } }];
+    return mayHaveCaughtUp(ledger, { replicationId: 'aof', offset: 0, keys }, old);
+  };
+  assert.deepEqual([after(10, 0), after(9, 0), after(10, 40)], [true, false, false]);
 });
 
 const fromRdb = { replicationId: 'next', previousReplicationId: 'old', previousEndOffset: 501, offset: 900 };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
 import { emptyData } from '../../support/node/history.ts';
 import { endProcess, startProcess, takesWrites } from '../../support/node/server.ts';
 import { afterTakeOver } from '../../support/node/start-hook.ts';
@@ -186,4 +187,18 @@ test('a rescue by a replica with an older file counts its loss from the position
   await runLoop(group, 20);
   const { lastTransition: last } = group.status;
   assert.deepEqual([last?.kind, last?.to, last?.lostBytes], ['Failover', 'b', lostBytes]);
+});
+
+test('accepting the AOF of a standby that has everything reports no loss', async () => {
+  const { group, world, a, b } = await written({ appendOnly: true, hasHook: false });
+  await runLoop(group, 2);
+  group.exit();
+  endProcess(a, 'stopped', world.now);
+  endProcess(b, 'crashed', world.now);
+  startProcess(b, world.now);
+  await runLoop(group, 60);
+  group.annotations = { [acceptDataOfAnnotation]: `b@${group.status.epoch}` };
+  await runLoop(group, 10);
+  assert.equal(group.status.currentPrimary, 'b');
+  assertNothingLost(group);
 });
