@@ -190,8 +190,10 @@ const lacksRoom: Check<Place> = ({ node: { name, host, data } }) => {
   return { reason: Reason.NoRoomForCopy, message };
 };
 
-const mayNotCopy: Check<Place> = ({ group, node: { name, host } }) => {
+const mayNotCopy: Check<Place> = ({ group, node: { name, host, data } }) => {
   if (host.state !== 'answers' || host.dataNotSetUp === undefined) return undefined;
+  // A Redis that is starting has not changed to its data folder yet.
+  if (data === undefined || host.redisUnit?.state === 'starting') return undefined;
   const advice = say`${name} keeps its data in ${host.dataNotSetUp}, which is not set up: after a failover its diverged data could not be copied aside, and it could not become a replica. To set it up, run: ${installNode(group, name)}`;
   return { reason: Reason.PreserveImpossible, ...advice };
 };

@@ -169,6 +169,11 @@ for (const [what, node, change, reason, words] of faults)
     assert.match(found.message, words);
   });
 
+test('the working directory of a Redis that is starting is not taken for its data folder', async () => {
+  const inRoot = altered(await converged(), 'ct101', host({ dataNotSetUp: '/' }));
+  assert.equal(readiness(altered(inRoot, 'ct101', redisUnit({ state: 'starting' }))).status, 'True');
+});
+
 test('without a fence and without a lease the group says beforehand that it would wait for a person', async () => {
   const before = await converged();
   const spec = { ...before.spec, failover: { ...before.spec.failover, leaseSeconds: 0 } };
