@@ -79,7 +79,7 @@ export function preservedSnapshots(group: GroupFacts): Finding[] {
         : say`${node} had data that the primary may lack. ${stays} To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\n${dismiss}`;
       return {
         reason: Reason.DataPreserved,
-        severity: isReported || precaution || comparison?.result === 'Redundant' ? 'info' : 'warning',
+        severity: isReported || precaution || hasNothingToRestore(snapshot) ? 'info' : 'warning',
         subject: node,
         ...advice,
       };

@@ -139,6 +139,11 @@ for (const [what, terms, isReported] of findings)
     assert.deepEqual(severities, isReported ? ['warning'] : []);
   });
 
+test('a snapshot with nothing to restore is only information', () => {
+  const preserved = [{ ...snapshot, comparison: { ...differing, result: 'PrimaryHasMore' as const } }];
+  assert.equal(preservedSnapshots(groupWith({ status: { preserved } }))[0]?.severity, 'info');
+});
+
 test('a pending snapshot does not resolve the warning about an older one', () => {
   const preserved = [pending, { ...snapshot, path: '/old.rdb', comparison: differing }];
   const [finding] = preservedSnapshots(groupWith({ status: { preserved } }));
