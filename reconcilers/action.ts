@@ -56,6 +56,8 @@ export type Effect =
       readonly knownErrorReplies?: number;
       /** Its `evictedKeys` at the last probe. */
       readonly knownEvictedKeys?: number;
+      /** Its `maxmemory` at the last probe, if it had one. */
+      readonly knownMaxMemoryBytes?: number;
       /** How long writes may be paused, which also limits the whole handover: catchUpTimeoutSeconds. */
       readonly budgetMs: number;
     }

@@ -1,7 +1,8 @@
-import type { EffectOf, Outcome } from '../../reconcilers/action.ts';
+import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
 import type { History } from '../../reconcilers/lineage/history.ts';
 import type { HandOverCommand, HandOverReply } from '../../reconcilers/plan/hand-over.ts';
 import { advanceHandOver, beginHandOver, isEnd } from '../../reconcilers/plan/hand-over.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import { inOrder } from './outcomes.ts';
@@ -23,7 +24,7 @@ export async function handOver(
   const claimed = await inOrder([
     () => from.redis.claim(terms.epoch),
     () => to.redis.claim(terms.epoch),
-    async () => openToWrites(to, await to.redis.observe()),
+    () => prepare(to, terms.knownMaxMemoryBytes),
     // A replaced controller may have paused the new primary's writes earlier: they are resumed first.
     () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
@@ -50,6 +51,14 @@ export async function handOver(
     detail: { writeGapMs: step.next.writeGapMs, polls: step.next.polls },
     ...(promoted && { promoted }),
   };
+}
+
+/** The programs may have taken minutes to stop since the probe, and a new primary evicts down to its limit at once. */
+async function prepare(to: GroupNode, knownLimit = Number.POSITIVE_INFINITY): Promise<Outcome> {
+  const view = await to.redis.observe();
+  if (view.state === 'answers' && (view.maxMemoryBytes ?? knownLimit) < knownLimit)
+    return refused(Reason.CandidateTooSmall, `maxmemory was lowered on ${to.name} during the switchover.`);
+  return openToWrites(to, view);
 }
 
 const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;

@@ -37,6 +37,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
         ...(from.primary === undefined ? {} : { history: from.primary.replicationId }),
         ...(to.integrity === undefined ? {} : { knownErrorReplies: to.integrity.errorReplies }),
         ...(to.data?.evictedKeys === undefined ? {} : { knownEvictedKeys: to.data.evictedKeys }),
+        ...(to.data?.maxMemoryBytes === undefined ? {} : { knownMaxMemoryBytes: to.data.maxMemoryBytes }),
       },
       ...(address === undefined ? [] : [moveOf(address, from, to)]),
       ...(isSlow ? [oldRole] : []),

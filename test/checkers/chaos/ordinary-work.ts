@@ -142,7 +142,10 @@ async function restore(stage: ChaosStage, node: string, settings: Readonly<Recor
 
 /** The data needs more than the node may use, and a primary drops keys then. */
 async function lackMemory(stage: ChaosStage, node: string, forMs: number): Promise<void> {
-  const used = Number((await stage.info(node)).used_memory);
+  const { used_memory: bytes, role } = await stage.info(node);
+  // Status names a new primary only after the next probe.
+  if (role === 'master') throw new Error(`${node} is no replica any more`);
+  const used = Number(bytes);
   const settings = { 'maxmemory-policy': 'allkeys-random', maxmemory: String(Math.round(used * 0.8)) };
   await withSettings(stage, node, { settings, forMs });
 }
