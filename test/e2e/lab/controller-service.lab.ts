@@ -177,7 +177,9 @@ test('the controller is lost, and the standby too: the page has the way out', as
     /inactive|failed/.test(await on('ct100', 'systemctl show -P ActiveState quantshift-equity'));
   await until('the program has exited', isDown, { everyMs: 200 });
   assert.notEqual((await lab.ssh('ct100', 'systemctl start quantshift-equity')).code, 0);
-  assert.match(await on('ct100', takeOver.script, 'no\n'), /nothing was changed/);
+  const refusal = await lab.ssh('ct100', takeOver.script, { input: 'no\n' });
+  assert.equal(refusal.code, 1);
+  assert.match(refusal.stdout, /nothing was changed/);
   assert.match(await on('ct100', takeOver.script, 'yes\n'), /done: .*quantshift-equity/);
   assert.match(
     await on('ct100', 'systemctl is-active quantshift-equity quantshift-crypto'),
