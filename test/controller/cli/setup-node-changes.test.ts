@@ -34,7 +34,7 @@ const renamed = (isInstalled: boolean): NodeState => ({ ...node, isInstalled, ot
 
 test('setup plans nothing for a Redis unit that has another group, and names the teardown that helps', () => {
   const found = { file: '', group };
-  assert.throws(() => nodeChanges(found, renamed(false), true), /Use old as .* teardown --group old$/);
+  assert.throws(() => nodeChanges(found, renamed(false), true), /name to old: .* teardown --group old$/);
   assert.throws(() => nodeChanges(found, renamed(true), true), /Remove both .* teardown --group bots$/);
 });
 
