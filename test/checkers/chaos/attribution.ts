@@ -30,7 +30,7 @@ export function placeOf(write: WriteRecord, history: History, timeline: Timeline
 /** Whether the new primary lacked it; undefined when nothing tells. */
 function lackedAfter(record: TransitionRecord, write: WriteRecord, history: History): boolean | undefined {
   const probe = history.probes.find(({ epoch }) => epoch === record.epoch);
-  const probed = probe === undefined ? undefined : lacksAt(probe, write, record.to);
+  const probed = probe === undefined ? undefined : lacksAt(probe, write, record.to, history.probes);
   if (probed !== undefined) return probed;
   // It is in what that one left behind at a later change.
   const left = history.copies.filter(({ node, epoch }) => node === record.to && epoch > record.epoch);
@@ -42,14 +42,23 @@ function lacksAt(
   { from, to, samples, missing }: Probe,
   write: WriteRecord,
   primary: string,
+  probes: readonly Probe[],
 ): boolean | undefined {
   if (from <= write.answered && write.answered <= to) return missing.has(keyOf(write));
   // Another node held it then and answered later: the new primary never gets it.
   if (write.sent <= to && write.answered > to && write.node !== primary && missing.has(keyOf(write)))
     return true;
   const sample = sampleOf(write);
-  return samples.has(sample) ? missing.has(sample) : undefined;
+  if (!samples.has(sample)) return undefined;
+  if (!missing.has(sample)) return false;
+  return probes.some((probe) => hasOutlived(write, sample, probe)) ? undefined : true;
 }
+
+/** The sample was gone while the write was there, or had yet to be made. */
+const hasOutlived = (write: WriteRecord, sample: string, { from, to, missing }: Probe): boolean =>
+  missing.has(sample) &&
+  from <= write.answered &&
+  (write.answered <= to ? !missing.has(keyOf(write)) : write.sent > to);
 
 /** Whether a new primary was found to lack the write before this time (monotonic ms). */
 export const wasMissingBefore = (
@@ -60,7 +69,7 @@ export const wasMissingBefore = (
   probes.some((probe) => {
     const record = transitions.find(({ epoch }) => epoch === probe.epoch);
     const isBetween = write.sent <= probe.to && probe.to < time;
-    return record !== undefined && isBetween && lacksAt(probe, write, record.to) === true;
+    return record !== undefined && isBetween && lacksAt(probe, write, record.to, probes) === true;
   });
 
 /** One of these lost it. One that may lose something goes first: see `isAmbiguous`. */
