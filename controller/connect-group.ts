@@ -1,6 +1,7 @@
 import type { FailoverGroup, NodeSpec } from '../crd/failover-group.ts';
 import type { Status } from '../crd/status.ts';
 import { managedSettings } from '../reconcilers/plan/settings/redis-config.ts';
+import { failureAt } from './backup/failures.ts';
 import { LocalHost } from './hosts/local/local-host.ts';
 import { PulledSnapshots } from './hosts/local/pulled-snapshots.ts';
 import { haveSameAppends } from './hosts/local/redis/append-only-proof.ts';
@@ -10,6 +11,7 @@ import { isOwnNode } from './loop/own-machine.ts';
 import type { GroupNode } from './ports/group-nodes.ts';
 import type { SecretsPort } from './ports/secrets.ts';
 import { acceptedSpelling, directClient } from './redis/direct-client.ts';
+import { Membership } from './redis/membership/membership.ts';
 import type { RedisNodeOptions } from './redis/options.ts';
 import { OrdinaryClient } from './redis/ordinary-client.ts';
 import { presenceAt } from './redis/presence.ts';
@@ -49,6 +51,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
   return async (group, status) => {
     const common = {
       ...(await commonOptions(group, status, options)),
+      membership: new Membership(group.spec.nodes, status),
       isRotating: status.passwordRotation !== undefined,
       addedHash: status.newPassword?.step === 'Added' ? status.newPassword.hash : undefined,
     };
@@ -67,7 +70,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
 /** SSH is loaded only by who needs it: it takes time and memory. */
 async function sshReach(
   group: FailoverGroup,
-  { username, password, tls }: Common,
+  { username, password, tls, membership }: Common,
   options: ConnectOptions,
 ): Promise<SshReach | undefined> {
   if (group.spec.nodes.every(({ ssh, fence }) => ssh === undefined && fence === undefined)) return undefined;
@@ -77,7 +80,7 @@ async function sshReach(
     ...(password === undefined ? {} : { password }),
     ...(tls === undefined ? {} : { ca: tls.ca ?? '' }),
   };
-  return reachBySsh(group, login, options.secrets);
+  return reachBySsh(group, login, options.secrets, membership?.names);
 }
 
 async function commonOptions(group: FailoverGroup, status: Status, options: ConnectOptions): Promise<Common> {
@@ -146,6 +149,7 @@ async function connectNode(
   bySsh: SshReach | undefined,
 ): Promise<GroupNode> {
   const { name, local } = node;
+  const { membership } = common;
   const { host, port } = node.redis;
   const units = spec.units.map((unit) => unit.name);
   const machine =
@@ -164,15 +168,17 @@ async function connectNode(
   const isVouchedFor = spec.redis.configRewrite === 'Always';
   const keys: Pick<GroupNode, 'direct' | 'bulk'> = {
     direct: (login) => directClient({ ...common, host, port }, login),
-    bulk: (login) => BulkConnection.open({ ...common, host, port }, login),
+    bulk: async (login) => BulkConnection.open(await redis.checkedOptions(), login),
   };
   return {
     name,
     endpoint: { host, port },
     redis,
+    noteRecord: (status) => membership?.noteRecord(status),
+    isDnsSilent: () => membership?.names.isSilent(host) === true,
     presence: presenceAt(redis, { ...common, host, port }),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
-    startRecord: (view) => startRecordOf(spec, { name, redis }, view),
+    startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),
     // Its name is none that a controller has: those are ended when another one takes over.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
     ...keys,
@@ -188,7 +194,12 @@ async function connectNode(
       const { compareSnapshot } = await import('./backup/keys/compare-snapshot.ts');
       return compareSnapshot({ name, ...keys }, order);
     },
-    snapshot: () => openRdbStream({ ...common, host, port }),
+    snapshot: () =>
+      redis
+        .checkedOptions()
+        .then(openRdbStream, (cause) =>
+          Promise.reject(failureAt(`${name} gives no copy of its data`, cause)),
+        ),
     ...(machine === undefined ? {} : { host: machine }),
     ...(fence === undefined ? {} : { fence }),
     ...(hasController ? { hasController } : {}),

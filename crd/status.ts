@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { addressesSchema } from './status/address-status.ts';
 import { eventsSchema } from './event-status.ts';
 import { utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
@@ -232,6 +233,7 @@ const nodeFields = z.strictObject({
     .boolean()
     .optional()
     .describe('Its Redis is not run by spec.redis.unit, or was not when last seen'),
+  addresses: addressesSchema.optional(),
   integrity: integritySchema.optional(),
   lease: leaseSchema.optional(),
   units: z.array(unitStatusSchema).optional().describe('The units of the group on this node'),
@@ -298,6 +300,10 @@ const heldUnitSchema = z
 export const statusSchema = z.strictObject({
   observedGeneration: z.int().min(0).optional().describe('The generation of the spec that was last acted on'),
   epoch: epoch.optional().describe('+1 for every change of primary'),
+  groupId: z
+    .string()
+    .optional()
+    .describe('Marks the servers of this group. The controller changes no server with another ID'),
   currentPrimary: z.string().optional().describe('Node that is primary now'),
   primaryReplicationId: z.string().optional().describe('Replication ID of the current primary'),
   primaryLastSeen: lastSeenSchema

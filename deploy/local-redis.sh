@@ -42,7 +42,8 @@ print_options() {
   else
     echo "--masteruser $own_user"
     # Redis logs in as its masteruser only if it has a password.
-    has_password && [ -n "$(configured 'masterauth|primaryauth|#unread')" ] || echo '--masterauth understudy-no-password'
+    has_password && [ -n "$(configured 'masterauth|primaryauth|#unread')" ] ||
+      echo "--masterauth $(recorded '"mark"')understudy-no-password"
     case $primary in
       # No option undoes a replicaof. If the file cannot be changed, Redis starts as a guarded replica.
       -) comment_out '(replicaof|slaveof)[[:space:]]' 'this node is the primary'; close_primary ;;
@@ -96,7 +97,8 @@ ask_redis() { # WORD...
   [ ! -s "$lib/ca" ] || set -- --cacert "$lib/ca" "$@"
   [ ! -e "$lib/ca" ] || set -- --tls "$@"
   for name in 'masterauth|primaryauth' requirepass; do
-    reply=$(REDISCLI_AUTH=$(decoded "$(configured "$name")") $limiter 2 "$client" "$@" 2>/dev/null)
+    password=$(decoded "$(configured "$name")")
+    reply=$(REDISCLI_AUTH=${password#understudy-group-*:} $limiter 2 "$client" "$@" 2>/dev/null)
     case $reply in NOAUTH*) ;; *) break ;; esac
   done
   printf '%s\n' "$reply"

@@ -93,6 +93,8 @@ export type Effect =
       /** The node has replica-read-only no: as a replica it would accept writes, and drop them with its next resync. */
       readonly makeReadOnly?: boolean;
     }
+  /** Makes a replica of `to` reach it at this IP address or host name. */
+  | { readonly kind: 'readdress'; readonly node: string; readonly to: string; readonly host: string }
   /** Closes a replica's stalled link to `to`. Redis reconnects by itself, with a partial resync. */
   | {
       readonly kind: 'reconnectReplica';

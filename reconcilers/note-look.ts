@@ -11,6 +11,7 @@ import { rehearsalAfter } from './facts/programs/rehearsal.ts';
 import { rolloutAt } from './facts/programs/rolling-out.ts';
 import { failuresAfter, untriedAfter } from './facts/programs/unit-failures.ts';
 import { runAfter, runWhileHeld } from './facts/programs/unit-run.ts';
+import { failingPinNow } from './facts/replication/node-addresses.ts';
 import { closedNow, preservingAfterLook } from './facts/replication/preserving.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
 import { absentMs } from './facts/time/watched-time.ts';
@@ -124,6 +125,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     heard: heardNow(node, begunAt),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
     lostSyncAt: !isSynced && before.inSyncSince !== undefined ? now : before.lostSyncAt,
+    failingPin: failingPinNow(group, node),
     aloneSince: isAlone ? (before.aloneSince ?? now) : undefined,
     replicaContact: replicaContactNow(node, others, now),
     reception: receptionNow(node, others, now),

@@ -132,6 +132,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'moveAddress':
     case 'persistRole':
     case 'promoteRestored':
+    case 'readdress':
     case 'reconnectReplica':
     case 'resumeWrites':
     case 'rotatePassword':

@@ -3,6 +3,7 @@ import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import { handOver } from './hand-over.ts';
 import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
 import { preserve } from './preserve.ts';
+import { readdress } from './readdress.ts';
 import { reconnectReplica, resumeWrites, saveSnapshot } from './repairs.ts';
 import { loadBackup, promoteRestored } from './restore.ts';
 import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
@@ -33,6 +34,8 @@ export async function executeAction(
       return withNode(reach, action.to, (to) => repoint(node, to, { ...action, epoch }));
     case 'reconnectReplica':
       return withNode(reach, action.to, (to) => reconnectReplica(node, to, { ...action, epoch }));
+    case 'readdress':
+      return withNode(reach, action.to, (to) => readdress(reach, node, to, { ...action, epoch }));
     case 'startUnits':
       return startUnits(reach, node, { start: action, epoch, done });
     case 'stopUnits':

@@ -216,7 +216,14 @@ export function setGuard(
   return inOrder([
     () => node.redis.claim(epoch),
     () => node.redis.setGuard(on),
+    ...(on ? [] : [() => unpin(node)]),
     ...(isSavedLater === true ? [] : [() => persist(node, epoch)]),
     ...(on ? [] : [() => recordAfterRelease(node, epoch)]),
   ]);
+}
+
+/** Without a controller, only its name leads to a primary that has moved. */
+async function unpin({ redis }: GroupNode): Promise<Outcome> {
+  const view = await redis.observe();
+  return 'isPinned' in view ? redis.follow(view.of, 'verbatim') : done;
 }

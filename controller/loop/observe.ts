@@ -94,6 +94,7 @@ export class Observer {
       host: machine,
       ...place,
       ...pulled,
+      ...(node.isDnsSilent?.() === true && { isDnsSilent: true }),
       ...this.#files?.take(node, { redis }),
     };
   }
@@ -107,7 +108,7 @@ export class Observer {
     if (known === undefined) this.#looks.set(key, look);
     const answer = look.ask(begin);
     if (!look.wasSilent) return answer;
-    const grace = this.#clock.sleep(graceForSilentMs).then(() => ({ state: 'silent' as const }));
+    const grace = this.#clock.sleep(graceForSilentMs).then(() => look.silence);
     const first = await Promise.race([answer, grace]);
     if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onReturn());
     return first;
@@ -139,12 +140,15 @@ function eachServerOnce(nodes: readonly NodeObservation[]): readonly NodeObserva
 /** Looks at one Redis or host. Only one question runs at a time, and a late answer goes to the next caller too. */
 class Look<T extends { readonly state: string }> {
   wasSilent = false;
+  /** The last silent view, with its cause. */
+  silence: T | { state: 'silent' } = { state: 'silent' };
   #pending: Promise<T> | undefined;
 
   ask(begin: () => Promise<T>): Promise<T> {
     this.#pending ??= begin().then((view) => {
       this.#pending = undefined;
       this.wasSilent = view.state === 'silent';
+      if (this.wasSilent) this.silence = view;
       return view;
     });
     return this.#pending;

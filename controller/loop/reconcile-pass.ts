@@ -68,6 +68,7 @@ export async function reconcilePass(
       memory: finished.reduce((noted, one) => concluded(dependencies, noted, one), memory),
       result: 'acted',
     };
+  for (const node of nodes.values()) node.noteRecord?.(stored.status);
   const leases = renewals(stored.group.spec, stored.status, memory);
   const seen = await observer.observe(nodes.values(), leases);
   const isPlacingUnits = slow
@@ -98,6 +99,8 @@ export async function reconcilePass(
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));
   tell({ kind: 'decided', decision, situation });
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
+  // The record comes first, so a new group's servers get their guard and their mark at once.
+  else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const keep: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
   const backedOff = dependencies.failing?.backedOff(decision.actions, lookedAt) ?? [];

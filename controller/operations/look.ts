@@ -115,6 +115,7 @@ export class Looker {
       this.#access.isControllerRunning(),
       observer.observe(this.#nodes),
     ]);
+    for (const node of this.#nodes) node.noteRecord?.(record.status);
     const connections = await this.#connections(observation);
     const known = this.#access.controllerAdvice;
     const signs = { isRunning, connections: connections.flat() };

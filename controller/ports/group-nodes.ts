@@ -1,4 +1,4 @@
-import type { PreservedSnapshot } from '../../crd/status.ts';
+import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import type { ServerView } from '../../reconcilers/facts/observation.ts';
 import type { ContentResult, SnapshotContent } from '../../reconcilers/lineage/content.ts';
 import type { LoadedConfig } from '../../reconcilers/plan/settings/config-rewrite.ts';
@@ -44,6 +44,9 @@ export interface GroupNode {
   readonly name: string;
   readonly endpoint: Endpoint;
   readonly redis: RedisNodePort;
+  /** Tells the connections the group's ID and the nodes' earlier addresses. */
+  readonly noteRecord?: (status: Status) => void;
+  readonly isDnsSilent?: () => boolean;
   /** A client like those of the group's programs. Absent: this kind of node has none. */
   readonly client?: () => ClientPort;
   /** For what a person does with single keys. */

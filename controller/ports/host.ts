@@ -42,6 +42,8 @@ export interface RoleAtStart {
 export interface StartRecord {
   /** The node's user of the resync guard. Absent: the guard is off. */
   readonly user?: string;
+  /** What precedes its password in `masterauth`. */
+  readonly mark?: string;
   /** Absent: the node is the primary. */
   readonly replicaOf?: Endpoint;
   readonly minReplicas: number;

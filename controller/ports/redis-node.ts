@@ -29,8 +29,11 @@ export interface RedisNodePort {
   pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>>;
   /** CLIENT UNPAUSE, or FAILOVER ABORT if a FAILOVER holds the writes. */
   resumeWrites(heldBy?: 'pause' | 'failover'): Promise<Outcome>;
-  /** REPLICAOF host port. Refused when the connection is not the one of the last look, as for `promote`. */
-  follow(primary: Endpoint): Promise<Outcome>;
+  /**
+   * REPLICAOF host port. Refused when the connection is not the one of the last look, as for `promote`. Unless `verbatim`, a
+   * node's name may be replaced with its IP address.
+   */
+  follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome>;
   /** REPLICAOF NO ONE. Refused when the connection is not the one of the last look: the server may have restarted since. */
   promote(): Promise<Outcome>;
   /** CLIENT KILL TYPE normal, then TYPE pubsub; the calling connection stays. */

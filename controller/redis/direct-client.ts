@@ -20,7 +20,7 @@ export function directClient(options: RedisNodeOptions, other?: OtherLogin): Dir
     ...(password === undefined ? {} : { password: password.reveal() }),
   };
   const client = new Redis({
-    host,
+    host: options.membership?.reachedAt(options) ?? host,
     port,
     ...(other ?? own),
     ...(tls === undefined ? {} : { tls }),

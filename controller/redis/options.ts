@@ -1,10 +1,13 @@
 import type { Secret } from '../ports/secret.ts';
+import type { Membership } from './membership/membership.ts';
 
 export interface RedisNodeOptions {
   readonly host: string;
   readonly port: number;
   /** The names of this node and of the others in its group. Absent: probes do not report the resync guard. */
   readonly member?: { readonly node: string; readonly peers: readonly string[] };
+  /** Absent: any server at that address is accepted. */
+  readonly membership?: Membership;
   /** Probes of a primary also report whether it accepts writes. That takes a second connection and repeated probes. */
   readonly triesWrites?: boolean;
   /** ACL user; absent: the default user. */

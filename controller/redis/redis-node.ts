@@ -1,5 +1,6 @@
 import { type Outcome, refused, unknown } from '../../reconcilers/action.ts';
-import type { RedisView } from '../../reconcilers/facts/observation.ts';
+import type { RedisData, RedisView } from '../../reconcilers/facts/observation.ts';
+import { redisTrouble } from '../../reconcilers/facts/why-silent.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
 import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
@@ -11,6 +12,7 @@ import { ReplicationLogin } from './guard/guard-users.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { signInKey } from './key-sign.ts';
 import { runWhileOpen } from './late-commands.ts';
+import { LinkAddress } from './membership/link-address.ts';
 import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { positionIn, positionQuestions } from './position.ts';
@@ -22,7 +24,7 @@ import { RedisReason } from './refusals.ts';
 import { dropLink, killReplica } from './replication-link.ts';
 import { Demotion, killClients, LastLook } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
-import { garbledView } from './transport/connection.ts';
+import { type Connection, foreignView, garbledView } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
@@ -44,9 +46,14 @@ export class RedisNode implements Required<RedisNodePort> {
   readonly #guard: ResyncGuard;
   readonly #login: ReplicationLogin | undefined;
   readonly password: NodePassword | undefined;
-  #ip: string | undefined;
+  readonly #options: RedisNodeOptions;
+  readonly #link: LinkAddress;
+  #reached: Pick<RedisData, 'ip' | 'isBehindProxy'> | undefined;
+  #isGuarded = false;
 
   constructor(options: RedisNodeOptions) {
+    this.#options = options;
+    this.#link = new LinkAddress(options, (commands) => this.query(commands));
     this.#held = new HeldConnection(options);
     this.#writes = options.triesWrites === true ? new WriteTrial(options) : undefined;
     this.#controllers = new ControllerList(options);
@@ -67,16 +74,20 @@ export class RedisNode implements Required<RedisNodePort> {
             isRotating,
             addedHash: options.addedHash,
           });
-    const probe = new GuardProbe({ node: '', peers: [], ...options.member, username });
-    this.#guard = new ResyncGuard(probe, this.#login, () => this.#pipeline());
+    const probe = new GuardProbe({ ...options, node: '', peers: [], ...options.member, username });
+    this.#guard = new ResyncGuard(probe, () => this.#pipeline());
     this.#look = new Look(options.managedSettings, this.password, options.member && probe);
   }
 
   /** Looks in one round trip over the lasting connection. If that ends meanwhile, it connects and asks again. */
   async observe(mayRecall = false): Promise<RedisView> {
-    const seen = await this.#observe(mayRecall);
-    const view = seen.state === 'answers' && this.#ip !== undefined ? { ...seen, ip: this.#ip } : seen;
-    if (view.state === 'answers') this.#demotion.note(view);
+    const seen = await this.#link.notedIn(await this.#observe(mayRecall));
+    const view =
+      seen.state === 'answers' && this.#reached !== undefined ? { ...seen, ...this.#reached } : seen;
+    if (view.state === 'answers') {
+      this.#demotion.note(view);
+      this.#isGuarded = view.guard?.isOn === true;
+    }
     if (this.#demotion.isKillDue) void this.dropClients();
     return this.#writes?.notedIn(view) ?? view;
   }
@@ -94,7 +105,7 @@ export class RedisNode implements Required<RedisNodePort> {
       if (timeoutMs <= 0) return { state: 'silent' };
       const { connection } = opened;
       const { changes } = this.#look;
-      this.#ip = connection.resolvedIp;
+      this.#noteReached(connection);
       const commands = this.#look.commands(connection, mayRecall);
       const reply = await connection.run(commands, timeoutMs);
       if (reply.kind === 'answered') {
@@ -105,17 +116,40 @@ export class RedisNode implements Required<RedisNodePort> {
           if (view === undefined) continue;
           return view;
         }
-        return this.#look.view(answers, this.#login, {
+        const view = this.#look.view(answers, this.#login, {
           passwordAsked: this.password?.question !== undefined,
           password: this.password?.standing(answers, connection.isFormer),
           certificate: connection.certificate,
           changes,
         });
+        return this.#unlessTaken(connection, view);
       }
       if (reply.kind === 'late') return { state: 'silent' };
       if (reply.kind === 'garbled') return garbledView;
     }
     return { state: 'unusable', detail: 'it closes its connections' };
+  }
+
+  #noteReached({ resolvedIp: ip, isBehindProxy }: Connection): void {
+    this.#reached = ip === undefined ? undefined : { ip, ...(isBehindProxy && { isBehindProxy }) };
+    if (ip !== undefined) this.#options.membership?.noteReached(this.#options, ip);
+  }
+
+  /** Another group may have marked the server since the login. */
+  #unlessTaken(connection: Connection, view: RedisView): RedisView {
+    const standing = this.#options.membership?.standingOf(this.#options, this.#look);
+    if (view.state !== 'answers' || standing !== 'foreign') return view;
+    connection.close();
+    return foreignView;
+  }
+
+  /** The options for a further connection to the very server that was checked. Rejects if there is none. */
+  async checkedOptions(): Promise<RedisNodeOptions> {
+    const { host, tls } = this.#options;
+    const opened = await this.#held.get(this.#deadline(checkTimeoutMs));
+    if (opened.kind === 'none') throw new Error(`it ${redisTrouble(opened.view)}`);
+    const secure = tls && { tls: { serverName: host, ...tls } };
+    return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
   }
 
   claim(epoch: number): Promise<Outcome> {
@@ -169,7 +203,9 @@ export class RedisNode implements Required<RedisNodePort> {
     return outcome;
   }
 
-  async follow({ host, port }: Endpoint): Promise<Outcome> {
+  async follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome> {
+    const membership = this.#isGuarded && how === undefined ? this.#options.membership : undefined;
+    const { host, port } = membership?.resolved(this.#options, primary) ?? primary;
     const reply = await this.#send([...this.#demotion.begin(), ['replicaof', host, port]], 'onlyAsLookedAt');
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
@@ -333,6 +369,8 @@ export class RedisNode implements Required<RedisNodePort> {
     return { kind: 'done', value: reply.kind === 'answered' ? reply.answers : [] };
   }
 }
+
+const checkTimeoutMs = 10_000;
 
 const promotion: readonly Command[] = [
   ['replicaof', 'NO', 'ONE'],

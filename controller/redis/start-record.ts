@@ -6,16 +6,19 @@ import type { StartRecord } from '../ports/host.ts';
 import { list } from './answers.ts';
 import { listUsers } from './guard/guard-state.ts';
 import { guardUser, isGuardUser } from './guard/guard-users.ts';
+import type { Membership } from './membership/membership.ts';
 import type { RedisNode } from './redis-node.ts';
 
 interface Server {
   readonly name: string;
   readonly redis: Pick<RedisNode, 'query' | 'password'>;
+  readonly membership?: Membership | undefined;
 }
 
 export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: ServerView): StartRecord {
+  const mark = server.membership?.markOf(server.name);
   return {
-    ...(view.guard?.isOn === true && { user: guardUser(server.name) }),
+    ...(view.guard?.isOn === true && { user: guardUser(server.name), ...(mark && { mark }) }),
     ...(view.role === 'replica' && { replicaOf: view.of }),
     minReplicas: view.role === 'primary' ? Number(view.config['min-replicas-to-write'] ?? 0) : 0,
     hasPassword: spec.redis.auth !== undefined,
@@ -28,7 +31,7 @@ export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: Ser
 
 async function directivesOf(
   spec: FailoverGroupSpec,
-  { redis }: Server,
+  { redis, membership }: Server,
   view: ServerView,
 ): ReturnType<StartRecord['directives']> {
   const { password } = redis;
@@ -41,10 +44,20 @@ async function directivesOf(
     return view.guard?.isOn !== true && isGuardUser(name) && state === 'on';
   });
   const settings = appliedSettings(spec, view.config).flatMap(([name, value]) => linesOf(name, value));
+  const marks = spec.nodes.flatMap(({ name }) => {
+    const mark = membership?.markOf(name);
+    return mark ? [`# mark ${guardUser(name)} ${mark}`] : [];
+  });
   const own = password?.directive(users, reply.value[1]);
   return {
     kind: 'done',
-    value: [`# ${view.configFile ?? ''}`, ...settings, ...admitted, ...(own === undefined ? [] : [own])],
+    value: [
+      `# ${view.configFile ?? ''}`,
+      ...marks,
+      ...settings,
+      ...admitted,
+      ...(own === undefined ? [] : [own]),
+    ],
   };
 }
 

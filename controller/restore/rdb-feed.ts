@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import type { Endpoint } from '../ports/redis-node.ts';
 import type { Secret } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
+import { withoutMark } from '../redis/membership/group-mark.ts';
 import { requests } from '../redis/transport/resp-request.ts';
 
 /** Time limit for a replica to request the data, in ms. */
@@ -37,7 +38,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
     for await (const [name = '', ...args] of requests(socket)) {
       const command = name.toUpperCase();
       if (command === 'AUTH') {
-        const given = digest(args.at(-1) ?? '');
+        const given = digest(withoutMark(args.at(-1) ?? ''));
         isAuthenticated ||= passwords.some((one) => timingSafeEqual(digest(one.reveal()), given));
       }
       if (socket.writableNeedDrain) return;

@@ -53,7 +53,7 @@ copied_settings() {
 
 # Prints "NAME FILE LINE" for the first password in plain text of each file.
 password_lines() {
-  awk '$1 == "-" || $5 == "\\c" || $5 == "understudy-no-password" { next }
+  awk '$1 == "-" || $5 == "\\c" || $5 ~ /understudy-no-password$/ { next }
     ($4 ~ /^(requirepass|masterauth|primaryauth|tls-.*-pass)$/ || ($4 == "user" && / >/)) && !seen[$1]++ { print $4, $1, $2 }'
 }
 is_world_readable() ( # FILE

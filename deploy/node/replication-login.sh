@@ -18,10 +18,10 @@ forget_start() {
 # The caller saves the result for the next start.
 restore_replication() {
   release_resync_guard ||
-    echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, run in redis-cli on each node: CONFIG SET masteruser \"\" (or your own user), and save that in redis.conf"
+    echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, run in redis-cli on each node: CONFIG SET masteruser \"\" (or your own user), set masterauth to its password, and save that in redis.conf"
 }
 release_resync_guard() {
-  local own users name login='' run="${login_folder:-$run}"
+  local own users name value login='' run="${login_folder:-$run}"
   own=$(ask_redis config get masteruser)
   case $own in
     "masteruser$newline$guard_prefix"*) own=${own#*"$newline"} ;;
@@ -35,9 +35,10 @@ release_resync_guard() {
   done
   [ ! -r "$run/login" ] || IFS= read -r login <"$run/login"
   [ "$(ask_redis config set masteruser "$login")" = OK ] || return 1
-  if [ "$(ask_redis config get masterauth)" = "masterauth$newline$placeholder" ]; then
-    [ "$(ask_redis config set masterauth '')" = OK ] || return 1
-  fi
+  setting masterauth || return 1
+  # The group's mark (controller/redis/membership/group-mark.ts). The password goes by stdin, since arguments are public.
+  value=${value#understudy-group-*:}
+  [ "$(printf %s "${value#"$placeholder"}" | ask_redis -x config set masterauth)" = OK ] || return 1
   # Fails where Redis has no ACL file.
   ask_redis acl save >/dev/null
   echo 'Redis replicates with its ordinary credentials again'

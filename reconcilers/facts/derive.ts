@@ -27,12 +27,18 @@ const unseen = (name: string): NodeObservation => ({
   host: { state: 'silent' },
 });
 
+/** The machine of a foreign Redis is foreign too, even if it is a clone with the same SSH keys. */
+function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeObservation {
+  const look = nodes.find((node) => node.name === name) ?? unseen(name);
+  return 'isForeign' in look.redis && ssh?.host === redis.host
+    ? { ...look, host: { state: 'silent' } }
+    : look;
+}
+
 /** The facts that one pass uses, each derived once. */
 export function derive(situation: Situation): GroupFacts {
   const { spec, generation, overrides, status, observation, memory, now } = situation;
-  const looks = spec.nodes.map(({ name }) =>
-    withOrigin(observation.nodes.find((node) => node.name === name) ?? unseen(name), memory.nodes[name]),
-  );
+  const looks = spec.nodes.map((node) => withOrigin(probeOf(node, observation), memory.nodes[node.name]));
   const seen = looks.map((look, at) =>
     withoutIdleUnit(
       looked(look, spec.nodes[at], { looks, spec, comparisons: observation.comparisons }),
@@ -107,7 +113,17 @@ interface Surroundings {
 
 /** The facts that follow from the look alone. */
 function looked(
-  { name, redis, redisAt, host, pulled, hasController, startsAs, reachesPrimary }: NodeObservation,
+  {
+    name,
+    redis,
+    redisAt,
+    host,
+    pulled,
+    hasController,
+    startsAs,
+    reachesPrimary,
+    isDnsSilent,
+  }: NodeObservation,
   spec: NodeSpec | undefined,
   { looks, spec: group, comparisons }: Surroundings,
 ): NodeFacts {
@@ -142,6 +158,7 @@ function looked(
     follows,
     hearsPrimary,
     reachesPrimary: reachesPrimary === true,
+    isDnsSilent: isDnsSilent === true,
     inSyncWith: isSynced ? follows : undefined,
     content: comparisons?.find((comparison) => comparison.replica === name) /* safeguard: compare-content */,
     integrity: undefined,

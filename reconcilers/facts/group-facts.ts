@@ -49,6 +49,8 @@ export interface NodeFacts {
   readonly hearsPrimary: boolean;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary: boolean;
+  /** No name server answers for its host name. */
+  readonly isDnsSilent: boolean;
   /** The primary that it hears and whose data it holds, up to the lag that is tolerated. */
   readonly inSyncWith: string | undefined;
   /** The comparison of its keys with those of the primary that it follows, if there is one. */

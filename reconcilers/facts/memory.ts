@@ -143,6 +143,8 @@ export interface NodeMemory extends WitnessMemory {
   readonly inSyncSince?: number | undefined;
   /** When (ms) it was last seen to have lost sync. */
   readonly lostSyncAt?: number | undefined;
+  /** The address at which it does not find its primary, and since when (ms). */
+  readonly failingPin?: { readonly ip: string | undefined; readonly since: number } | undefined;
   readonly run?: Run | undefined;
   /** The node as it was last seen as a primary. */
   readonly lastSeen?: LastSeen | undefined;

@@ -33,6 +33,10 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'> {
   readonly runId: string;
   /** The address at which the probe reached it, if the spec has a host name. */
   readonly ip?: string;
+  /** The server itself has another address than `ip`. */
+  readonly isBehindProxy?: boolean;
+  /** A pod that no controller has set up has announced itself here. */
+  readonly hasUnlistedPod?: boolean;
   /** A hook has announced that it is about to stop. Where there is a host, that one says so. */
   readonly isStopping?: boolean;
   /** The server and its version, such as 'Redis 7.0.15'. */
@@ -133,7 +137,12 @@ export interface PrimaryView extends RedisData {
 export interface ReplicaView extends RedisData {
   readonly state: 'answers';
   readonly role: 'replica';
+  /** Its primary. A node that it is pinned to appears with its host name. */
   readonly of: { readonly host: string; readonly port: number };
+  /** Where that host name leads for this replica, if known. */
+  readonly linkIp?: string;
+  /** It was given `linkIp` instead of the name. */
+  readonly isPinned?: true;
   readonly link: 'up' | 'down' | 'syncing';
   /** Seconds since it last heard its primary (`master_last_io_seconds_ago`); undefined when it never did. */
   readonly lastIoSeconds?: number;
@@ -157,16 +166,22 @@ export const addressOf = ({ of }: ReplicaView): string => `${of.host}:${of.port}
 
 /** Whether a config file with this `replicaof` gives the server the role that it has now. */
 export function isItsRole(replicaOf: string, view: ServerView): boolean {
-  const present = view.role === 'primary' ? 'no one' : `${view.of.host} ${view.of.port}`;
-  return replicaOf.toLowerCase() === present.toLowerCase();
+  const spellings =
+    view.role === 'primary'
+      ? ['no one']
+      : [view.of.host, view.linkIp].map((host) => `${host} ${view.of.port}`);
+  return spellings.some((present) => replicaOf.toLowerCase() === present.toLowerCase());
 }
 
 export type RedisView =
   | ServerView
   /** Nothing listens on the port (refused, or closed and refused again). */
   | { readonly state: 'refused' }
-  /** No answer in time; the port may be open. `detail`: why the connection failed, if that is known. */
-  | { readonly state: 'silent'; readonly detail?: string }
+  /**
+   * No answer in time; the port may be open. `detail`: why the connection failed, if that is known. `isForeign`: another
+   * server answers at its address.
+   */
+  | { readonly state: 'silent'; readonly detail?: string; readonly isForeign?: true }
   /** `uptimeSeconds`: only if it has been loading since its start. */
   | { readonly state: 'loading'; readonly uptimeSeconds?: number }
   /** A script has run for longer than Redis allows. Until it ends, Redis answers every command with BUSY. */
@@ -290,6 +305,8 @@ export type HostView =
       readonly addressTaken?: string;
       /** Nothing rewrites the config file of its Redis. */
       readonly hasStartHook?: boolean;
+      /** Its node script knows the group's mark in `masterauth`. */
+      readonly keepsMark?: boolean;
       /** What its Redis is at its next start, and since which epoch. Absent: the host takes no `assignStandby`. */
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
       /** Absent: the host keeps none. */
@@ -341,6 +358,8 @@ export interface NodeObservation {
   readonly startsAs?: string;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary?: boolean;
+  /** No name server answers for its host name. */
+  readonly isDnsSilent?: boolean;
 }
 
 /** The last word of the source that shows whether a program works. */

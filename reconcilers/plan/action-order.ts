@@ -21,7 +21,7 @@ interface Rule {
 /** The node's data is preserved, and it has its role. Otherwise a config rewrite, for example, would record the wrong one. */
 const role: readonly Kind[] = ['preserve', 'repoint'];
 
-/** A drill injects its fault only into a group that is as it should be. */
+/** A drill injects its fault, and a working link is closed, only in a group that is as it should be. */
 const intact: readonly Kind[] = [...role, 'admitReplicas', 'setGuard', 'applyConfig'];
 
 /**
@@ -56,6 +56,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   applyConfig: { onNode: role, is: ['urgent', 'setsConfig'] },
   persistRole: { onNode: role, is: [] },
   preserve: { onNode: role, is: [] },
+  readdress: { onNode: [], anywhere: intact, is: [] },
   reconnectReplica: { onNode: role, is: [] },
   resumeWrites: { onNode: role, is: [] },
   saveSnapshot: { onNode: role, is: [] },

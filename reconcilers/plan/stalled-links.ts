@@ -39,8 +39,7 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   // Only its host can show that the partition has healed. A silent one may be about to answer again.
   if (!isStalled(replica, primary) || host.state === 'none' || host.state === 'unusable') return undefined;
   if (!mayKillClients(replica) || !mayKillClients(primary)) return undefined;
-  const isAdmitted = !isGuarded(node) || admittedBy(source).includes(name);
-  if (!isAdmitted || replica.replicationLogin === 'wrong' || !acceptsReplica(primary)) return undefined;
+  if (!couldReconnect(node, source)) return undefined;
   // Its clients would see NOREPLICAS until the replica is back. The controller lifts that setting during a stall.
   if (refusesAlone(primary)) return undefined;
   // Redis 7 keeps more than `bytes`, but only while the old connection is open.
@@ -49,6 +48,15 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   const maxLagBytes = Math.floor(bytes - Math.max(pace * spareSeconds, bytes * spareShare));
   if (replica.offset + 1 < start || lagBytes(replica, primary) > maxLagBytes) return undefined;
   return { kind: 'reconnectReplica', node: name, to: source.name, maxLagBytes };
+}
+
+/** Whether the primary would accept a new connection of this replica. */
+export function couldReconnect(node: NodeFacts, source: NodeFacts): boolean {
+  const isAdmitted = !isGuarded(node) || admittedBy(source).includes(node.name);
+  const { primary } = source;
+  return (
+    isAdmitted && node.data?.replicationLogin !== 'wrong' && primary !== undefined && acceptsReplica(primary)
+  );
 }
 
 const mayKillClients = ({ deniedCommands = [], renamedCommands = [] }: ServerView): boolean =>

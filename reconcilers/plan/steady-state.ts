@@ -10,6 +10,7 @@ import { unfinishedSteps } from '../transition/close-transition.ts';
 import { guardActions } from './admission.ts';
 import { fencesAgain } from './fence-old-primary.ts';
 import { makeReplicas } from './followers.ts';
+import { pinLinks } from './pinned-links.ts';
 import type { Plan } from './plan.ts';
 import { outdatedRestarts } from './programs/outdated-programs.ts';
 import { rehearsals } from './programs/rehearsals.ts';
@@ -84,6 +85,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...arranged,
       ...unsavedWrites(group, arranged),
       ...stalled.actions,
+      ...pinLinks(group, primary),
       ...others,
       ...outdated.actions,
       ...warmStandbys(group, primary),

@@ -142,6 +142,7 @@ export function howToStart(node: NodeFacts): Advice | undefined {
 
 /** The next step for a standby that is unreachable. Its data comes from the primary, so Redis may be restarted there. */
 export function howToWake({ name, redis, host, spec }: NodeFacts): Advice | undefined {
+  if ('isForeign' in redis) return undefined;
   if (redis.state === 'silent' && host.state === 'silent')
     return say`Nor does its machine: switch it on, or look at its network.`;
   const unit = host.state === 'answers' ? host.redisUnit : undefined;

@@ -81,6 +81,24 @@ reasons:
     remedy: Use `understudy hold` or `understudy switchover`, or edit the spec.
     repaired:
       fully: the change is already reverted
+  ForeignServer:
+    title: A node's address leads to another server
+    meaning: The Redis at a node's address belongs to another group, or is another pod. The node counts as unreachable.
+    remedy: Correct the address in `spec.nodes`, DNS or DHCP.
+    repaired:
+      partly: looks the name up again at every probe
+      left: an address that stays wrong
+      ground: reach
+  DnsSilent:
+    title: DNS does not answer
+    meaning: No name server answers for a node's host name. Failover works with the last known addresses.
+    remedy: Repair the controller's name servers.
+    repaired: { ground: reach }
+  PodNotListed:
+    title: A Redis pod is not in the group
+    meaning: The StatefulSet has a pod that `spec.nodes` does not list.
+    remedy: Add it to `spec.nodes`, or scale the StatefulSet down.
+    repaired: { ground: choice }
   SettingLeftOver:
     title: A setting has left the spec but still applies
     meaning: In the last 24 hours a setting was removed from `spec.redis.config`, and Redis still has its value.

@@ -12,6 +12,7 @@ import {
   splitBrain,
 } from '../findings/group-state.ts';
 import { undoneChanges } from '../findings/manual-changes.ts';
+import { membershipFindings } from '../findings/membership.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { type Found, type Pass, severityOf } from '../findings/reported.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
@@ -62,6 +63,7 @@ const checks: readonly Check[] = [
   { find: ({ group, primary }) => redisFindings(group, primary) },
   { find: ({ group, primary }) => splitBrain(group, primary) },
   { find: ({ group, primary }) => failedProgramFindings(group, primary) },
+  { find: ({ group }) => membershipFindings(group) },
   { find: ({ group }) => unguardedUnits(group) },
   { find: ({ group }) => leftOverSettings(group) },
   { find: ({ group }) => cooldownFindings(group) },

@@ -18,7 +18,9 @@ import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { loadedCodeOnRecord } from '../facts/programs/loaded-code.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
 import { repairsOnRecord } from '../facts/repairs.ts';
+import { groupIdOnRecord } from '../facts/replication/group-id.ts';
 import { integrityOnRecord } from '../facts/replication/integrity.ts';
+import { addressesOnRecord } from '../facts/replication/node-addresses.ts';
 import { lagBytes } from '../facts/replication/replication-link.ts';
 import { comparedSnapshots } from '../facts/replication/snapshot-comparisons.ts';
 import type { Overrides } from '../facts/situation.ts';
@@ -80,6 +82,7 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
   const lags = (status.nodes ?? []).map((node) => node.lagBytes ?? 0);
   return {
     ...status,
+    ...groupIdOnRecord(group),
     ...withWatchStops(group),
     ...pendingAttempt(group, failedAttempt),
     ...passwordRotation(group),
@@ -156,6 +159,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
       ...(node.host.state === 'answers' ? {} : unmanagedUnits(node.recorded)),
       ...picture(node),
       ...replicaSettings(node),
+      ...addressesOnRecord(group, node),
       ...leaseOf(node, group.spec.failover.leaseSeconds),
       ...(node.hasOutsideReplica ? { outsideReplica: true } : {}),
       ...(node.runsOutsideUnit ? { redisOutsideUnit: true } : {}),

@@ -87,6 +87,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'moveAddress':
     case 'preserve':
     case 'promoteRestored':
+    case 'readdress':
     case 'reconnectReplica':
     case 'rehearse':
     case 'resumeWrites':

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { cp, readFile, rm } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { GuardState } from '../../controller/redis/guard/guard-state.ts';
@@ -39,14 +40,29 @@ async function resume(group: Deployment): Promise<void> {
   await untilStandbyAdmits(group);
 }
 
+/** A recorded file, in which the peer's user also accepts the password with the group's mark. */
+async function migrated(group: Deployment, node: 'a' | 'b', extension: string): Promise<string> {
+  const peer = node === 'a' ? 'b' : 'a';
+  const masterauth = await until('the mark', async () => {
+    const saved = await Promise.all(
+      [peer, node].map((name) => read(group.servers[name as 'a' | 'b'].configFile)),
+    );
+    const [theirs, own] = saved.map((text) => /^masterauth "(understudy-group-.*)"/m.exec(text)?.[1]);
+    return own && theirs;
+  });
+  const user = `user understudy-replica-${peer} `;
+  return (await read(group.path(`${node}.${extension}`))).replace(
+    user,
+    `${user}#${hash('sha256', masterauth)} `,
+  );
+}
+
 async function assertGuardIsAsRecorded(group: Deployment): Promise<void> {
   for (const node of nodes) {
     const server = group.servers[node];
+    const expected = await migrated(group, node, 'acl');
     const users = (await (await server.admin()).acl('LIST')) as string[];
-    assert.deepEqual(
-      guardLines(node, users.join('\n')),
-      guardLines(node, await read(group.path(`${node}.acl`))),
-    );
+    assert.deepEqual(guardLines(node, users.join('\n')), guardLines(node, expected));
   }
 }
 
@@ -67,7 +83,14 @@ for (const release of releasesWith('guard'))
         await admin.config('SET', 'masteruser', masteruser);
         const guard = new GuardState(
           { node, peers: nodes.filter((peer) => peer !== node), username: undefined },
-          { info: { value: await admin.info() }, counts: undefined, users: { value: users }, masteruser },
+          {
+            info: { value: await admin.info() },
+            counts: undefined,
+            users: { value: users },
+            masteruser,
+            masterauth: '',
+            isConnecting: false,
+          },
         );
         assert.ok(guard.isOn && guard.isSetUp && guard.view.isOutdated !== true, JSON.stringify(guard.view));
         assert.ok(
@@ -106,7 +129,7 @@ for (const release of releasesWith('guard'))
       for (const node of nodes)
         assert.deepEqual(
           guardLines(node, await read(group.servers[node].configFile)),
-          guardLines(node, await read(group.path(`${node}.conf`))),
+          guardLines(node, await migrated(group, node, 'conf')),
         );
     });
   });

@@ -69,6 +69,7 @@ export function nodeLook(lines: readonly string[], names: readonly string[]): No
     ...(facts.has('address') ? { addressSetUp: remoteText(facts.get('address') ?? '') } : {}),
     ...(facts.has('address-taken') ? { addressTaken: remoteText(facts.get('address-taken') ?? '') } : {}),
     ...(facts.has('starts-with') && { startRecord: facts.get('starts-with'), hasStartHook: true }),
+    ...(facts.has('keeps-mark') && { keepsMark: true }),
     ...(assignment && { assignment }),
     ...(journal && { journal }),
     ...(endedAt === undefined ? {} : { stoppedByWatchSeconds: Math.max(0, uptime - endedAt) }),

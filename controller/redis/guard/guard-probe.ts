@@ -49,12 +49,12 @@ export class GuardProbe {
     this.#probesLeft = probesBetween;
   }
 
-  /** `settings`: the answers to CONFIG GET. `isConnecting`: a missing password could not be set now (see ResyncGuard.set). */
+  /** `settings`: the answers to CONFIG GET. `isConnecting`: a missing password could not be set now (see GuardState). */
   view(info: Answer | undefined, settings: ReadonlyMap<string, string>, isConnecting: boolean): GuardView {
     const masteruser = settings.get('masteruser');
     if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
-    const lacksPassword = settings.get('masterauth') === '' && !isConnecting;
-    const replies = { info, masteruser, lacksPassword, users: this.#users, counts: this.#counts };
+    const masterauth = settings.get('masterauth');
+    const replies = { info, masteruser, masterauth, isConnecting, users: this.#users, counts: this.#counts };
     const aclFile = settings.get('aclfile');
     return {
       ...new GuardState(this.options, replies).view,

@@ -1,5 +1,8 @@
+import { hash } from 'node:crypto';
 import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';
 import { type Answer, type Command, list, textOf } from '../answers.ts';
+import { markIn, withoutMark } from '../membership/group-mark.ts';
+import type { RedisNodeOptions } from '../options.ts';
 import {
   admittedIn,
   defineUser,
@@ -7,6 +10,7 @@ import {
   isGuardUser,
   type ListedUser,
   parseUsers,
+  placeholderPassword,
 } from './guard-users.ts';
 
 /**
@@ -65,7 +69,10 @@ function parseStamp(rule: string): SaveStamp {
   return { runId, configRewrites, aclSaves, aclLoads, hasAclSaveFailed: failure === 1 };
 }
 
-export interface GuardOptions {
+const ruleFor = (password: string): string => `#${hash('sha256', password)}`;
+
+export interface GuardOptions
+  extends Pick<RedisNodeOptions, 'membership' | 'password' | 'formerPasswords' | 'isRotating'> {
   /** The node of this server, and the other nodes of its group. */
   readonly node: string;
   readonly peers: readonly string[];
@@ -81,8 +88,9 @@ interface Replies {
   readonly counts: Answer | undefined;
   readonly users: Answer | undefined;
   readonly masteruser: string | undefined;
-  /** masterauth is empty, so Redis does not log in as its masteruser. */
-  readonly lacksPassword?: boolean;
+  readonly masterauth: string | undefined;
+  /** It is in a replication handshake. */
+  readonly isConnecting: boolean;
 }
 
 /**
@@ -109,14 +117,21 @@ export class GuardState {
   readonly #users: ReadonlyMap<string, ListedUser>;
   readonly #passwords: readonly string[];
   readonly #hasWrongLogin: boolean;
+  readonly #masterauth: string;
+  readonly #isConnecting: boolean;
 
-  constructor(options: GuardOptions, { info, counts, users, masteruser, lacksPassword = false }: Replies) {
+  constructor(
+    options: GuardOptions,
+    { info, counts, users, masteruser, masterauth = '', isConnecting }: Replies,
+  ) {
     const own = guardUser(options.node);
     this.#options = options;
     this.#users = parseUsers(list(users));
     this.#passwords = this.#users.get(options.username ?? 'default')?.passwords ?? [];
     this.isOn = isGuardUser(masteruser);
-    this.#hasWrongLogin = this.isOn && (masteruser !== own || lacksPassword);
+    this.#masterauth = masterauth;
+    this.#isConnecting = isConnecting;
+    this.#hasWrongLogin = this.isOn && (masteruser !== own || masterauth !== this.masterauthFor(true));
     this.admitted = admittedIn(this.#users);
     this.current = stampOfInfo(`${textOf(info)}\n${textOf(counts)}`);
     const stored = parseStamp(this.#users.get(own)?.passwords[0] ?? '');
@@ -129,9 +144,12 @@ export class GuardState {
     const needsSave =
       this.#hasWrongLogin || safe.configRewrites !== current.configRewrites || this.isAclFileDue;
     const { hasAclSaveFailed } = safe;
+    const groupId = markIn(this.#masterauth)?.groupId;
     return {
       isOn,
       admitted,
+      ...(this.#options.membership && { canCarryMark: true }),
+      ...(groupId !== undefined && { groupId }),
       ...(isOutdated && { isOutdated }),
       ...(needsSave && { needsSave }),
       ...(hasAclSaveFailed && { hasAclSaveFailed }),
@@ -148,8 +166,42 @@ export class GuardState {
     if (this.#users.get(guardUser(node))?.hasGuardRules === false) return true;
     return peers.some((peer) => {
       const user = this.#users.get(guardUser(peer));
-      return user?.hasGuardRules !== true || user.passwords.join() !== this.#passwords.join();
+      return user?.hasGuardRules !== true || user.passwords.join() !== this.#passwordsOf(peer).join();
     });
+  }
+
+  /** What `masterauth` must be with the guard on, or off. By default it keeps its password: a rotation has its own order. */
+  masterauthFor(isOn: boolean, password: string = withoutMark(this.#masterauth)): string {
+    const hasPassword = this.#options.password !== undefined;
+    if (!isOn) return hasPassword ? password : '';
+    // Redis sends AUTH only if it has a password, and expects a reply to it if it has one by then. A password that appears
+    // in between leaves it waiting until repl-timeout. A later probe asks for the password again.
+    if (password === '' && (hasPassword || this.#isConnecting)) return '';
+    return this.#markOf(this.#options.node) + (hasPassword ? password : placeholderPassword);
+  }
+
+  #markOf(node: string): string {
+    return this.#options.membership?.markOf(node, this.#masterauth) ?? '';
+  }
+
+  /** A peer may log in with this group's mark, or without any: it may have started from an older file. */
+  #passwordsOf(peer: string): readonly string[] {
+    const mark = this.#markOf(peer);
+    if (mark === '') return this.#passwords;
+    const { password, formerPasswords = [], isRotating } = this.#options;
+    const former = formerPasswords
+      .map((one) => one.reveal())
+      .filter((one) => this.#passwords.includes(ruleFor(one)));
+    const known = [password?.reveal() ?? placeholderPassword, ...former];
+    // The marked form of a previous password cannot be made from its hash.
+    const lacksFormer = isRotating === true && this.#passwords.length > known.length;
+    const kept = lacksFormer ? (this.#users.get(guardUser(peer))?.passwords ?? []) : [];
+    const rules = [
+      ...this.#passwords,
+      ...kept,
+      ...known.flatMap((one) => [ruleFor(one), ruleFor(mark + one)]),
+    ];
+    return [...new Set(rules)].filter((rule) => rule !== 'nopass').sort();
   }
 
   /** The controller has created its users on this server. */
@@ -165,7 +217,7 @@ export class GuardState {
       this.stamp({}),
       ...removed.map((name) => defineUser(name, { isEnabled: false, passwords: [] })),
       ...peers.map((peer) =>
-        defineUser(peer, { isEnabled: replicas.includes(peer), passwords: this.#passwords }),
+        defineUser(peer, { isEnabled: replicas.includes(peer), passwords: this.#passwordsOf(peer) }),
       ),
     ];
   }

@@ -1,6 +1,7 @@
 import { guardUserPrefix as prefix } from '../../../reconcilers/facts/replication/resync-guard.ts';
 import type { Secret } from '../../ports/secret.ts';
 import type { Command } from '../answers.ts';
+import { withoutMark } from '../membership/group-mark.ts';
 
 /** The ACL users of the resync guard (reconcilers/facts/replication/resync-guard.ts): one for each node, on every server. */
 export const guardUser = (node: string): string => `${prefix}${node}`;
@@ -88,7 +89,10 @@ export class ReplicationLogin {
   /** undefined when the server did not give both settings. */
   verdict(masterauth: string | undefined, masteruser: string | undefined): 'right' | 'wrong' | undefined {
     if (masterauth === undefined || masteruser === undefined) return undefined;
-    const isOurs = masteruser === this.#username || isGuardUser(masteruser);
-    return masterauth === this.#password.reveal() && isOurs ? 'right' : 'wrong';
+    const isGuarded = isGuardUser(masteruser);
+    const password = isGuarded ? withoutMark(masterauth) : masterauth;
+    return password === this.#password.reveal() && (isGuarded || masteruser === this.#username)
+      ? 'right'
+      : 'wrong';
   }
 }

@@ -14,7 +14,7 @@ import {
   stampOfInfo,
   unsafeCount,
 } from './guard-state.ts';
-import { guardUser, placeholderPassword, type ReplicationLogin, switchUser } from './guard-users.ts';
+import { guardUser, type ReplicationLogin, switchUser } from './guard-users.ts';
 
 /** Pipelines commands on one claimed connection, and so to one server process. An error reply counts as an answer. */
 export type Pipeline = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
@@ -34,12 +34,10 @@ type Step = (state: GuardState, run: Pipeline) => Promise<Outcome>;
 /** Changes the resync guard of one server. Every save of its ACL users goes through here, so that no admission reaches the disk. */
 export class ResyncGuard {
   readonly #probe: GuardProbe;
-  readonly #login: ReplicationLogin | undefined;
   readonly #open: () => Promise<Reply<Pipeline>>;
 
-  constructor(probe: GuardProbe, login: ReplicationLogin | undefined, open: () => Promise<Reply<Pipeline>>) {
+  constructor(probe: GuardProbe, open: () => Promise<Reply<Pipeline>>) {
     this.#probe = probe;
-    this.#login = login;
     this.#open = open;
   }
 
@@ -60,20 +58,13 @@ export class ResyncGuard {
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
     const outcome = await this.#with(async (state, run) => {
-      const found = await run([['config', 'GET', 'aclfile'], linkQuestion]);
+      const found = await run([['config', 'GET', 'aclfile']]);
       if (found.kind !== 'done') return found;
       const hasAclFile = Boolean(list(found.value[0])[1]);
-      // Redis sends AUTH only if it has a password, and expects a reply to it if it has one by then. A password that appears
-      // in between leaves it waiting until repl-timeout. A later probe asks for the password again.
-      const mustWait = on && isConnecting(found.value[1]);
       const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
-      const password: Command[] =
-        this.#login === undefined && !mustWait
-          ? [['config', 'SET', 'masterauth', on ? placeholderPassword : '']]
-          : [];
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
-      const reply = await run([['config', 'SET', 'masteruser', this.#user(on)], ...password, ...stamp]);
+      const reply = await run([...this.#setLogin(on, state.masterauthFor(on)), ...stamp]);
       // An ACL file may be maintained by hand, so it is overwritten only where it must be.
       isAclFileDue = isAclChanged && hasAclFile;
       if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
@@ -84,9 +75,9 @@ export class ResyncGuard {
 
   /** Corrects masterauth and masteruser, and leaves the guard on or off. */
   correctLogin(login: ReplicationLogin): Promise<Outcome> {
-    return this.#with(async ({ isOn }, run) => {
-      const settings = Object.entries({ ...login.settings(), masteruser: this.#user(isOn) });
-      const outcome = outcomeOf(await run(settings.map((setting): Command => ['config', 'SET', ...setting])));
+    return this.#with(async (state, run) => {
+      const masterauth = state.masterauthFor(state.isOn, login.settings().masterauth);
+      const outcome = outcomeOf(await run(this.#setLogin(state.isOn, masterauth)));
       return outcome.kind === 'done' ? outcome : { ...outcome, message: `masterauth: ${outcome.message}` };
     });
   }
@@ -117,23 +108,41 @@ export class ResyncGuard {
     });
   }
 
-  #user(isGuarded: boolean): string {
+  #setLogin(isGuarded: boolean, masterauth: string): Command[] {
     const { node, username = '' } = this.#probe.options;
-    return isGuarded ? guardUser(node) : username;
+    return [
+      ['config', 'SET', 'masteruser', isGuarded ? guardUser(node) : username],
+      ['config', 'SET', 'masterauth', masterauth],
+    ];
   }
 
   async #with(step: Step): Promise<Outcome> {
     const opened = await this.#open();
     if (opened.kind !== 'done') return opened;
     const run = opened.value;
-    const reply = await run([['info', 'server'], countCommands, listUsers, ['config', 'GET', 'masteruser']]);
+    const reply = await run([
+      ['info', 'server'],
+      countCommands,
+      listUsers,
+      linkQuestion,
+      ['config', 'GET', 'masteruser'],
+      ['config', 'GET', 'masterauth'],
+    ]);
     if (reply.kind !== 'done') return reply;
     // Without the permission to list users there is no guard, and files are saved as they are.
     const read = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isDenial(answer)) });
     if (read.kind !== 'done') return read;
-    const [info, counts, users, login] = reply.value;
+    const [info, counts, users, link, ...login] = reply.value;
+    const [masteruser, masterauth] = login.map((answer) => list(answer)[1]);
     return step(
-      new GuardState(this.#probe.options, { info, counts, users, masteruser: list(login)[1] }),
+      new GuardState(this.#probe.options, {
+        info,
+        counts,
+        users,
+        masteruser,
+        masterauth,
+        isConnecting: isConnecting(link),
+      }),
       run,
     );
   }

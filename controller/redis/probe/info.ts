@@ -89,6 +89,7 @@ export type BesideInfo = Pick<
   | 'modules'
   | 'otherAgent'
   | 'isStopping'
+  | 'hasUnlistedPod'
   | 'priority'
   | 'isUnannounced'
   | 'evictsAsReplica'

@@ -15,6 +15,8 @@ import { UserList } from './user-list.ts';
 const sentinelChannel = '__sentinel__:hello';
 /** A hook subscribes to this one before it lets Redis stop (docs/statefulset.md). */
 const stoppingChannel = '__understudy__:stopping';
+/** A pod that no controller has set up subscribes to this one on another pod. */
+const unlistedChannel = '__understudy__:unlisted';
 
 /** The sections of INFO that `viewOfInfo` reads from. */
 const sections = [
@@ -91,7 +93,7 @@ export class Look {
     this.#settings = [...new Set([...ownSettings, ...managedSettings])];
     this.#managed = new Set(managedSettings);
     this.#isRotating = password?.isRotating === true;
-    const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel, stoppingChannel];
+    const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel, stoppingChannel, unlistedChannel];
     const asked = password?.question === undefined ? [] : [password.question];
     const one = this.#settings.map((name): Command => ['config', 'GET', name]);
     this.#plain = [['info'], subscribers, ...one, ...asked];
@@ -124,6 +126,11 @@ export class Look {
   /** How often we have changed something there. An answer that was asked for before such a change is not remembered. */
   get changes(): number {
     return this.#changes;
+  }
+
+  /** As of the last complete look. */
+  get masterauth(): string | undefined {
+    return this.#shown?.shown.get('masterauth');
   }
 
   /** We are about to change something there. */
@@ -163,6 +170,7 @@ export class Look {
     const beside: BesideInfo = {
       otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
       ...(Number(list(subscribers)[3] ?? 0) > 0 && { isStopping: true }),
+      ...(Number(list(subscribers)[5] ?? 0) > 0 && { hasUnlistedPod: true }),
       priority: Number(shown.get('replica-priority') ?? 0),
       ...(shown.get('replica-announced') === 'no' && { isUnannounced: true }),
       ...(shown.get('replica-ignore-maxmemory') === 'no' && { evictsAsReplica: true }),

@@ -1,7 +1,8 @@
 import type { ConnectionOptions } from 'node:tls';
 import { Redis, Command as RedisCommand } from 'ioredis';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
-import { type Answer, type Answers, type Command, textOf } from '../answers.ts';
+import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
+import type { Standing } from '../membership/membership.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
 import { Deadline } from './deadline.ts';
@@ -51,6 +52,10 @@ export class Connection implements Wire {
   #identity: ClientIdentity = { id: 0, address: '' };
   /** The connection logged in with the previous password. */
   isFormer = false;
+  /** As of the login. */
+  standing: Standing | undefined;
+  /** The server has another address than the one that was dialled. */
+  isBehindProxy = false;
   #certificate: ServerCertificate | undefined;
   #error: unknown;
   #onLost: (() => void) | undefined;
@@ -78,7 +83,9 @@ export class Connection implements Wire {
     const outcome = await connection.#connect(deadline);
     if (outcome === 'connected') return connection.#logIn(predecessor, deadline);
     connection.close();
-    if (outcome === 'late') return { kind: 'none', view: { state: 'silent' } };
+    const isUnresolved = options.membership?.names.isWaitingFor(options.host) === true;
+    if (outcome === 'late')
+      return { kind: 'none', view: isUnresolved ? unresolvedView : { state: 'silent' } };
     if (outcome === 'plain') return { kind: 'none', view: withoutTlsView };
     return connection.#whyFailed();
   }
@@ -226,10 +233,7 @@ export class Connection implements Wire {
     if (reply.kind === 'answered') {
       this.#options.roundTrip.noteHandshake(performance.now() - sentAt);
       const fault = reply.answers.find((answer) => 'error' in answer);
-      if (fault === undefined) {
-        this.#identity = identityOf(reply.answers.at(-1));
-        return { kind: 'open', connection: this };
-      }
+      if (fault === undefined) return this.#unlessForeign(reply.answers);
       const [former, ...earlier] = options.formerPasswords ?? [];
       const refused = viewOfErrorReply(fault.error).state === 'unauthorised';
       if (refused && former !== undefined) {
@@ -243,6 +247,21 @@ export class Connection implements Wire {
     // With TLS 1.3 a server refuses the client's certificate, or its absence, only after the handshake.
     if (reply.kind === 'lost') return this.#whyFailed();
     return { kind: 'none', view: reply.kind === 'garbled' ? garbledView : { state: 'silent' } };
+  }
+
+  /** A connection ends with its server's process, so this check holds for every command over it. */
+  #unlessForeign(answers: readonly Answer[]): Opened {
+    const { membership, port } = this.#options;
+    const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
+    this.standing = membership?.standingOf(this.#options, { masterauth, announced });
+    if (this.standing === 'foreign') {
+      this.close();
+      return { kind: 'none', view: foreignView };
+    }
+    this.#identity = identityOf(answers.at(-1));
+    const ownAddress = /\bladdr=(\S+)/.exec(textOf(answers.at(-1)))?.[1]?.replace(/[[\]]/g, '');
+    this.isBehindProxy = ownAddress !== `${this.#tcp.remoteAddress}:${port}`;
+    return { kind: 'open', connection: this };
   }
 
   #read(results: readonly Result[]): Answers {
@@ -277,6 +296,15 @@ const longestLoginMs = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOption
 
 export const garbledView: NoAnswer = { state: 'unusable', detail: 'it does not speak the Redis protocol' };
 
+/** The node itself may be anywhere, and in any state. */
+export const foreignView: NoAnswer = {
+  state: 'silent',
+  detail: 'another server has its address',
+  isForeign: true,
+};
+
+const unresolvedView: NoAnswer = { state: 'silent', detail: 'DNS does not answer for its name' };
+
 const withoutTlsView: NoAnswer = {
   state: 'unusable',
   detail:
@@ -288,6 +316,8 @@ function logInCommands(options: RedisNodeOptions, predecessor: ClientIdentity | 
   commands.push(['client', 'SETNAME', options.connectionName]);
   if (predecessor !== undefined)
     commands.push(['client', 'KILL', 'ID', predecessor.id, 'ADDR', predecessor.address]);
+  if (options.membership !== undefined)
+    commands.push(['config', 'GET', 'masterauth'], ['config', 'GET', 'replica-announce-ip']);
   commands.push(['client', 'INFO']);
   return commands;
 }

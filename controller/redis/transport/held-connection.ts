@@ -1,12 +1,22 @@
-import type { Answers, Command } from '../answers.ts';
-import type { RedisNodeOptions } from '../options.ts';
-import { type ClientIdentity, Connection, type ConnectionTerms, type Opened } from './connection.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Answers, type Command, list } from '../answers.ts';
+import { withoutMark } from '../membership/group-mark.ts';
+import { defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
+import {
+  type ClientIdentity,
+  Connection,
+  type ConnectionTerms,
+  foreignView,
+  type Opened,
+} from './connection.ts';
 import type { Deadline } from './deadline.ts';
 import { RoundTrip } from './round-trip.ts';
 import { tlsTerms } from './tls-terms.ts';
 
 /** A server that accepts and closes this many connections in a row counts as unusable. */
 const maxAttempts = 3;
+/** The pauses (s) between new lookups of a name that may have been outdated. Together they outlast a usual DNS cache. */
+const recheckSeconds = [5, 10, 20, 40, 240];
 
 /** The one lasting connection to a node. It is opened when needed, with one attempt at a time. */
 export class HeldConnection {
@@ -17,6 +27,7 @@ export class HeldConnection {
   #opening: Promise<Opened> | undefined;
   #predecessor: ClientIdentity | undefined;
   #closed = false;
+  #isForeign = false;
 
   constructor(options: RedisNodeOptions) {
     const secure = tlsTerms(options);
@@ -31,7 +42,7 @@ export class HeldConnection {
       this.#opening ??= this.#open();
       const late = { kind: 'none' as const, view: { state: 'silent' as const } };
       const opened = await deadline.race(this.#opening, late);
-      if (opened.kind !== 'closed') return opened;
+      if (opened.kind !== 'closed') return this.#stillForeign(opened);
       if (attempt === maxAttempts) return noConnection(closing(this.#terms.secure !== undefined));
     }
   }
@@ -50,6 +61,13 @@ export class HeldConnection {
     this.#current?.close();
   }
 
+  /** Silence, or a name that has vanished, does not give the node its address back. */
+  #stillForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
+    const view = opened.kind === 'none' ? opened.view : undefined;
+    this.#isForeign = view?.state === 'silent' && (this.#isForeign || view.isForeign === true);
+    return this.#isForeign ? { kind: 'none', view: foreignView } : opened;
+  }
+
   async #open(): Promise<Opened> {
     const opened = await Connection.open(this.#terms, this.#predecessor);
     this.#opening = undefined;
@@ -60,11 +78,35 @@ export class HeldConnection {
       return noConnection('this controller has closed its connection');
     }
     this.#current = connection;
+    this.#isForeign = false;
     this.#predecessor = connection.identity;
     connection.onLost = () => {
       for (const listener of this.#lostListeners) listener();
     };
+    if (connection.standing === 'unproved') void this.#leaveIfMoved(connection);
     return opened;
+  }
+
+  /** Gives up a server that only its name vouched for, if that name leads elsewhere after all. */
+  async #leaveIfMoved(connection: Connection): Promise<void> {
+    const [{ host, membership }, ip] = [this.#terms, connection.resolvedIp];
+    for (const seconds of ip === undefined ? [] : recheckSeconds) {
+      await delay(seconds * 1000, undefined, { ref: false });
+      if (!connection.isOpen) return;
+      const found = await membership?.names.addressesOf(host).catch(() => undefined);
+      if (found === undefined || found.some(({ address }) => address === ip)) continue;
+      await this.#removeOwnMark(connection);
+      connection.close();
+    }
+  }
+
+  /** With this group's mark, the server would be foreign to its own. */
+  async #removeOwnMark(connection: Connection): Promise<void> {
+    const { membership, triesWrites: isController } = this.#terms;
+    const reply = await connection.run([['config', 'GET', 'masterauth']], defaultTimeoutMs);
+    const [, masterauth = ''] = reply.kind === 'answered' ? list(reply.answers[0]) : [];
+    if (isController && membership?.standingOf(this.#terms, { masterauth }) === 'member')
+      await connection.run([['config', 'SET', 'masterauth', withoutMark(masterauth)]], defaultTimeoutMs);
   }
 }
 

@@ -1,10 +1,9 @@
 import { Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { AbstractConnector } from 'ioredis';
+import type { RedisNodeOptions } from '../options.ts';
 
-interface Target {
-  readonly host: string;
-  readonly port: number;
+interface Target extends Pick<RedisNodeOptions, 'host' | 'port' | 'membership'> {
   /** Absent: without TLS. */
   readonly secure?: ConnectionOptions;
 }
@@ -28,7 +27,7 @@ export class TcpSocket extends Socket {
 }
 
 /** Makes ioredis connect over this socket. */
-export function connectorOver(tcp: TcpSocket, { host, port, secure }: Target) {
+export function connectorOver(tcp: TcpSocket, { host, port, secure, membership }: Target) {
   return class TcpConnector extends AbstractConnector {
     constructor() {
       super(0);
@@ -38,7 +37,7 @@ export function connectorOver(tcp: TcpSocket, { host, port, secure }: Target) {
       this.stream = secure === undefined ? tcp : connectTls({ ...secure, socket: tcp });
       // ioredis listens only for the first error. After a refused certificate there is a second one: a failed write.
       this.stream.on('error', () => undefined);
-      tcp.connect({ host, port });
+      tcp.connect({ host, port, lookup: membership?.names.lookup });
       return Promise.resolve(this.stream);
     }
 

@@ -1641,6 +1641,9 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
+                groupId:
+                  description: Marks the servers of this group. The controller changes no server with another ID
+                  type: string
                 currentPrimary:
                   description: Node that is primary now
                   type: string
@@ -3673,6 +3676,27 @@ spec:
                       redisOutsideUnit:
                         description: Its Redis is not run by spec.redis.unit, or was not when last seen
                         type: boolean
+                      addresses:
+                        description: "Only in a group with host names: the addresses that replace them while DNS is silent"
+                        type: object
+                        required:
+                          - host
+                        properties:
+                          host:
+                            description: Its redis.host
+                            type: string
+                          ips:
+                            description: Where that name has led, beginning with the address at which the controller last reached it
+                            type: array
+                            items:
+                              description: An IP address
+                              type: string
+                          linkIp:
+                            description: The address of its primary when its replication link was last up
+                            type: string
+                          resolvesAlike:
+                            description: It reaches its primary at the same address as the controller does
+                            type: boolean
                       integrity:
                         description: Whether the node applied every write. Absent when nothing suggests otherwise
                         type: object

@@ -27,7 +27,7 @@ need_role() { # "HOST PORT", or nothing for a primary
 
 need_login() { # USER PASSWORD
   local declared hash rule rules=''
-  if [ -n "$2" ] || [ "$(last_value 'masterauth|primaryauth')" = "$placeholder" ]; then
+  if [ -n "$2" ] || last_value 'masterauth|primaryauth' | grep -q "$placeholder\$"; then
     need_setting 'masterauth|primaryauth' "$2"
   fi
   need_setting 'masteruser|primaryuser' "$1"

@@ -98,5 +98,5 @@ disk $free
 cpu $cpu
 lease $lease
 ${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
-  unsent=$unsent$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks
+  unsent=${unsent}keeps-mark$newline$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks
 }

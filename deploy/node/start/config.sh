@@ -39,7 +39,7 @@ own_lines() { # CONFIG_FILE
   [ "$passwords" != new ] || [ -z "$(merge_config masterauth)" ] || return 0
   # Redis logs in as its masteruser only if it has a password.
   [ "$own_user" = - ] || : "${password:=$placeholder}"
-  printf 'masterauth %s\n' "$(quoted "$password")"
+  printf 'masterauth %s\n' "$(quoted "$(mark_of "$own_user")$password")"
 }
 
 # Compares the passwords that the files give the group's user with the record, and prints:

@@ -28,14 +28,16 @@ readmit_replicas() { # [ID]: an earlier replication ID, of which this server has
     case $newline$users in *"${newline}user $user on "*) continue ;; esac
     { [ "$peer" != - ] && is_behind "${peer#*=}" "$value" $1; } || continue
     # As defineUser in controller/redis/guard/guard-users.ts. The password goes by stdin, since arguments are public.
-    [ "$(password_rule | ask_redis -x acl setuser "$user" reset on resetchannels -@all +psync +sync +replconf +ping)" != OK ] ||
+    password_rule '' | ask_redis -x acl setuser "$user" reset resetchannels -@all +psync +sync +replconf +ping >/dev/null &&
+      [ "$(password_rule "$(mark_of "$user")" | ask_redis -x acl setuser "$user" on)" = OK ] &&
       echo "Admitted ${peer%%=*} without a controller: Redis here has every write that it has."
   done
+  return 0
 }
-password_rule() {
+password_rule() { # MARK
   local password=''
   { read -r _ && IFS= read -r password; } <"$login_folder/login"
-  if [ -n "$password" ]; then printf '>%s' "$password"; else printf nopass; fi
+  printf '>%s' "$1${password:-$placeholder}"
 }
 
 # For the watchdog of a primary without replicas: ACL LOAD drops all admissions. It runs in the background, at most every

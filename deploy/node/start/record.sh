@@ -5,7 +5,7 @@
 #               HOST:PORT, or - on the primary itself. FENCE is min-replicas-to-write, and PEERS is NAME=HOST:PORT,… or -
 #               A primary with the FENCE 1001 is assigned as a standby.
 #   epoch       that of the controller's last assignment
-#   directives  "# PATH" of the config file, then settings and users as lines of such a file
+#   directives  "# PATH" of the config file, "# mark USER MARK" for each node, then settings and users as lines of such a file
 #   passwords   the hash of every password that the group has had here
 #   file-state  the config file's lines on role and guard, as of the record
 #   login, ca   the Redis credentials
@@ -51,6 +51,7 @@ store() { # NAME TEXT
   [ ! -e "$file" ] || [ "$(cat "$file")" != "$2" ] || return 0
   printf %s "${2:+$2$newline}" >"$file.$$" && durable "$file.$$" && mv "$file.$$" "$file"
 }
+mark_of() { sed -n "s/^# mark $1 //p" "$lib/start/directives" 2>/dev/null; } # GUARD_USER
 hashes_in() { grep '^user ' | grep -v "^user $guard_prefix" | grep -oE '#[0-9a-f]{64}'; }
 
 # Prints the directives on stdin, up to an empty line. The controller's key must not make Redis load code or write elsewhere.

@@ -8,6 +8,10 @@ export interface GuardView {
   readonly isOn: boolean;
   /** The nodes that may replicate from this server. Absent: the controller is not allowed to manage ACL users here. */
   readonly admitted?: readonly string[];
+  /** The controller would put the group's ID into its replication login. */
+  readonly canCarryMark?: boolean;
+  /** The ID that is there. */
+  readonly groupId?: string;
   /** A guard user is missing, or its passwords or permissions differ from what the controller sets. */
   readonly isOutdated?: boolean;
   /** The replication login is incomplete, or a file that the controller may overwrite may admit replicas after a restart. */

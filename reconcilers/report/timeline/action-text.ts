@@ -15,6 +15,8 @@ export function actionText(action: Action): string {
       return action.beforePromotion === true
         ? `Make ${action.node} a replica of ${action.to}, so that it cannot return to the old primary.`
         : `Make ${action.node} a replica of ${action.to}${action.wasPrimary ? ' and disconnect its clients' : ''}.`;
+    case 'readdress':
+      return `Have ${action.node} reach its primary ${action.to} at ${action.host}.`;
     case 'reconnectReplica':
       return `Close ${action.node}'s stalled replication link, so that it reconnects to ${action.to}.`;
     case 'startUnits':

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LocalHost } from '../../../controller/hosts/local/local-host.ts';
+import { withoutMark } from '../../../controller/redis/membership/group-mark.ts';
 import type { Status } from '../../../crd/status.ts';
 import { info } from '../../support/redis/info.ts';
 import { type CrashStage, type NodeName, nodeNames, redisUnit, units } from './crash-stage.ts';
@@ -110,7 +111,8 @@ async function writesAt(stage: CrashStage, node: NodeName): Promise<string> {
 function pairs(config: readonly string[], stage: CrashStage): Record<string, string> {
   const found: Record<string, string> = {};
   for (let at = 0; at < config.length; at += 2) {
-    const value = config[at + 1] ?? '';
+    const value = withoutMark(config[at + 1] ?? '');
+    if (value !== config[at + 1]) found.mark = 'present';
     found[config[at] ?? ''] = value === stage.password ? 'present' : value.length === 32 ? 'former' : value;
   }
   return found;

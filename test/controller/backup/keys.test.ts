@@ -156,6 +156,6 @@ test('the commands escape key names, list them all in JSON, and explain a primar
   const { err } = await servers.command('restore', 'latest', '--keys', '*');
   assert.match(
     err,
-    /Cannot connect to the primary a: connect ECONNREFUSED.*Nothing was changed.*understudy status/s,
+    /Cannot connect to the primary a: it has no running Redis.*Nothing was changed.*understudy status/s,
   );
 });

@@ -136,8 +136,8 @@ class Stage {
     for (const { configFile } of this.servers)
       await until(`${configFile} has the new password`, async () => {
         const config = await readFile(configFile, 'utf8');
-        return ['requirepass', 'masterauth'].every((name) =>
-          new RegExp(`^${name} "?${this.password}"?$`, 'm').test(config),
+        return ['requirepass "?', `masterauth "?understudy-group-${this.status.groupId}-\\w+:`].every(
+          (start) => new RegExp(`^${start}${this.password}"?$`, 'm').test(config),
         );
       });
   }

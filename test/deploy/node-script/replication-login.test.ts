@@ -33,10 +33,16 @@ onShells('leaving the controller', (stage) => {
       const admin = await redis.admin();
       for (const node of ['a', 'b']) await admin.acl('SETUSER', `understudy-replica-${node}`, 'off');
       await admin.config('SET', 'masteruser', 'understudy-replica-a');
+      await admin.config(
+        'SET',
+        'masterauth',
+        `understudy-group-${'1'.repeat(16)}-${'2'.repeat(8)}:pass:word`,
+      );
       await stage().useReal('redis-cli');
       await stage().put(record, 'understudy-replica-a - 0 6379 -\n');
       const { stdout, stderr } = await leave(redis);
       assert.deepEqual(await admin.config('GET', 'masteruser'), ['masteruser', ''], stdout + stderr);
+      assert.deepEqual(await admin.config('GET', 'masterauth'), ['masterauth', 'pass:word']);
       assert.match(String(await admin.acl('LIST')), /replica-a off .*replica-b on /);
       assert.equal(await stage().get(`${run}/login`), undefined);
       assert.equal(await stage().get(record), undefined);

@@ -12,6 +12,9 @@ import { HookedNode, userOf } from './hooked-node.ts';
 const rdb = { save: '3600 1' };
 const aof = { appendonly: true };
 
+const markOf = (node: string): string => `understudy-group-${'1'.repeat(16)}-${node.repeat(8)}:`;
+const marks = ['#', ...['a', 'b'].map((node) => `# mark ${userOf(node)} ${markOf(node)}`)].join('\n');
+
 /** A guarded primary a and its replica b. Their config files know nothing of that. */
 async function pair(t: TestContext, options: RedisServerOptions): Promise<[HookedNode, HookedNode]> {
   const common = { password: 'secret', ...options, settings: { 'repl-diskless-sync-delay': '0' } };
@@ -29,8 +32,12 @@ async function pair(t: TestContext, options: RedisServerOptions): Promise<[Hooke
   const hooked = async (redis: RedisServer, name: string, words: readonly string[]): Promise<HookedNode> => {
     const node = await HookedNode.around(t, redis);
     await redis.call('CONFIG', 'SET', 'masteruser', userOf(name));
+    await redis.call('CONFIG', 'SET', 'masterauth', markOf(name) + (password || 'understudy-no-password'));
     const record = ['save-start', group, '1', userOf(name), ...words];
-    assert.equal(verdict(await node.host.run(record, { stdin: `${login}\n\n${password}\n` })), 'done');
+    assert.equal(
+      verdict(await node.host.run(record, { stdin: `${marks}\n${login}\n\n${password}\n` })),
+      'done',
+    );
     return node;
   };
   await a.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
@@ -67,6 +74,7 @@ test('both nodes come back from their AOF, though its command line makes the pri
   await assertWorks(a, b);
   await rm(join(b.host.folder, 'state/hold'));
   await showing;
+  assert.deepEqual(await b.redis.call('CONFIG', 'GET', 'masterauth'), ['masterauth', `${markOf('b')}secret`]);
   assert.equal((await a.probe()).journal?.at(-1)?.event, 'promotion');
 });
 

@@ -2,6 +2,7 @@ import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/fail
 import { killAfterSecondsOf } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { SecretsPort } from '../../../ports/secrets.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import type { HostNames } from '../../../redis/transport/host-names.ts';
 import type { LeaseOptions, RedisAccess } from '../lease-order.ts';
 import { NodeScript } from '../node-script.ts';
 import { SshFence } from '../ssh-fence.ts';
@@ -45,9 +46,15 @@ export async function reachBySsh(
   group: FailoverGroup,
   redisLogin: RedisLogin,
   secrets: Pick<SecretsPort, 'read'>,
+  names?: HostNames,
 ): Promise<SshReach> {
   const { metadata, spec } = group;
-  const login = sshLogins(group, secrets);
+  const login = (target: SshTarget): SshLogin => ({
+    ...sshLogins(group, secrets)(target),
+    lookup: names?.lookup,
+  });
+  // A fence is first needed in a failure, which may have taken the name server with it.
+  for (const { fence } of spec.nodes) if (fence) names?.addressesOf(fence.ssh.host).catch(() => undefined);
   const first = spec.nodes.flatMap(({ ssh, fence }) => ssh ?? fence?.ssh ?? [])[0];
   if (first !== undefined) {
     const { read, places } = login(first);

@@ -116,8 +116,15 @@ function joinWrites(socket: Socket): void {
 }
 
 /** TCP keepalives end a login whose host has restarted meanwhile. */
-function connectWithin({ host, port }: SshLogin, limitMs: number): Socket {
-  const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepaliveMs });
+function connectWithin({ host, port, lookup }: SshLogin, limitMs: number): Socket {
+  const socket = connect({
+    host,
+    port,
+    lookup,
+    noDelay: true,
+    keepAlive: true,
+    keepAliveInitialDelay: keepaliveMs,
+  });
   const timer = setTimeout(() => socket.destroy(new Error('the connection timed out')), limitMs);
   for (const event of ['connect', 'close']) socket.once(event, () => clearTimeout(timer));
   return socket;

@@ -1,3 +1,4 @@
+import type { LookupFunction } from 'node:net';
 import type { Secret } from '../../../ports/secret.ts';
 
 /**
@@ -26,6 +27,7 @@ export interface SshLogin extends SshTarget {
   readonly places: { readonly privateKey: string; readonly knownHosts: string };
   /** Socket of an ssh-agent, whose keys are tried after the private key: for people, not for the controller. */
   readonly agent?: string;
+  readonly lookup?: LookupFunction | undefined;
 }
 
 /** Why there is no connection. Nothing was sent to the host then. */

@@ -1,0 +1,89 @@
+import type { LookupAddress } from 'node:dns';
+import { ADDRCONFIG } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+import { isIP, type LookupFunction } from 'node:net';
+import { Deadline } from './deadline.ts';
+
+type Resolve = (host: string) => Promise<LookupAddress[]>;
+
+/** After this long (ms) without an answer, a connection goes to the last known address. */
+const patienceMs = 100;
+/** One lost packet costs a resolver 5 s, so only a longer wait (ms) is reported. */
+const silenceMs = 6_000;
+
+interface Name {
+  last?: LookupAddress[];
+  pending?: Promise<LookupAddress[]> | undefined;
+  /** When (ms) the first question went out that no name server has answered. */
+  unansweredSince?: number | undefined;
+}
+
+/** Looks host names up for each new connection, but does not depend on the name server once it has an address. */
+export class HostNames {
+  readonly #resolve: Resolve;
+  readonly #names = new Map<string, Name>();
+
+  constructor(resolve: Resolve = (host) => lookup(host, { all: true, hints: ADDRCONFIG })) {
+    this.#resolve = resolve;
+  }
+
+  /** For `net.connect`. */
+  readonly lookup: LookupFunction = (host, { all }, callback) => {
+    this.addressesOf(host).then(
+      (found) => (all ? callback(null, found) : callback(null, found[0]?.address ?? '', found[0]?.family)),
+      (error: Error) => callback(error, ''),
+    );
+  };
+
+  /** An address from the record, for a process that starts while the name server is silent. */
+  assume(host: string, address: string | undefined): void {
+    if (address !== undefined) this.#nameOf(host).last ??= [{ address, family: isIP(address) }];
+  }
+
+  /** Rejects if the name does not exist, or if nothing is known of it. */
+  async addressesOf(host: string): Promise<LookupAddress[]> {
+    const name = this.#nameOf(host);
+    const [wasAnswering, { last }] = [name.unansweredSince === undefined, name];
+    const answer = this.#ask(host, name);
+    if (last === undefined) return answer;
+    const orLast = answer.catch((error) => (isTemporary(error) ? last : Promise.reject(error)));
+    return new Deadline(wasAnswering ? patienceMs : 0).race(orLast, last);
+  }
+
+  isWaitingFor(host: string): boolean {
+    return this.#names.get(host)?.unansweredSince !== undefined;
+  }
+
+  /** Whether the name server has stopped answering. Until it answers, each call makes sure that it is being asked. */
+  isSilent(host: string): boolean {
+    const name = this.#names.get(host);
+    if (name?.unansweredSince === undefined) return false;
+    this.#ask(host, name).catch(() => undefined);
+    return performance.now() - name.unansweredSince >= silenceMs;
+  }
+
+  #nameOf(host: string): Name {
+    const name = this.#names.get(host) ?? {};
+    this.#names.set(host, name);
+    return name;
+  }
+
+  /** One question at a time, since each holds a thread until the resolver gives up. */
+  #ask(host: string, name: Name): Promise<LookupAddress[]> {
+    name.unansweredSince ??= performance.now();
+    name.pending ??= this.#resolve(host).then(
+      (found) => {
+        Object.assign(name, { last: found, pending: undefined, unansweredSince: undefined });
+        return found;
+      },
+      (error) => {
+        name.pending = undefined;
+        if (!isTemporary(error)) name.unansweredSince = undefined;
+        throw error;
+      },
+    );
+    return name.pending;
+  }
+}
+
+const isTemporary = ({ code }: NodeJS.ErrnoException): boolean => code === 'EAI_AGAIN';

@@ -1,0 +1,75 @@
+/** Redis blocks while it looks up its primary's name, so replicas are pinned to an IP address (docs/design/identity.md#names). */
+import type { NodeAddresses } from '../../../crd/status/address-status.ts';
+import type { NodeStatus, Status } from '../../../crd/status.ts';
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import { admittedBy } from './resync-guard.ts';
+
+/** A replica that was away may still have one of this many earlier addresses of its primary. */
+const keptIps = 8;
+/** How long (ms) a pinned address may fail before the replica gets the name again. */
+const trialMs = 5_000;
+
+/** Such an address means another machine on every machine. */
+const isLocal = (ip: string): boolean => /^(127\.|::1$|fe80:)/.test(ip);
+
+/** The controller's address for a primary, if the replicas have been seen to resolve names as it does. */
+export function sharedIp(
+  { nodes = [] }: Status,
+  { primary, replica = '' }: Readonly<Record<'primary' | 'replica', string | undefined>>,
+): string | undefined {
+  const verdicts = nodes.map(({ addresses }) => addresses?.resolvesAlike);
+  if (primary === undefined || !verdicts.includes(true) || verdicts.includes(false)) return undefined;
+  return isLocal(primary) && !isLocal(replica) ? undefined : primary;
+}
+
+const sourceOf = ({ nodes }: GroupFacts, { follows }: NodeFacts): NodeFacts | undefined =>
+  nodes.find(({ name, primary }) => name === follows && primary !== undefined);
+
+/** Redis sends the server name of TLS only if it was given one, and a proxy may route by it. */
+export const needsName = ({ spec }: GroupFacts, { replica }: NodeFacts, { data }: NodeFacts): boolean =>
+  spec.redis.tls !== undefined && (data?.isBehindProxy === true || replica?.linkIp !== data?.ip);
+
+/** Since when a replica that may connect to its live primary has not, at the address that it is pinned to. */
+export function failingPinNow(group: GroupFacts, node: NodeFacts): NodeFacts['memory']['failingPin'] {
+  const { name, replica, memory } = node;
+  if (replica?.isPinned !== true || replica.link !== 'down') return undefined;
+  const source = sourceOf(group, node);
+  if (source === undefined || !admittedBy(source).includes(name)) return undefined;
+  return memory.failingPin?.ip === replica.linkIp
+    ? memory.failingPin
+    : { ip: replica.linkIp, since: group.now };
+}
+
+/** An address that has worked, and at which the primary still is, is right: the network is at fault. */
+export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
+  const { replica, memory, recorded } = node;
+  const { ip, since = group.now } = memory.failingPin ?? {};
+  if (group.now - since < trialMs || replica?.isInHandshake === true) return false;
+  return ip !== recorded?.addresses?.linkIp || ip !== sourceOf(group, node)?.data?.ip;
+}
+
+export function addressesOnRecord(group: GroupFacts, node: NodeFacts): Pick<NodeStatus, 'addresses'> {
+  const { name, spec, data, recorded } = node;
+  const host = spec?.redis.host ?? '';
+  const known = recorded?.addresses?.host === host ? recorded.addresses : undefined;
+  const link = linkOf(group, node);
+  if (known === undefined && data?.ip === undefined && link === undefined) return {};
+  const followed = group.nodes.map(({ follows, replica }) =>
+    follows === name ? replica?.linkIp : undefined,
+  );
+  const ips = [...new Set([data?.ip ?? known?.ips?.[0], ...followed, ...(known?.ips ?? [])])]
+    .filter((ip) => ip !== undefined)
+    .slice(0, keptIps);
+  return { addresses: { ...known, host, ...(ips.length > 0 && { ips }), ...link } };
+}
+
+function linkOf(
+  group: GroupFacts,
+  node: NodeFacts,
+): Pick<NodeAddresses, 'linkIp' | 'resolvesAlike'> | undefined {
+  const linkIp = node.replica?.linkIp;
+  const source = linkIp === undefined ? undefined : sourceOf(group, node);
+  if (source === undefined) return undefined;
+  if (node.inSyncWith === undefined) return hasWrongPin(group, node) ? { resolvesAlike: false } : undefined;
+  return { linkIp, resolvesAlike: linkIp === source.data?.ip && !needsName(group, node, source) };
+}

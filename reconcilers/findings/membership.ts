@@ -1,0 +1,34 @@
+import type { GroupFacts } from '../facts/group-facts.ts';
+import { type Finding, Reason } from '../reasons.ts';
+
+/** A pod of the group takes itself for unlisted until it has its guard, and its announcement lasts this long (ms). */
+const announcementMs = 20_000;
+
+/** Where the spec's names and the servers behind them do not match. */
+export function membershipFindings({ nodes, now }: GroupFacts): Finding[] {
+  const found: Finding[] = [];
+  for (const { name, spec, redis } of nodes)
+    if (redis.state === 'silent' && redis.isForeign === true)
+      found.push({
+        reason: Reason.ForeignServer,
+        subject: name,
+        message: `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}. The controller leaves that server alone, and keeps looking for ${name}. If this lasts, check spec.nodes, DNS and DHCP. For a cloned machine, see docs/troubleshooting.md.`,
+      });
+  if (nodes.some(({ isDnsSilent }) => isDnsSilent))
+    found.push({
+      reason: Reason.DnsSilent,
+      message:
+        "DNS does not answer for the nodes' names, so the controller uses their last known addresses. It cannot find a node that gets a new one. Check the controller's name servers.",
+    });
+  const isSettled =
+    nodes.every(
+      ({ primary, memory }) => primary !== undefined || now - (memory.inSyncSince ?? now) >= announcementMs,
+    ) && nodes.some(({ replica }) => replica !== undefined);
+  if (nodes.some(({ data }) => data?.hasUnlistedPod === true) && isSettled)
+    found.push({
+      reason: Reason.PodNotListed,
+      message:
+        'A pod of the StatefulSet is not in spec.nodes. It cannot take over, and a rollout waits for it. Add it to spec.nodes, or scale the StatefulSet down; with the chart, set the value replicas.',
+    });
+  return found;
+}
