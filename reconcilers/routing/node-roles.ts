@@ -2,7 +2,9 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { nodeAt } from '../facts/derive.ts';
 import type { NodeObservation, ServerView } from '../facts/observation.ts';
+import { hears } from '../facts/replication/replication-link.ts';
 import { maxLagSeconds } from '../fencing/isolated-writes.ts';
+import { Reason } from '../reasons.ts';
 import { recordedRival } from '../report/unconnected.ts';
 
 export type RedisProbe = readonly Pick<NodeObservation, 'name' | 'redis'>[];
@@ -22,6 +24,8 @@ export interface NodeRole {
   readonly name: string;
   readonly role: NodeStatus['role'];
   readonly isPortClosed: boolean;
+  /** Another server has its address, and no replica still hears it. */
+  readonly isForeign: boolean;
   /** It is a primary that refuses writes for lack of replicas. */
   readonly isFenced: boolean;
   /** Its answer to the probe. */
@@ -40,6 +44,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
       name,
       role: view?.role ?? recorded?.role ?? 'unknown',
       isPortClosed: (redis?.state ?? recorded?.reason) === 'refused',
+      isForeign: hasForeignAddress({ spec, status, probe }, name),
       isFenced: view !== undefined && lacksReplicas(view),
       view,
       recorded,
@@ -53,6 +58,21 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
   return nodes.map((node) =>
     node.role === 'unknown' && sources.includes(node.name) ? { ...node, role: 'primary' } : node,
   );
+}
+
+function hasForeignAddress({ spec, status, probe }: Knowledge, node: string): boolean {
+  if (probe === undefined) {
+    const reasons = (status.findings ?? [])
+      .filter(({ subject }) => subject === node)
+      .map(({ reason }) => reason);
+    return reasons.includes(Reason.ForeignServer) && !reasons.includes(Reason.PrimaryIsolatedFromController);
+  }
+  const hearsIt = ({ redis }: RedisProbe[number]): boolean =>
+    redis.state === 'answers' &&
+    redis.role === 'replica' &&
+    nodeAt(redis, spec) === node &&
+    hears(redis, spec.failover);
+  return probe.some(({ name, redis }) => name === node && 'isForeign' in redis) && !probe.some(hearsIt);
 }
 
 function lacksReplicas(view: ServerView): boolean {

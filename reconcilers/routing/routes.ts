@@ -43,7 +43,9 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
   const found =
     promotedTarget(status, roles, before) ?? standingPrimary(status, roles, { goesByRoles, before });
   const isKnown = !isBlind && !(known.isStale === true && isFencedAlone(roles, found));
-  const primary = isKnown ? found : undefined;
+  const isOwn = (node: string | undefined): boolean =>
+    !roles.some(({ name, isForeign }) => name === node && isForeign);
+  const primary = isKnown && isOwn(found) ? found : undefined;
   return {
     spec,
     epoch: epochOf(status),
@@ -51,7 +53,7 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
     isKnown,
     isInDoubt: hasEnded(roles, primary) || (probe === undefined && isMoving(status, primary)),
     extraPrimaries: extraPrimaries(roles, primary, before),
-    readers: readersOf(known, roles, primary, before?.readers),
+    readers: readersOf(known, roles, primary, before?.readers).filter(({ name }) => isOwn(name)),
   };
 }
 

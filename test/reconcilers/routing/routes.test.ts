@@ -239,3 +239,16 @@ test('routes are the same whatever their epoch', () => {
   assert.equal(areSameRoutes(routes, { ...routes, readers: [] }), false);
   assert.equal(areSameRoutes(routes, { ...routes, spec: { ...routes.spec } }), false);
 });
+
+test('no client is sent to an address at which another group has its server', () => {
+  const foreign = { state: 'silent', isForeign: true } as const;
+  const { known } = pass(seeing(foreign, replicaOf('ct100', { link: 'down' })));
+  assert.equal(routesOf(known).primary, undefined);
+  assert.equal(routesOf({ ...known, probe: undefined }).primary, undefined);
+  assert.deepEqual(routesOf(pass(seeing(primaryView(), foreign)).known).readers, []);
+});
+
+test("a primary that still has its replica stays named, wherever the controller's DNS leads", () => {
+  const { known } = pass(seeing({ state: 'silent', isForeign: true }, replicaOf('ct100')));
+  assert.equal(routesOf(known).primary, 'ct100');
+});
