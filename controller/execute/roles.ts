@@ -1,7 +1,7 @@
 import { type EffectOf, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import { isClosedSinceStart } from '../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
-import { historyOf, isMovedByPings } from '../../reconcilers/lineage/history.ts';
+import { historyOf, isMovedByPings, noOffset } from '../../reconcilers/lineage/history.ts';
 import { keepalive } from '../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
@@ -63,7 +63,7 @@ function stillHolds(view: Extract<RedisView, { state: 'answers' }>, held: Held):
   const { replicationId, previousReplicationId, offset } = view;
   const isIts = replicationId === held.replicationId;
   const goesOn = view.role === 'primary' && previousReplicationId === held.replicationId;
-  return (isIts || goesOn) && offset >= held.offset;
+  return (isIts || goesOn) && (offset >= held.offset || held.offset === noOffset);
 }
 
 /** Whether the replica heard from its primary in the last second or so: we make primaries ping every second. */

@@ -1,7 +1,15 @@
 import type { LineageEntry } from '../../crd/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import { compare, everythingIn, extraBytesOf } from './compare.ts';
-import { entryOf, type History, isOnlyProtocol, type Ledger, pingBytes, type Server } from './history.ts';
+import {
+  entryOf,
+  type History,
+  isOnlyProtocol,
+  type Ledger,
+  noOffset,
+  pingBytes,
+  type Server,
+} from './history.ts';
 
 type Restart = NonNullable<LineageEntry['restart']>;
 type Probe = History & Pick<LastSeen, 'keys' | 'idleFrom'>;
@@ -43,6 +51,7 @@ export function restartsBehind(ledger: Ledger, history: History): Restart[] {
 
 /** PINGs are not data. One may lie between the last write and the probe that showed it. */
 function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
+  if (offset === noOffset) return 0;
   if (idleFrom === undefined) return bytes;
   const written = bytes - (offset - idleFrom);
   return written <= 0 || written === pingBytes ? 0 : bytes;

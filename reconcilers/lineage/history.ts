@@ -93,9 +93,11 @@ export function isOnlyProtocol(bytes: number, seconds: number): boolean {
 export const mayBeOverhead = (bytes: number): boolean =>
   [-1, 0, 1, 2, 3].some((pings) => (bytes - pings * pingBytes) % getAckBytes === 0);
 
-/** A replica without replication state shows the offset 1, which is no byte of data. */
+/** A replica without replication state shows this offset, which is no byte of data. Once promoted, it shows 0. */
+export const noOffset = 1;
+
 export const hasNoPosition = ({ role, offset }: Pick<Server, 'role' | 'offset'>): boolean =>
-  role === 'replica' && offset === 1;
+  role === 'replica' && offset === noOffset;
 
 /** A replica that has had no link since its start has copied nothing: its data is from its own files. */
 export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean =>

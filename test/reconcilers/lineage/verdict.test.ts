@@ -71,3 +71,8 @@ for (const [what, seen, back, bytes, isExact = false] of losses)
     const lastSeen = { ...old, time: '', ...seen };
     assert.deepEqual(lossOf([], successor, { lastSeen, returned }), { bytes, isExact });
   });
+
+test('the offset 1 of a replica without replication state is no lost byte after its promotion', () => {
+  const promoted = { replicationId: 'new', offset: 0, previousReplicationId: 'old', previousEndOffset: 1 };
+  assert.equal(verdictOn([], promoted, { ...old, offset: 1 }).bytes, 0);
+});
