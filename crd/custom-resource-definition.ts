@@ -170,7 +170,14 @@ export function customResourceDefinition(): unknown {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `failovergroups.${apiGroup}` },
+    metadata: {
+      name: `failovergroups.${apiGroup}`,
+      // Deleting the CRD would delete every group.
+      annotations: {
+        'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+        'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+      },
+    },
     spec: {
       group: apiGroup,
       names: {

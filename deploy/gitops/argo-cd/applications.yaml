@@ -15,7 +15,7 @@ spec:
     server: https://kubernetes.default.svc
     namespace: understudy-system
   syncPolicy:
-    # No prune: without the CRD every group would be gone, and without the controller none could be.
+    # No prune: without the controller, no group could be deleted.
     automated: { prune: false, selfHeal: true }
 ---
 apiVersion: argoproj.io/v1alpha1

@@ -17,6 +17,6 @@ spec:
     server: https://kubernetes.default.svc
     namespace: understudy-system
   syncPolicy:
-    # Pruning the CRD would delete every group.
+    # Without the controller, no group could be deleted.
     automated: { prune: false, selfHeal: true }
     syncOptions: [CreateNamespace=true]
