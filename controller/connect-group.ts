@@ -2,12 +2,13 @@ import type { FailoverGroup, NodeSpec } from '../crd/failover-group.ts';
 import type { Status } from '../crd/status.ts';
 import { managedSettings } from '../reconcilers/plan/settings/redis-config.ts';
 import { failureAt } from './backup/failures.ts';
+import { pulledSnapshots } from './connect-snapshots.ts';
 import { LocalHost } from './hosts/local/local-host.ts';
-import { PulledSnapshots } from './hosts/local/pulled-snapshots.ts';
 import { haveSameAppends } from './hosts/local/redis/append-only-proof.ts';
 import type { SshReach } from './hosts/ssh/transport/connect-ssh.ts';
 import type { ConnectGroup } from './loop/connected-groups.ts';
 import { isOwnNode } from './loop/own-machine.ts';
+import type { OpenFolder } from './ports/files/file-store.ts';
 import type { GroupNode } from './ports/group-nodes.ts';
 import type { SecretsPort } from './ports/secrets.ts';
 import { acceptedSpelling, directClient } from './redis/direct-client.ts';
@@ -39,8 +40,9 @@ export interface ConnectOptions {
   readonly connectionPrefix: string;
   /** Another controller can take over, so it does not matter on which node's machine this one runs. */
   readonly hasPeers?: boolean | undefined;
-  /** Where snapshots of nodes without a host are preserved. Absent: nowhere. */
+  /** Where snapshots of nodes without a host are preserved. Absent: where the spec says, or else in the database. */
   readonly stateDir?: string | undefined;
+  readonly databaseFolder?: OpenFolder | undefined;
 }
 
 /**
@@ -57,11 +59,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
     };
     const bySsh = await sshReach(group, common, options);
     const nodes = await Promise.all(
-      group.spec.nodes.map(async (node) => {
-        const connected = await connectNode(group, node, common, bySsh);
-        const pulled = pulledSnapshots(connected, { group, status, common, stateDir: options.stateDir });
-        return pulled === undefined ? connected : { ...connected, pulled };
-      }),
+      group.spec.nodes.map((node) => connectNode(group, node, { status, options, common, bySsh })),
     );
     return options.hasPeers === true ? nodes.map(({ hasController: _, ...node }) => node) : nodes;
   };
@@ -116,38 +114,19 @@ async function commonOptions(group: FailoverGroup, status: Status, options: Conn
   return { ...common, password, formerPasswords };
 }
 
-interface PullContext extends Pick<ConnectOptions, 'stateDir'> {
-  readonly group: FailoverGroup;
+interface Surroundings {
   readonly status: Status;
+  readonly options: ConnectOptions;
   readonly common: Common;
-}
-
-function pulledSnapshots(
-  node: GroupNode,
-  { group, status: { preserved = [] }, common, stateDir }: PullContext,
-): PulledSnapshots | undefined {
-  if (stateDir === undefined) return undefined;
-  const own = preserved.filter((snapshot) => snapshot.node === node.name && snapshot.onController === true);
-  return new PulledSnapshots({
-    stateDir,
-    group: group.metadata.name,
-    node: node.name,
-    recorded: own.map(({ path }) => path),
-    open: async ({ isDisconnected, runId }, signal) => {
-      // PSYNC needs no permission to read keys, and also brings the data that modules keep outside them.
-      if (!isDisconnected) return openRdbStream({ ...common, ...node.endpoint });
-      const { dumpReplica } = await import('./backup/keys/dump-replica.ts');
-      return dumpReplica(node, { runId, signal });
-    },
-  });
+  readonly bySsh: SshReach | undefined;
 }
 
 async function connectNode(
-  { spec }: FailoverGroup,
+  group: FailoverGroup,
   node: NodeSpec,
-  common: Common,
-  bySsh: SshReach | undefined,
+  { status, options, common, bySsh }: Surroundings,
 ): Promise<GroupNode> {
+  const { spec } = group;
   const { name, local } = node;
   const { membership } = common;
   const { host, port } = node.redis;
@@ -170,6 +149,14 @@ async function connectNode(
     direct: (login) => directClient({ ...common, host, port }, login),
     bulk: async (login) => BulkConnection.open(await redis.checkedOptions(), login),
   };
+  const pulled = pulledSnapshots(keys, {
+    ...options,
+    group,
+    status,
+    node: name,
+    checkedOptions: () => redis.checkedOptions(),
+    isController: options.connectionPrefix === controllerPrefix,
+  });
   return {
     name,
     endpoint: { host, port },
@@ -201,6 +188,7 @@ async function connectNode(
           Promise.reject(failureAt(`${name} gives no copy of its data`, cause)),
         ),
     ...(machine === undefined ? {} : { host: machine }),
+    ...(pulled === undefined ? {} : { pulled }),
     ...(fence === undefined ? {} : { fence }),
     ...(hasController ? { hasController } : {}),
   };

@@ -3,6 +3,7 @@ import { dnsLabel } from './field-formats.ts';
 import { checkAcross } from './partial-check.ts';
 import { addressSpec } from './spec/address-spec.ts';
 import { backupSpec } from './spec/backup-spec.ts';
+import { divergedDataSpec } from './spec/diverged-data-spec.ts';
 import { drillSpec } from './spec/drill-spec.ts';
 import { nodeSpec } from './spec/node-spec.ts';
 import { sinkKinds, sinkSpec } from './spec/notify-spec.ts';
@@ -71,6 +72,9 @@ const specFields = z.strictObject({
   failover: failoverSpec.prefault({}).describe('When and how to fail over.'),
   switchover: switchoverSpec.prefault({}).describe('How to switch over on request.'),
   failback: failbackSpec.prefault({}).describe('Whether to move back after a failover.'),
+  divergedData: divergedDataSpec
+    .optional()
+    .describe('What becomes of data that only one node has, before that node resyncs.'),
   repair: repairSpec
     .optional()
     .describe('What the controller repairs by itself. Each kind is on unless you set it to false.'),

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { addressesSchema } from './status/address-status.ts';
 import { eventsSchema } from './event-status.ts';
 import { utcTime as time } from './field-formats.ts';
 import { findingsSchema, remediesSchema } from './finding-status.ts';
@@ -15,6 +14,7 @@ import { tasksStatus } from './requests/task-request.ts';
 import { backupsStatus } from './spec/backup-spec.ts';
 import { drillsStatus } from './spec/drill-spec.ts';
 import { repairsStatus } from './spec/repair-spec.ts';
+import { addressesSchema } from './status/address-status.ts';
 
 /** The steps a change of primary goes through; `status.transition.step` names the next one to do. */
 const transitionSteps = ['StopUnits', 'Fence', 'HandOver', 'Promote', 'StartUnits', 'Repoint'] as const;
@@ -145,17 +145,29 @@ const comparisonSchema = z
       ),
     missingKeys: z.int().min(0).describe('Keys of the snapshot that the primary lacked'),
     changedKeys: z.int().min(0).describe('Keys that had another value or TTL on the primary'),
+    keys: z
+      .int()
+      .min(0)
+      .optional()
+      .describe('Keys of the snapshot, if the primary had fewer and lacked most of these'),
+    primaryKeys: z.int().min(0).optional().describe('Keys of the primary in that case'),
   })
   .describe('How the snapshot differed from the primary when the controller compared them');
 
 const preservedSchema = z
   .strictObject({
     node: nodeName,
-    path: z.string().describe("Path of the snapshot on the node's host, or on the controller's machine"),
+    path: z
+      .string()
+      .describe(
+        "Path of the snapshot on the node's host, on the controller's machine, or after volume:, backups: or database: in that store",
+      ),
     onController: z
       .boolean()
       .optional()
-      .describe("The node had no host, so the snapshot is in the controller's state directory"),
+      .describe(
+        'The node had no host, so the controller keeps the snapshot: in its state directory, or in a store',
+      ),
     bytes: bytes.describe('Size of the preserved snapshot'),
     epoch: epoch.describe('The epoch in which the snapshot was preserved'),
     pruning: z

@@ -1,7 +1,7 @@
 import { didYouMean } from '../../crd/nearest-name.ts';
 import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import { storeCommand } from '../../reconcilers/facts/operator-command.ts';
-import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
+import { keptId, placeOf } from '../../reconcilers/facts/replication/kept-copies.ts';
 import { formatAge, formatBytes } from '../../reconcilers/report/quantities.ts';
 import { type GroupNode, holderOf } from '../ports/group-nodes.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -90,7 +90,7 @@ function storedCopy(terms: StoreTerms, backup: Backup): Copy {
 export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, kept: PreservedSnapshot): Copy {
   const holder = holderOf(nodes, kept);
   const read = holder?.readCopy?.bind(holder);
-  const place = kept.onController === true ? 'the controller' : kept.node;
+  const place = placeOf(kept);
   if (read === undefined)
     throw new UnderstudyError(
       'NotSupported',

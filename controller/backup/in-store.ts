@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import type { BackupSpec } from '../../crd/spec/backup-spec.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
@@ -11,6 +11,8 @@ export interface StoreTerms {
   readonly secrets: Pick<SecretsPort, 'read'>;
   /** A folder on this machine; absent: where the spec says. */
   readonly to?: string | undefined;
+  /** Within the group's folder. */
+  readonly subfolder?: string;
   /** Give up within seconds, not minutes. */
   readonly isProbe?: boolean;
 }
@@ -26,10 +28,10 @@ export async function inStore<T>(terms: StoreTerms, work: (store: BackupStore) =
 }
 
 /** Each group has a folder of its own. */
-export async function storeOf({ group, secrets, to, isProbe }: StoreTerms): Promise<BackupStore> {
+export async function storeOf({ group, secrets, to, subfolder, isProbe }: StoreTerms): Promise<BackupStore> {
   const target: BackupSpec['to'] | undefined = to === undefined ? group.spec.backup?.to : { directory: to };
   const { name, namespace } = group.metadata;
-  const folder = namespace === undefined ? name : `${namespace}.${name}`;
+  const folder = join(namespace === undefined ? name : `${namespace}.${name}`, subfolder ?? '');
   if (target?.directory !== undefined) {
     const own = group.spec.backup?.to.directory;
     const isShared = own !== undefined && resolve(own) === resolve(target.directory);

@@ -35,7 +35,7 @@ export async function runTask<Kind extends Task['kind']>(
     }
     // Only a backup has something to clean up after Ctrl-C.
     if (task.kind !== 'backup') release();
-    const { group, secrets, commandOptions, controllerAdvice, hasPeers, stateDir } = access;
+    const { group, secrets, commandOptions, controllerAdvice, hasPeers, stateDir, databaseFolder } = access;
     const { status } = await access.record();
     const refusal = refusalOf(task, { status, commandOptions, now: Date.now() });
     if (refusal !== undefined) throw refusal;
@@ -46,6 +46,7 @@ export async function runTask<Kind extends Task['kind']>(
       controllerAdvice,
       hasPeers,
       stateDir,
+      databaseFolder,
     });
     return { result: result as TaskResults[Kind], runBy: 'command' };
   } finally {

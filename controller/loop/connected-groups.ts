@@ -246,10 +246,20 @@ function unconnected(cause: unknown): Finding {
 
 /** The parts of the spec that the connections depend on. */
 function wiringOf({ spec }: FailoverGroup): string {
-  const { nodes, redis, ssh, units, failover } = spec;
+  const { nodes, redis, ssh, units, failover, divergedData, backup } = spec;
+  const isHostless = nodes.some((node) => node.ssh === undefined && node.local === undefined);
+  const snapshotPlaces = isHostless ? [divergedData?.sidecarPort, backup?.to] : [];
   // safeguard: rewire-units
   const names = units.map(({ name }) => name);
-  return JSON.stringify([nodes, redis, ssh, names, failover.leaseSeconds, failover.killAfterSeconds]);
+  return JSON.stringify([
+    nodes,
+    redis,
+    ssh,
+    names,
+    failover.leaseSeconds,
+    failover.killAfterSeconds,
+    snapshotPlaces,
+  ]);
 }
 
 /**

@@ -41,6 +41,10 @@ export function taskRunnerFor(
           runBy: 'controller',
           ...control,
         });
+      if (task.kind === 'dismiss')
+        return work().finally(() => {
+          for (const { pulled } of groups.get(key)?.nodes.values() ?? []) void pulled?.refresh?.();
+        });
       const backups = task.kind === 'backup' ? groups.get(key)?.backups : undefined;
       return backups?.manual(work as () => Promise<BackupResult>) ?? work();
     },

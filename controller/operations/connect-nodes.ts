@@ -4,7 +4,11 @@ import type { GroupAccess } from '../ports/group-access.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { closeNode } from '../ports/group-nodes.ts';
 
-type Source = Pick<GroupAccess, 'group' | 'secrets' | 'hasPeers' | 'isRemote' | 'stateDir'>;
+type Source = Pick<
+  GroupAccess,
+  'group' | 'secrets' | 'hasPeers' | 'isRemote' | 'stateDir' | 'databaseFolder'
+> &
+  Partial<Pick<GroupAccess, 'record'>>;
 
 interface ConnectOptions {
   readonly status?: Status;
@@ -13,12 +17,14 @@ interface ConnectOptions {
 
 /** Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws UnderstudyError. */
 export async function connectNodes(
-  { group, secrets, hasPeers, isRemote, stateDir }: Source,
-  { status = {}, commandTimeoutMs = 2_000 }: ConnectOptions = {},
+  source: Source,
+  { status, commandTimeoutMs = 2_000 }: ConnectOptions = {},
 ): Promise<readonly GroupNode[]> {
+  const { group, secrets, hasPeers, isRemote, stateDir, databaseFolder } = source;
+  const recorded = status ?? (await source.record?.())?.status ?? {};
   // This machine says nothing about where a remote controller runs.
   const options = { secrets, commandTimeoutMs, hasPeers: hasPeers ?? isRemote, stateDir: await stateDir?.() };
-  return connectGroups({ ...options, connectionPrefix: 'understudy-look' })(group, status);
+  return connectGroups({ ...options, databaseFolder, connectionPrefix: 'understudy-look' })(group, recorded);
 }
 
 export function closeNodes(nodes: readonly GroupNode[]): void {

@@ -24,6 +24,7 @@ type LookSource = Pick<
   | 'hasPeers'
   | 'isRemote'
   | 'stateDir'
+  | 'databaseFolder'
   | 'location'
   | 'commandOptions'
   | 'controllerAdvice'

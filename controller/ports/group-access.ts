@@ -2,6 +2,7 @@ import type { FailoverGroup, FailoverGroupSpec, SecretSource } from '../../crd/f
 import type { ParsedGroup } from '../../crd/parse.ts';
 import type { Status } from '../../crd/status.ts';
 import type { Advice } from '../../reconcilers/reasons.ts';
+import type { OpenFolder } from './files/file-store.ts';
 import type { Masker } from './secret.ts';
 import type { SecretsPort } from './secrets.ts';
 
@@ -79,6 +80,8 @@ export interface GroupAccess {
   readonly hasPeers?: boolean;
   /** The controller's state directory, for a group in a file. */
   readonly stateDir?: (() => Promise<string | undefined>) | undefined;
+  /** For the snapshots of a group in a database. */
+  readonly databaseFolder?: OpenFolder | undefined;
   /** The stored spec is invalid, and `group` has the last valid one. */
   readonly specProblem?: string;
   /** Resolves secrets with the caller's rights. */

@@ -67,7 +67,7 @@ export interface GroupNode {
   readonly startRecord?: (view: ServerView) => StartRecord;
   readonly presence?: PresencePort;
   readonly host?: HostPort;
-  /** Absent: the controller has no state directory. */
+  /** Absent: the controller has no place for snapshots. */
   readonly pulled?: PulledSnapshotsPort;
   readonly fence?: FencePort;
   /** The controller runs on this node's machine. */

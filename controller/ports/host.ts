@@ -177,12 +177,14 @@ export interface PullOrder extends Pick<CopyOrder, 'epoch' | 'keep'> {
   readonly isDisconnected: boolean;
 }
 
-/** The snapshots of one node that the controller preserves on its own disk, because the node has no host. */
+/** The snapshots of one node that the controller preserves itself, because the node has no host. */
 export interface PulledSnapshotsPort extends Required<Pick<HostPort, 'readCopy' | 'removeCopy'>> {
   /** Without `copies` if the folder cannot be read. */
   view(): SnapshotDisk;
   /** Begins to fetch the node's data through its Redis port, and does not wait. `view` shows the result. */
   pull(order: PullOrder): Promise<Outcome>;
+  /** Brings `view` up to date after a deletion by somebody else. Absent: it always is. */
+  refresh?(): Promise<void>;
   /** Abandons a running pull. */
   close(): void;
 }

@@ -31,7 +31,7 @@ export interface NodeFacts {
   readonly redisAt: number | undefined;
   /** Without Redis's unit where that does not run it. */
   readonly host: HostView;
-  /** Its snapshots in the controller's state directory. undefined: there is no such directory. */
+  /** The snapshots of it that the controller keeps. undefined: there is no place for them. */
   readonly pulled: SnapshotDisk | undefined;
   /** Its Redis is not run by spec.redis.unit, or was not when it last answered. */
   readonly runsOutsideUnit: boolean;

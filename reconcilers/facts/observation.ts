@@ -349,7 +349,7 @@ export interface NodeObservation {
   /** When (ms) that answer had arrived. Absent: by the end of the look. */
   readonly redisAt?: number;
   readonly host: HostView;
-  /** Its snapshots in the controller's state directory. undefined: there is no such directory. */
+  /** The snapshots of it that the controller keeps. undefined: there is no place for them. */
   readonly pulled?: SnapshotDisk | undefined;
   /**
    * The last `replicaof` in its Redis's config files, such as '10.0.0.1 6379', or 'no one'. Only in the one look after the

@@ -7,13 +7,6 @@ import { wholeSecond } from '../facts/iso-time.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
-import { keptId } from '../facts/replication/kept-copies.ts';
-import {
-  comparedSnapshots,
-  comparisonText,
-  hasNothingToRestore,
-  isPending,
-} from '../facts/replication/snapshot-comparisons.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type FailedProgram, failedPrograms } from '../primary/hung-programs.ts';
@@ -58,33 +51,6 @@ export const operatorRequests = (group: GroupFacts): Finding[] => [
     ...say`${drain.name} is drained${endOf(drain)}, ${drainedState(group, drain.name)}. ${howToUndrain(group, drain.name)}`,
   })),
 ];
-
-/** The newest preserved snapshot of each node, apart from those that may yet turn out to be redundant. */
-export function preservedSnapshots(group: GroupFacts): Finding[] {
-  const { transition, history = [] } = group.status;
-  return comparedSnapshots(group)
-    .filter((copy) => !isPending(copy))
-    .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
-    .map((snapshot) => {
-      const { node, path, onController, comparison, precaution } = snapshot;
-      // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
-      const isReported =
-        transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
-      const id = keptId({ node, path });
-      const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-      const stays = `The preserved snapshot ${path} stays ${onController === true ? "on the controller's machine" : 'there'} until you dismiss it.${found}`;
-      const dismiss = say`To delete it, run: ${understudy(group, 'dismiss', id)}`;
-      const advice = hasNothingToRestore(snapshot)
-        ? say`The newest snapshot of ${node} has nothing to restore. ${stays} ${dismiss}`
-        : say`${node} had data that the primary may lack. ${stays} To list the keys that differ, run: ${understudy(group, 'diff', id)}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\n${dismiss}`;
-      return {
-        reason: Reason.DataPreserved,
-        severity: isReported || precaution || hasNothingToRestore(snapshot) ? 'info' : 'warning',
-        subject: node,
-        ...advice,
-      };
-    });
-}
 
 export const failingSinks = (group: GroupFacts): Finding[] =>
   (group.status.notices?.failing ?? []).map(({ name, since, problem, dropped }) => {

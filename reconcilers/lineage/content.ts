@@ -16,6 +16,7 @@ export interface SnapshotContent {
   readonly time: string;
   /** The keys of the snapshot. */
   readonly keys: number;
+  readonly primaryKeys?: number;
   readonly missingKeys: number;
   /** Keys with another value or expiry time. */
   readonly changedKeys: number;
@@ -28,6 +29,10 @@ export interface SnapshotContent {
   /** The snapshot has data that cannot be compared, so the counts are lower bounds. */
   readonly isIncomplete: boolean;
 }
+
+/** The snapshot is the larger data set, and the primary lacks most of it. */
+export const outweighsPrimary = ({ keys, primaryKeys = keys, missingKeys }: SnapshotContent): boolean =>
+  keys > primaryKeys && missingKeys > keys / 2;
 
 export interface SnapshotReport {
   readonly node: string;

@@ -8,9 +8,11 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
+import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
+import { offeredDataSets } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { mostCompressed, pruningFor } from './snapshot-retention.ts';
 
@@ -35,11 +37,12 @@ export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): 
   // Its journal may yet prove that it has nothing to lose.
   if ((isStill(view) || isClosedSinceStart(view)) && isStartPending(group, node))
     return { finding: copying(group, node, primary), retryInMs: 200 };
+  if (discardsData(group)) return undefined;
   const under = underWay(group, node, view);
   const disk = diskFor(node);
   const why = whyNoCopy(node, view, under);
   if (why !== undefined && isAccepted(group, primary)) return undefined;
-  const finding = why === undefined ? copying(group, node, primary) : notCopied(group, name, primary, why);
+  const finding = why === undefined ? copying(group, node, primary) : notCopied(group, node, primary, why);
   if (disk === undefined || lacksRoom(disk, view)) return { finding };
   const pauseMs = under?.step === 'failed' ? retryAt(under) - group.now : 0;
   if (pauseMs > 0) return { finding, retryInMs: pauseMs };
@@ -53,6 +56,10 @@ export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): 
     step === 'copy' || step === 'pull' ? pruningFor({ name, disk, view }, group.status) : undefined;
   return { finding, action: prune === undefined ? action : { ...action, prune } };
 }
+
+/** In a paused group nothing promotes a replica with the better data, so it keeps them. */
+export const discardsData = ({ spec }: GroupFacts): boolean =>
+  spec.divergedData?.policy === 'Discard' && !spec.paused;
 
 /** Where a node's snapshot would go. A host that is only unreachable is waited for. */
 function diskFor({ host, pulled }: NodeFacts): SnapshotDisk | undefined {
@@ -104,13 +111,12 @@ function lookAgainInMs(now: number, under: Preserving | undefined): number {
 function whyNoCopy(node: NodeFacts, view: ServerView, under: Preserving | undefined): string | undefined {
   const { name, host } = node;
   const disk = diskFor(node);
-  if (disk === undefined) {
-    const remedy =
-      host.state === 'none' ? 'Run BGSAVE there and copy the file yourself.' : 'Bring that host back.';
-    return `${hostTrouble(name, host)}, so its data cannot be copied there. ${remedy}`;
-  }
+  if (disk === undefined)
+    return host.state === 'none'
+      ? 'there is no place for a snapshot of it. Set spec.backup.to, or spec.divergedData.'
+      : `${hostTrouble(name, host)}, so its data cannot be copied there. Bring that host back.`;
   if (lacksRoom(disk, view))
-    return `${host.state === 'none' ? "the controller's" : "its host's"} disk has no room for a copy. Free space there (df -h), or dismiss its older snapshots.`;
+    return `${host.state === 'none' ? 'the disk with its snapshots' : "its host's disk"} has no room for a copy. Free space there (df -h), or dismiss its older snapshots.`;
   return under === undefined || under.failures === 0
     ? undefined
     : `copying it aside failed: ${under.message}`;
@@ -124,7 +130,10 @@ function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerV
  * Whether a replica of `to`, which is about to be promoted, has data that `to` lacks. Up to maxLagBytes more of the same
  * history does not count: the policy gives that up, so writers need not wait for a copy.
  */
-export function wouldBeWiped(group: GroupFacts, { replica, follows }: NodeFacts, to: NodeFacts): boolean {
+export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts): boolean {
+  const { replica, follows } = node;
+  // The failover revokes its admission first.
+  if (isGuarded(node) && !group.nodes.some(cannotAdmit)) return false;
   const target = to.data;
   if (replica === undefined || target === undefined || target.role === 'primary') return false;
   if (replica.link !== 'down' || replica.keys === 0 || follows !== to.name) return false;
@@ -150,10 +159,16 @@ function isAccepted(
 
 const copying = ({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, primary: string): Finding => ({
   reason: Reason.PreservingData,
-  message: `${node} has data that ${primary} does not have. ${whyIdle === undefined ? `The controller copies that data ${host.state === 'none' ? 'to its state directory' : `on ${node}'s host`}, then makes ${node} a replica of ${primary}.` : `Nobody copies it: ${whyIdle}.`}`,
+  message: `${node} has data that ${primary} does not have. ${whyIdle === undefined ? `The controller copies that data ${host.state === 'none' ? 'into a snapshot' : `on ${node}'s host`}, then makes ${node} a replica of ${primary}.` : `Nobody copies it: ${whyIdle}.`}`,
 });
 
-function notCopied(group: GroupFacts, node: string, primary: string, why: string): Finding {
-  const advice = say`${node} has data that ${primary} does not have, and ${why} The controller tries again. To give that data up instead, run: ${acceptDataOf(group, primary)}`;
+function notCopied(group: GroupFacts, node: NodeFacts, primary: string, why: string): Finding {
+  const { name } = node;
+  const sizes = offeredDataSets(group, node, primary);
+  const ways =
+    sizes === undefined
+      ? say`To give that data up instead, run: ${acceptDataOf(group, primary)}`
+      : say`${sizes}\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}, run: ${acceptDataOf(group, primary)}`;
+  const advice = say`${name} has data that ${primary} does not have, and ${why} The controller tries again. ${ways}`;
   return { reason: Reason.PreserveImpossible, ...advice, asksForData: true };
 }

@@ -1,3 +1,4 @@
+import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
@@ -11,9 +12,15 @@ import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-
 import { isDataAccepted } from '../facts/situation.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { endOfHistory } from '../lineage/history.ts';
-import { hasBranchedOff, holdsLostData, leadInBytes, outranksSource } from '../lineage/ranking.ts';
+import {
+  hasBranchedOff,
+  hasMoreKeys,
+  holdsLostData,
+  leadInBytes,
+  outranksSource,
+} from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
-import type { Advice } from '../reasons.ts';
+import { type Advice, Reason } from '../reasons.ts';
 
 /** The server was a replica of the recorded primary `name` and is a primary now: its history continues the recorded one. */
 export const branchedOff = (status: Status, view: ServerView, name: string): boolean =>
@@ -35,6 +42,7 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   return othersThan(group.nodes, node).some((other) => {
     const { data, follows } = other;
     if (data === undefined || (!isCurrent && isLeftBehind(group, data, primary))) return false;
+    if (isCurrent && follows === name && isChosenInstead(group, other)) return true;
     const own =
       data.role === 'replica'
         ? follows === name
@@ -42,6 +50,35 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
     // safeguard: stale-primary
     return own && holdsLostData(pastOf(group), other, primary);
   });
+}
+
+/** The finding that offers the data of this replica, if status has one. */
+const offerOnRecord = ({ findings = [] }: Status, node: string): ReportedFinding | undefined =>
+  findings.find(
+    ({ reason, subject, remedies = [] }) =>
+      reason === Reason.PreserveImpossible &&
+      subject === node &&
+      remedies.some(({ args }) => args[args.indexOf('accept-data-of') + 1] === node),
+  );
+
+/** The key counts of a held replica and its smaller primary. They stay as first seen, or every write would change status. */
+export function offeredDataSets(group: GroupFacts, node: NodeFacts, primary: string): string | undefined {
+  const { name, replica, follows } = node;
+  const source = group.nodes.find((one) => one.name === primary)?.primary;
+  if (replica === undefined || source === undefined || follows !== primary) return undefined;
+  const sizes = `There are two data sets: ${name} has ${replica.keys} keys, and ${primary} had ${source.keys} when that was found.`;
+  return (
+    /There are two data sets: .*/.exec(offerOnRecord(group.status, name)?.message ?? '')?.[0] ??
+    (hasMoreKeys(replica, source) && replica.priority > 0 ? sizes : undefined)
+  );
+}
+
+/** An answer to any other question must not replace a primary that works. */
+function isChosenInstead(group: GroupFacts, { name, replica }: NodeFacts): boolean {
+  if (replica?.link !== 'down' || !isDataAccepted(group, name)) return false;
+  const { transition } = group.status;
+  const isBegun = transition?.to === name && transition.cause === Reason.PrimaryRestartedStale;
+  return isBegun || offerOnRecord(group.status, name) !== undefined;
 }
 
 /**

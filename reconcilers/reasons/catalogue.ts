@@ -125,6 +125,7 @@ export const catalogue = {
   "ControllerDiskFull": {"title":"The controller's disk is full","severity":"critical"},
   "ActionIneffective": {"title":"An action of the controller has no effect"},
   "ManualChangeUndone": {"title":"A manual change was undone"},
+  "DataDiscarded": {"title":"Diverged data was discarded"},
   "ForeignServer": {"title":"A node's address leads to another server"},
   "DnsSilent": {"title":"DNS does not answer"},
   "PodNotListed": {"title":"A Redis pod is not in the group"},

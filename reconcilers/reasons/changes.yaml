@@ -134,7 +134,7 @@ reasons:
     repaired: { ground: over }
   DataPreserved:
     title: Diverged data was preserved
-    meaning: A node may have had writes that the primary lacks, so a snapshot of it was preserved on its host, or else on the controller.
+    meaning: A node may have had writes that the primary lacks, so a snapshot of it was preserved.
     remedy: If keys differ, list them with `understudy diff kept` and recover them with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.
     repaired:
       partly: deletes a snapshot whose data the primary provably has

@@ -81,6 +81,12 @@ reasons:
     remedy: Use `understudy hold` or `understudy switchover`, or edit the spec.
     repaired:
       fully: the change is already reverted
+  DataDiscarded:
+    title: Diverged data was discarded
+    meaning: In the last hour a node that may have had writes of its own resynced without a snapshot, as `spec.divergedData.policy` allows.
+    remedy: If such data matters, set the policy to `Preserve`.
+    repaired:
+      fully: the node has resynced
   ForeignServer:
     title: A node's address leads to another server
     meaning: The Redis at a node's address belongs to another group, or is another pod. The node counts as unreachable.

@@ -2,7 +2,7 @@ import type { Severity } from '../../crd/finding-status.ts';
 import type { Outage } from '../../crd/outage-status.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
-import { isSameSnapshot, keptId } from '../facts/replication/kept-copies.ts';
+import { isSameSnapshot, keptId, placeOf } from '../facts/replication/kept-copies.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
@@ -260,7 +260,7 @@ export function prunedSnapshots(
   return [...new Set(gone.map(({ node }) => node))].map((node) => {
     const own = gone.filter((snapshot) => snapshot.node === node);
     const names = own.map((snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)})`);
-    const place = own[0]?.onController === true ? 'the controller' : node;
+    const place = own[0] === undefined ? node : placeOf(own[0]);
     const message = `The disk of ${place} ran short. To keep room there, the oldest preserved snapshots of ${node} were deleted, with any writes that only they had: ${names.join(', ')}.`;
     return { node, message };
   });

@@ -4,11 +4,11 @@ import { unitsOn } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
+import { discardedData, preservedSnapshots } from '../findings/diverged-data.ts';
 import {
   failedProgramFindings,
   failingSinks,
   operatorRequests,
-  preservedSnapshots,
   splitBrain,
 } from '../findings/group-state.ts';
 import { undoneChanges } from '../findings/manual-changes.ts';
@@ -68,6 +68,7 @@ const checks: readonly Check[] = [
   { find: ({ group }) => leftOverSettings(group) },
   { find: ({ group }) => cooldownFindings(group) },
   { find: ({ group }) => preservedSnapshots(group) },
+  { find: discardedData },
   { find: ({ group, plan }) => undoneChanges(group, plan.actions) },
   { find: ({ group }) => ineffectiveActions(group) },
   { keeps: 'Ready', find: ({ group, primary }) => primary && whyNotReached(group, primary) },

@@ -3,6 +3,7 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { isSame } from '../facts/is-same.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
+import { Reason } from '../reasons.ts';
 import { isSightDue } from './primary-sight.ts';
 
 /**
@@ -13,8 +14,10 @@ export function isWorthWriting(before: Status, after: Status): boolean {
   return (
     !sameFields(before, after, notCompared) ||
     !sameNodes(before.nodes ?? [], after.nodes ?? []) ||
-    // A write would delay the change of primary, whose end is recorded anyway.
-    (after.transition === undefined && !sameFindings(before, after)) ||
+    // A write would delay the change of primary, whose end is recorded anyway. No later pass could report discarded data.
+    ((after.transition === undefined ||
+      after.findings?.some(({ reason }) => reason === Reason.DataDiscarded) === true) &&
+      !sameFindings(before, after)) ||
     isSightDue(before, after)
   );
 }

@@ -80,6 +80,7 @@ const order: Readonly<Record<string, readonly string[]>> = {
     'serve/sentinel',
     'telemetry',
     'leadership',
+    'connect-snapshots.ts',
     'connect-group.ts',
     'stores/kubernetes',
     'stores/postgres',

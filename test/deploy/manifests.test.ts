@@ -41,6 +41,8 @@ const reasons: Readonly<Record<string, string>> = {
   'understudy.dev/failovergroups patch': 'the finalizer stands in metadata',
   'understudy.dev/failovergroups/status update': 'status, and nothing but status',
   'understudy.dev/failovergroups/finalizers update': 'owner references that hold up a deletion',
+  'understudy.dev/failovergroups get': 'diff and restore run in its pod',
+  '/secrets get': 'diff and restore log in to Redis',
   '/secrets list': 'the mirror begins with the Secrets of a namespace that has groups',
   '/secrets watch': 'a new password is taken up at once',
   '/secrets=understudy-passwords get': 'a new leader needs the password that the nodes still have',

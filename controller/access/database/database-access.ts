@@ -24,6 +24,7 @@ import { FileSecrets } from '../../secrets/file-secrets.ts';
 import { secretOrigin } from '../../secrets/secret-path.ts';
 import { defaultFile } from '../../stores/file/options-for-file.ts';
 import { applyOverlay, withValue } from '../../stores/file/request-overlay.ts';
+import { foldersIn } from '../../stores/postgres/database-folder.ts';
 import {
   type GroupRows,
   groupNamesIn,
@@ -149,6 +150,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
     ...(rows.parsed.ok ? {} : { specProblem: problemOf(rows) }),
     group,
     hasPeers: true,
+    databaseFolder: foldersIn(view.table.database),
     secrets,
     read: async () => groupOf(await current()),
     watch: (onChange) => poll(view, onChange),

@@ -41,6 +41,7 @@ export async function compareSnapshot(
     const libraries = await server.libraries();
     return {
       keys: compared,
+      primaryKeys: server.keys,
       missingKeys: missing.count,
       changedKeys: otherValue.count + otherExpiry.count,
       hasOtherFunctions: reader.libraries.some((code) => !libraries.includes(code)),

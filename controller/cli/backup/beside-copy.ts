@@ -47,9 +47,12 @@ export function besideCopy<T>(
       const stopGrowth = growYoungGeneration();
       try {
         await primary.connect().catch(({ message }: Error) => {
+          const inCluster = access.isRemote
+            ? ' If only pods can reach Redis, put this in front of the command: kubectl -n understudy-system exec deployment/understudy-controller --\n'
+            : ' ';
           throw new UnderstudyError(
             'BadUsage',
-            `${message} Nothing was changed. To check the group, run: ${operatorCommand(access, 'status')}`,
+            `${message} Nothing was changed.${inCluster}To check the group, run: ${operatorCommand(access, 'status')}`,
           );
         });
         const copy = await findCopy(

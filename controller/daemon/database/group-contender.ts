@@ -16,6 +16,7 @@ import type { Look } from '../../render/look.ts';
 import { FileSecrets } from '../../secrets/file-secrets.ts';
 import type { FindDocument } from '../../serve/page/group-feed.ts';
 import type { DatabaseFault } from '../../stores/postgres/database.ts';
+import { foldersIn } from '../../stores/postgres/database-folder.ts';
 import type { Mirror } from '../../stores/postgres/mirror.ts';
 import { PostgresStore } from '../../stores/postgres/postgres-store.ts';
 import { type Member, Roster } from '../../stores/postgres/roster.ts';
@@ -151,8 +152,9 @@ export class GroupContender {
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
     const seen = this.#look?.situation.observation.nodes ?? [];
     [this.#leadership, this.#look] = ['leading', undefined];
+    const shared = { hasPeers: true, databaseFolder: foldersIn(mirror.table.database) };
     const logins = keepingLogins(
-      connectGroups({ secrets, commandTimeoutMs, hasPeers: true, connectionPrefix: controllerPrefix }),
+      connectGroups({ secrets, commandTimeoutMs, ...shared, connectionPrefix: controllerPrefix }),
       this.#probe.release(),
       seen,
     );
@@ -189,7 +191,7 @@ export class GroupContender {
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#sightings.memory(now),
       connect: expectingSilence(over(logins.connect), seen),
-      performTask: (task, context) => performTask(task, context, { over, hasPeers: true }),
+      performTask: (task, context) => performTask(task, context, { over, ...shared }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
       tell: (event) => {
         // First, since clients wait for it.

@@ -3,8 +3,8 @@ import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { HostCopy, SnapshotDisk } from '../../../reconcilers/facts/observation.ts';
-import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
 import { wordsOf } from '../../ports/error-code.ts';
+import { copyOfLine, divide, listedCopies } from '../../ports/files/copy-index.ts';
 import type { CopiedFile, CopyOrder } from '../../ports/host.ts';
 import { Deadline } from '../../redis/transport/deadline.ts';
 import { HostFault } from './host-fault.ts';
@@ -152,16 +152,6 @@ async function copiesIn(folder: string): Promise<HostCopy[]> {
 }
 
 const sizeOf = async (path: string): Promise<number> => (await stat(path)).size;
-
-function divide(
-  made: HostCopy,
-  older: readonly HostCopy[],
-  keep: number,
-): { kept: HostCopy[]; surplus: HostCopy[] } {
-  const others = older.filter((old) => old.replicationId !== made.replicationId || old.offset > made.offset);
-  const kept = [made, ...others].slice(0, Math.max(keep, 1));
-  return { kept, surplus: older.filter((old) => !kept.includes(old)) };
-}
 
 async function writeIndex(folder: string, copies: readonly HostCopy[]): Promise<void> {
   const lines = copies.map(({ path, bytes, epoch, replicationId = '-', offset, time = '-' }) =>

@@ -1,6 +1,6 @@
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { HostView, LeaseView, UnitView } from '../../../reconcilers/facts/observation.ts';
-import { copyOfLine, listedCopies } from '../../ports/copy-index.ts';
+import { copyOfLine, listedCopies } from '../../ports/files/copy-index.ts';
 import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
 import { timerView, unitView } from './unit-show.ts';

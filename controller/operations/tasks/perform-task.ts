@@ -7,7 +7,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { closeNodes, connectNodes } from '../connect-nodes.ts';
 
 /** What a request cannot choose. */
-export interface LocalOptions extends Pick<GroupAccess, 'stateDir'> {
+export interface LocalOptions extends Pick<GroupAccess, 'stateDir' | 'databaseFolder'> {
   /** A directory of the caller's for the backup. */
   readonly to?: string | undefined;
   readonly isControllerRunning?: boolean;
@@ -57,8 +57,10 @@ export async function performTask(
   options: LocalOptions = {},
 ): Promise<TaskResults[Task['kind']]> {
   const { secrets, signal } = base;
-  const { over = (connect) => connect, hasPeers = false, stateDir } = options;
-  const open = over((group, status) => connectNodes({ group, secrets, hasPeers, stateDir }, { status }));
+  const { over = (connect) => connect, hasPeers = false, stateDir, databaseFolder } = options;
+  const open = over((group, status) =>
+    connectNodes({ group, secrets, hasPeers, stateDir, databaseFolder }, { status }),
+  );
   let nodes: Promise<readonly GroupNode[]> | undefined;
   const connect: TaskContext['connect'] = () => {
     nodes ??= open(base.group, base.status);

@@ -49,8 +49,8 @@ export class Database {
   }
 
   /** Another connection to the same database. */
-  another(): Database {
-    const other = new Database(this.file, this.#limitMs, this.#purpose);
+  another(limitMs: number = this.#limitMs): Database {
+    const other = new Database(this.file, limitMs, this.#purpose);
     other.#last = this.#last;
     return other;
   }

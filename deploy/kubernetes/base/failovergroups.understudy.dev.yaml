@@ -807,6 +807,22 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.from != self.to
                           message: 'from and to must differ: for whole days, write from: "00:00" and to: "24:00"'
+                divergedData:
+                  description: What becomes of data that only one node has, before that node resyncs.
+                  type: object
+                  properties:
+                    policy:
+                      description: "Preserve: take a snapshot first. Discard: overwrite it and report that, for caches. Absent: Preserve."
+                      type: string
+                      enum:
+                        - Preserve
+                        - Discard
+                    sidecarPort:
+                      description: Port of the sidecar that keeps snapshots on each pod's own volume (docs/statefulset.md). A controller with group files uses its state directory instead.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
                 repair:
                   description: What the controller repairs by itself. Each kind is on unless you set it to false.
                   type: object
@@ -2316,10 +2332,10 @@ spec:
                         description: Name of a node
                         type: string
                       path:
-                        description: Path of the snapshot on the node's host, or on the controller's machine
+                        description: "Path of the snapshot on the node's host, on the controller's machine, or after volume:, backups: or database: in that store"
                         type: string
                       onController:
-                        description: The node had no host, so the snapshot is in the controller's state directory
+                        description: "The node had no host, so the controller keeps the snapshot: in its state directory, or in a store"
                         type: boolean
                       bytes:
                         description: Size of the preserved snapshot
@@ -2362,6 +2378,16 @@ spec:
                             minimum: 0
                           changedKeys:
                             description: Keys that had another value or TTL on the primary
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          keys:
+                            description: Keys of the snapshot, if the primary had fewer and lacked most of these
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          primaryKeys:
+                            description: Keys of the primary in that case
                             type: integer
                             format: int64
                             minimum: 0

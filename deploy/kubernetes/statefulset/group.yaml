@@ -16,3 +16,4 @@ spec:
       repl-backlog-size: 64mb
   # Nothing can prove that an unreachable pod is off. Without its replica, it refuses writes by itself.
   failover: { fencing: BestEffort }
+  divergedData: { sidecarPort: 6380 }

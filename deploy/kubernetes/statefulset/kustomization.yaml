@@ -7,4 +7,4 @@ resources:
   - group.yaml
 configMapGenerator:
   - name: redis-hooks
-    files: [hooks.sh]
+    files: [hooks.sh, snapshots.sh]

@@ -16,9 +16,12 @@ kind: PodDisruptionBudget
 metadata:
   name: redis
 spec:
-  maxUnavailable: 1
+  # All but one of the pods in spec.nodes. Any other pod never becomes ready, and would block every drain.
+  minAvailable: 1
   selector:
     matchLabels: { app.kubernetes.io/name: redis }
+    matchExpressions:
+      - { key: statefulset.kubernetes.io/pod-name, operator: In, values: [redis-0, redis-1] }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -34,11 +37,17 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: redis }
+      annotations: { kubectl.kubernetes.io/default-container: redis }
     spec:
       # Up to 60 s for the handover, and the rest for the last snapshot.
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # Redis answers nobody while it looks up a name, which it does only until the controller has given it an address.
+      dnsConfig:
+        options:
+          - { name: timeout, value: "1" }
+          - { name: attempts, value: "1" }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -69,6 +78,22 @@ spec:
               exec: { command: [sh, /hooks/hooks.sh, stop] }
           resources:
             requests: { cpu: 100m, memory: 768Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: hooks, mountPath: /hooks }
+            - { name: auth, mountPath: /auth }
+        - name: snapshots
+          image: redis:8
+          command: [sh, /hooks/snapshots.sh]
+          ports:
+            - { name: snapshots, containerPort: 6380 }
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 128Mi }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -32,6 +32,7 @@ spec:
         has(object.spec.switchover) == has(oldObject.spec.switchover) && (!has(object.spec.switchover) || object.spec.switchover == oldObject.spec.switchover) &&
         has(object.spec.failback) == has(oldObject.spec.failback) && (!has(object.spec.failback) || object.spec.failback == oldObject.spec.failback) &&
         has(object.spec.repair) == has(oldObject.spec.repair) && (!has(object.spec.repair) || object.spec.repair == oldObject.spec.repair) &&
+        has(object.spec.divergedData) == has(oldObject.spec.divergedData) && (!has(object.spec.divergedData) || object.spec.divergedData == oldObject.spec.divergedData) &&
         has(object.spec.backup) == has(oldObject.spec.backup) && (!has(object.spec.backup) || object.spec.backup == oldObject.spec.backup) &&
         has(object.spec.drill) == has(oldObject.spec.drill) && (!has(object.spec.drill) || object.spec.drill == oldObject.spec.drill) &&
         has(object.spec.notify) == has(oldObject.spec.notify) && (!has(object.spec.notify) || object.spec.notify == oldObject.spec.notify) &&

@@ -88,6 +88,17 @@ type Place = Pick<PreservedSnapshot, 'node' | 'path'>;
 export const keptId = ({ node, path }: Place): string =>
   `${node}/${path.slice(path.lastIndexOf('/') + 1).replace(/\.rdb$/, '')}`;
 
+/** What holds a snapshot, for messages. The path of one in a store begins with the kind of that store. */
+export function placeOf({
+  node,
+  path,
+  onController,
+}: Place & Pick<PreservedSnapshot, 'onController'>): string {
+  if (onController !== true || path.startsWith('volume:')) return node;
+  if (path.startsWith('backups:')) return 'the backup target';
+  return path.startsWith('database:') ? 'the database server' : "the controller's machine";
+}
+
 export const isSameSnapshot = (one: Place, other: Place): boolean =>
   one.node === other.node && one.path === other.path;
 

@@ -1,6 +1,6 @@
 import type { PreservedSnapshot, SnapshotComparison, Status, TransitionRecord } from '../../../crd/status.ts';
 import { compare, extraBytesOf } from '../../lineage/compare.ts';
-import type { SnapshotContent } from '../../lineage/content.ts';
+import { outweighsPrimary, type SnapshotContent } from '../../lineage/content.ts';
 import { restartsBehind } from '../../lineage/estimate.ts';
 import { entryOf } from '../../lineage/history.ts';
 import { nodeOf } from '../derive.ts';
@@ -77,8 +77,9 @@ function judged(
   snapshot: PreservedSnapshot,
   content: SnapshotContent,
 ): SnapshotComparison {
-  const { time, missingKeys, changedKeys } = content;
-  return { time, result: resultOf(group, snapshot, content), missingKeys, changedKeys };
+  const { time, missingKeys, changedKeys, keys, primaryKeys } = content;
+  const sizes = outweighsPrimary(content) && { keys, primaryKeys };
+  return { time, result: resultOf(group, snapshot, content), missingKeys, changedKeys, ...sizes };
 }
 
 function resultOf(

@@ -87,6 +87,8 @@ const policies: readonly FieldPlan[] = [
     'failedChecks',
     'failedBackups',
   ].map((kind) => plain(`repair.${kind}`, [false, true], [['off', /must be true or false/]])),
+  plain('divergedData.policy', ['Discard', 'Preserve'], [['Keep', /Preserve/]]),
+  plain('divergedData.sidecarPort', [6380, 16380], [[0, /1/]]),
   plain(
     'paused',
     [true, false],

@@ -1,6 +1,8 @@
+import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { closeAdmin, connectAdmin } from '../../../controller/demo/admin-connection.ts';
 import type { KubeObject } from '../../../controller/stores/kubernetes/kube-access.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { type RedisPair, startPair } from '../../support/redis/redis-pair.ts';
 import { ClusterController, type ControllerTerms } from './cluster-controller.ts';
 import { isOwnedBy, OwnGroup } from './own-group.ts';
@@ -39,6 +41,7 @@ export class RbacJourney {
     try {
       await journey.#arrive();
       await journey.#publish();
+      await journey.#runDiff();
       await journey.#changeSecret();
       await journey.#takeOver();
       await journey.#leave();
@@ -55,6 +58,20 @@ export class RbacJourney {
   get leasePath(): string {
     const { leaseNamespace } = this.#terms;
     return `/apis/coordination.k8s.io/v1/namespaces/${leaseNamespace}/leases/understudy-controller`;
+  }
+
+  /** As with kubectl exec in the controller's pod. It gets as far as the snapshot, of which there is none. */
+  async #runDiff(): Promise<void> {
+    const { namespace, replicas } = this.#terms;
+    const { out, err } = await runCommand([
+      'diff',
+      'kept',
+      '-n',
+      namespace,
+      '--kubeconfig',
+      replicas[0].kubeconfig,
+    ]);
+    assert.match(out + err, /There is no backup kept/);
   }
 
   #start(terms: ControllerTerms): ClusterController {

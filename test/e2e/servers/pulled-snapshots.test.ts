@@ -115,3 +115,36 @@ test('a second primary that refuses PSYNC keeps its data until the operator deci
   await json(group, 'accept-data-of', 'a');
   await untilReplica(group, 'b');
 });
+
+test('with the policy Discard a second primary resyncs without a snapshot, and status says so', async (t) => {
+  const group = await secondPrimary(t, { spec: { divergedData: { policy: 'Discard' } } });
+  await untilReplica(group, 'b');
+  await group.untilReady();
+  const { preserved, findings } = await group.status();
+  assert.equal(preserved, undefined);
+  assert.partialDeepStrictEqual(findings, [{ reason: 'DataDiscarded', subject: 'b' }]);
+});
+
+test('a snapshot with most of the data is offered beside the primary, and both of its restores work', async (t) => {
+  const group = await start(t, { config: { b: ['replica-priority 0'] } });
+  await group.untilGuard(true);
+  await group.a.fill(50, { prefix: 'old' });
+  await group.killController();
+  await group.a.kill();
+  await group.a.start(['--dbfilename', 'other.rdb', '--min-replicas-to-write', '0']);
+  await group.a.fill(5, { prefix: 'new', replicas: 0 });
+  group.startController();
+  const { message, remedies = [] } = await group.until('the offer', ({ findings }) =>
+    findings?.find(({ reason }) => reason === 'DataPreserved'),
+  );
+  assert.match(message, /b had 50 keys, and the primary 5 /);
+  const [merge = [], replace = []] = remedies
+    .map(({ args }) => args.slice(args.indexOf('restore')))
+    .filter(([verb]) => verb === 'restore');
+  await json(group, ...merge);
+  assert.equal(await group.a.keys(), 55);
+  await group.b.call('CONFIG', 'SET', 'replica-priority', 100);
+  await group.untilCondition('FailoverReady', 'FencingMissing');
+  await json(group, ...replace.map((word) => (word === 'DIRECTORY' ? group.folder : word)), '--yes');
+  assert.equal(await group.b.keys(), 50);
+});

@@ -5,9 +5,10 @@ metadata:
   labels: { app.kubernetes.io/name: understudy, app.kubernetes.io/component: controller }
 rules:
   # The groups, mirrored. Spec is never written: the patch sets and clears the finalizer in metadata.
+  # get, here and for Secrets, shows nothing that list does not. It lets `diff` and `restore` run in the controller's pod.
   - apiGroups: [understudy.dev]
     resources: [failovergroups]
-    verbs: [list, watch, patch]
+    verbs: [get, list, watch, patch]
   - apiGroups: [understudy.dev]
     resources: [failovergroups/status]
     verbs: [update]
@@ -18,7 +19,7 @@ rules:
   # Passwords, keys and known hosts that groups name; watched, so that a new password is taken up at once.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [list, watch]
+    verbs: [get, list, watch]
   # What clients in the cluster connect to: NAME-primary, NAME-replicas and NAME-nodes.
   - apiGroups: [""]
     resources: [services]

@@ -10,7 +10,7 @@ import type { GroupFacts } from '../../../../reconcilers/facts/group-facts.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { HostCopy } from '../../../../reconcilers/facts/observation.ts';
 import { comparedSnapshots } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
-import { preservedSnapshots } from '../../../../reconcilers/findings/group-state.ts';
+import { preservedSnapshots } from '../../../../reconcilers/findings/diverged-data.ts';
 import type { SnapshotContent } from '../../../../reconcilers/lineage/content.ts';
 import { changeNotices } from '../../../../reconcilers/notices/with-notices.ts';
 import { lossTexts } from '../../../../reconcilers/report/change-lines.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { HostCopy } from '../../reconcilers/facts/observation.ts';
-import { newestListed, oldestListed } from '../../reconcilers/facts/replication/kept-copies.ts';
+import type { HostCopy } from '../../../reconcilers/facts/observation.ts';
+import { newestListed, oldestListed } from '../../../reconcilers/facts/replication/kept-copies.ts';
 
 /**
  * Reads a line of the index that a host keeps beside its copies. deploy/understudy-node writes the same format:
@@ -28,4 +28,15 @@ export function listedCopies(index: readonly HostCopy[]): {
   const unlistedCopies = index.length - newestListed - oldestListed;
   if (unlistedCopies <= 0) return { copies: index };
   return { copies: index.toSpliced(newestListed, unlistedCopies), unlistedCopies };
+}
+
+/** A new snapshot replaces those that it contains. Of the rest, the newest `keep` stay. */
+export function divide(
+  made: HostCopy,
+  older: readonly HostCopy[],
+  keep: number,
+): { kept: HostCopy[]; surplus: HostCopy[] } {
+  const others = older.filter((old) => old.replicationId !== made.replicationId || old.offset > made.offset);
+  const kept = [made, ...others].slice(0, Math.max(keep, 1));
+  return { kept, surplus: older.filter((old) => !kept.includes(old)) };
 }

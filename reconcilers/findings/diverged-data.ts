@@ -1,0 +1,108 @@
+import type { PreservedSnapshot } from '../../crd/status.ts';
+import type { Effect } from '../action.ts';
+import { joined, say } from '../facts/advice.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
+import { understudy } from '../facts/operator-command.ts';
+import { copyHolding, keptId, placeOf } from '../facts/replication/kept-copies.ts';
+import { admittedBy } from '../facts/replication/resync-guard.ts';
+import {
+  comparedSnapshots,
+  comparisonText,
+  hasNothingToRestore,
+  isPending,
+} from '../facts/replication/snapshot-comparisons.ts';
+import { mayLoseData } from '../lineage/resync-risk.ts';
+import { discardsData } from '../plan/preserve.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
+import type { Found, Pass } from './reported.ts';
+
+/** The newest preserved snapshot of each node, apart from those that may yet turn out to be redundant. */
+export function preservedSnapshots(group: GroupFacts): Finding[] {
+  const { transition, history = [] } = group.status;
+  const settled = comparedSnapshots(group).filter((copy) => !isPending(copy));
+  // A later snapshot must not hide the one with most of the data.
+  return [...settled.filter(isLargerDataSet), ...settled]
+    .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
+    .map((snapshot) => {
+      const { node, path, precaution } = snapshot;
+      // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
+      const isReported =
+        transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
+      const isMinor =
+        (isReported || precaution || hasNothingToRestore(snapshot)) && !isLargerDataSet(snapshot);
+      return {
+        reason: Reason.DataPreserved,
+        severity: isMinor ? 'info' : 'warning',
+        subject: node,
+        ...adviceOn(group, snapshot),
+      };
+    });
+}
+
+/** The primary lacks most of its keys, as after a start without data. */
+const isLargerDataSet = ({ comparison }: PreservedSnapshot): boolean => comparison?.primaryKeys !== undefined;
+
+function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
+  const { node, path, comparison, onController } = snapshot;
+  const id = keptId(snapshot);
+  const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
+  const stays = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${found}`;
+  const dismiss = say`To delete it, run: ${understudy(group, 'dismiss', id)}`;
+  if (hasNothingToRestore(snapshot))
+    return say`The newest snapshot of ${node} has nothing to restore. ${stays} ${dismiss}`;
+  const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
+  if (!isLargerDataSet(snapshot))
+    return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\n${dismiss}`;
+  const [own, present] = [String(comparison?.keys), String(comparison?.primaryKeys)];
+  const restore =
+    group.spec.backup === undefined
+      ? understudy(group, 'restore', id, '--to', 'DIRECTORY')
+      : understudy(group, 'restore', id);
+  const lines = [
+    say`There are two data sets: ${node} had ${own} keys, and the primary ${present} when they were compared. ${stays} ${diff}`,
+    say`To keep both, with the primary's value where both have a key, run: ${understudy(group, 'restore', id, '--keys', '*')}`,
+    say`To back up the primary's data and replace it with the ${own} keys, run: ${restore}`,
+    say`After either restore, or to give up the ${own} keys, run: ${understudy(group, 'dismiss', id)}`,
+  ];
+  return joined(lines, '\n');
+}
+
+/** How long (ms) discarded data stays in the list. */
+const listedMs = 3_600_000;
+
+/** The nodes whose own data this plan overwrites because the spec says so, or a recent plan has. */
+export function discardedData({ group, verdict, plan }: Pass): Found[] {
+  const { nodes, status, now } = group;
+  const reason = Reason.DataDiscarded;
+  const earlier = (status.findings ?? [])
+    .filter((one) => one.reason === reason && Date.parse(one.until ?? '') > now)
+    .map((one) => ({ ...one, reason }));
+  const source = nodes.find(({ name }) => name === (verdict.change?.to ?? verdict.current));
+  if (!discardsData(group) || source === undefined) return earlier;
+  const found = nodes
+    .filter((node) => isOverwritten(group, node, source, plan.actions))
+    .map(({ name, data }) => ({
+      reason,
+      subject: name,
+      until: wholeSecond(now + listedMs),
+      message: `${name} may have had writes that ${source.name} lacks. Its data (keys: ${data?.keys}) was overwritten at ${wholeSecond(now)}, because spec.divergedData.policy is Discard.`,
+    }));
+  return [...found, ...earlier];
+}
+
+function isOverwritten(
+  group: GroupFacts,
+  node: NodeFacts,
+  source: NodeFacts,
+  actions: readonly Effect[],
+): boolean {
+  const { name, data } = node;
+  const isLetIn = actions.some((action) =>
+    action.kind === 'admitReplicas'
+      ? action.replicas.includes(name) && !admittedBy(source).includes(name)
+      : action.kind === 'repoint' && action.node === name,
+  );
+  if (!isLetIn || node === source || data === undefined || source.data === undefined) return false;
+  return mayLoseData(ledgerOf(group), data, source.data) && copyHolding(group, data) === undefined;
+}
