@@ -23,10 +23,11 @@ export function crdYaml(): string {
   return `# ${notice('crd/*.ts')}\n${stringify(customResourceDefinition(), options)}`;
 }
 
+const read = (path: string): string => readFileSync(inRepository(`deploy/kubernetes/${path}`), 'utf8');
+const copy = (path: string): string => `# ${notice(`deploy/kubernetes/${path}`)}\n${read(path)}`;
+
 /** What the chart renders. Helm reads no files outside a chart, and Flux drops symbolic links, so these are copies. */
 function chartManifests(crd: string): Generated[] {
-  const read = (path: string): string => readFileSync(inRepository(`deploy/kubernetes/${path}`), 'utf8');
-  const copy = (path: string): string => `# ${notice(`deploy/kubernetes/${path}`)}\n${read(path)}`;
   const { resources }: { resources: string[] } = parse(read('base/kustomization.yaml'));
   const apart = ['failovergroups.understudy.dev.yaml', 'user-roles.yaml', 'deployment.yaml'];
   const others = resources.filter((name) => !apart.includes(name));
@@ -40,6 +41,13 @@ function chartManifests(crd: string): Generated[] {
   }).map(([name, text]) => [inRepository(`deploy/helm/understudy/generated/${name}.yaml`), text]);
 }
 
+/** The same for the chart of the Redis pods. */
+const podManifests = (): Generated[] =>
+  ['redis.yaml', 'group.yaml', 'hooks.sh', 'snapshots.sh'].map((name) => [
+    inRepository(`deploy/helm/understudy-redis/generated/${name}`),
+    copy(`statefulset/${name}`),
+  ]);
+
 function generatedFiles(): Generated[] {
   const crd = crdYaml();
   const schema = { $comment: notice('crd/*.ts'), ...jsonSchema() };
@@ -48,6 +56,7 @@ function generatedFiles(): Generated[] {
     [deployedCrdFile, crd],
     [inRepository('deploy/schema/failovergroup.json'), `${JSON.stringify(schema, undefined, 2)}\n`],
     ...chartManifests(crd),
+    ...podManifests(),
   ];
 }
 

@@ -7,27 +7,37 @@ export REDISCLI_AUTH
 
 replication() { timeout 2 redis-cli "$@" info replication | tr -d '\r'; }
 
+is_guarded() { grep -q '^[a-z]*user "understudy-replica-' $config; }
+other_pod() {
+  self=$(hostname -f) && pod=${self%%.*}
+  echo "${pod%-*}-$((${pod##*-} == 0)).${self#*.}"
+}
+
 start() {
-  self=$(hostname -f)
   # The controller saves the role, the password and its resync guard in this file.
   if [ ! -s $config ]; then
     (umask 077 && printf 'requirepass "%s"\n' "$(printf %s "$REDISCLI_AUTH" | sed 's/[\\"]/\\&/g')" >$config)
   fi
   # No pod accepts writes before the controller has compared its data.
-  set -- --dir /data --replica-announce-ip "$self" --min-replicas-to-write 1
+  set -- --dir /data --replica-announce-ip "$(hostname -f)" --min-replicas-to-write 1
   # A primary would expire keys while it loads, and so diverge from its successor. A guarded replica changes nothing.
-  if grep -q '^[a-z]*user "understudy-replica-' $config && ! grep -q '^replicaof ' $config; then
-    pod=${self%%.*}
-    set -- "$@" --replicaof "${pod%-*}-$((${pod##*-} == 0)).${self#*.}" 6379
-  fi
+  if is_guarded && ! grep -q '^replicaof ' $config; then set -- "$@" --replicaof "$(other_pod)" 6379; fi
   exec redis-server $config "$@"
+}
+
+# The controller takes a subscriber for the sign that a pod is missing from spec.nodes. The sidecar repeats this.
+announce() {
+  is_guarded || timeout 12 redis-cli -h "$(other_pod)" subscribe __understudy__:unlisted
 }
 
 # A primary that accepts writes, or a replica in sync.
 ready() {
   case $(replication) in
     *master_link_status:up*) ;;
-    *min_slaves_good_slaves:0*) return 1 ;;
+    *min_slaves_good_slaves:0*)
+      is_guarded || echo 'No controller has set this pod up. Is it in spec.nodes of its FailoverGroup?'
+      return 1
+      ;;
     *role:master*) ;;
     *) return 1 ;;
   esac
@@ -40,7 +50,7 @@ is_needed() {
     *master_link_status:up*)
       replication -h "$(echo "$state" | sed -n 's/^master_host://p')" | grep -qx 'min_slaves_good_slaves:1'
       ;;
-    *role:master*) ;;
+    *role:master*) is_guarded ;;
     *) return 1 ;;
   esac
 }
