@@ -1,6 +1,6 @@
 /** A cluster of one node: containerd, kubelet, kube-proxy and CoreDNS. It lives and ends with the namespaces of isolate.sh. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -22,9 +22,15 @@ function file(name: string, content: string | object): string {
   return path;
 }
 
+const programs = new Map<string, ChildProcess>();
+
+export const signal = (program: string, name: NodeJS.Signals) => programs.get(program)?.kill(name);
+
 function start(program: string, ...args: string[]): void {
   const log = openSync(join(logs, `${program}.log`), 'w');
-  spawn(program, args, { env, stdio: ['ignore', log, log] }).unref();
+  const child = spawn(program, args, { env, stdio: ['ignore', log, log] });
+  programs.set(program, child);
+  child.unref();
 }
 
 export const ctr = (...args: string[]): string =>

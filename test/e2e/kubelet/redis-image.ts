@@ -5,8 +5,10 @@ import { basename, join } from 'node:path';
 
 const run = (program: string, ...args: string[]): string => execFileSync(program, args).toString().trim();
 
-/** What hooks.sh calls, as Debian has it. */
-const tools = ['sh', 'tr', 'sed', 'grep', 'timeout', 'hostname', 'date', 'sleep'];
+/** What hooks.sh and snapshots.sh call, as Debian has it. */
+const tools = 'sh tr sed grep timeout hostname date sleep stat ls rm mkdir head sha256sum sync mv dd'.split(
+  ' ',
+);
 
 /** Writes an image archive that stands in for the official one, with the Redis in `bin`. It is the pods' sandbox too. */
 export function redisImage(folder: string, name: string, bin: string): string {
