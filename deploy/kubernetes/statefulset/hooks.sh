@@ -50,8 +50,10 @@ is_needed() {
     *master_link_status:up*)
       replication -h "$(echo "$state" | sed -n 's/^master_host://p')" | grep -qx 'min_slaves_good_slaves:1'
       ;;
-    *role:master*) is_guarded ;;
-    *) return 1 ;;
+    *role:master*) is_guarded && was_primary=yes ;;
+    *master_sync_in_progress:1*) return 1 ;;
+    # Until its successor is promoted, the handover may have to be taken back.
+    *) [ -n "${was_primary-}" ] ;;
   esac
 }
 
