@@ -4,6 +4,7 @@ import { acceptDataOfAnnotation } from '../../../crd/annotations.ts';
 import { emptyData } from '../../support/node/history.ts';
 import { shownPosition } from '../../support/node/redis-commands.ts';
 import type { Server } from '../../support/node/server.ts';
+import { removeGuards } from '../../support/node/sim-guard.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { act, settledGroup } from '../../support/world/sim-steps.ts';
 import type { World } from '../../support/world/world.ts';
@@ -94,8 +95,9 @@ test('a replica is taken from a silent primary before another one leads, and not
   assert.equal(world.get('c').of, 'b');
 });
 
-test('what only a replica of the node to be promoted holds is copied before that leads (seed 1931)', async () => {
+test('without the resync guard, what only a replica of the node to be promoted holds is copied before that leads (seed 1931)', async () => {
   const group = await begin(['a', 'b']);
+  removeGuards(['a', 'b'].map((name) => group.world.get(name)));
   const { world, meddling } = group;
   const [a, b] = [world.get('a'), world.get('b')];
   // Both came back as replicas: of each other, and a of a life of its own that nothing links to b's.
@@ -117,8 +119,9 @@ test('what only a replica of the node to be promoted holds is copied before that
   assert.deepEqual(group.preserved, [own]);
 });
 
-test('a promotion that waits for a copy which fails says so, and goes on when the operator gives that data up', async () => {
+test('without the resync guard, a promotion that waits for a copy which fails says so, and goes on when the operator gives that data up', async () => {
   const group = await begin(['a', 'b']);
+  removeGuards(['a', 'b'].map((name) => group.world.get(name)));
   const { world } = group;
   const [a, b] = [world.get('a'), world.get('b')];
   world.follow(b, 'a');
@@ -138,6 +141,28 @@ test('a promotion that waits for a copy which fails says so, and goes on when th
   group.annotations = { 'understudy.dev/accept-data-of': `b@${group.status.epoch}` };
   await run();
   assert.deepEqual([b.role, a.of], ['primary', 'b']);
+});
+
+test('a guarded replica delays no promotion, and keeps its own data until that is copied', async () => {
+  const group = await begin(['a', 'b']);
+  const { world } = group;
+  const [a, b] = [world.get('a'), world.get('b')];
+  world.follow(b, 'a');
+  world.follow(a, 'b');
+  const own = giveOwnData(world, a);
+  a.link = 'down';
+  a.savesFail = true;
+  const run = async (seconds: number): Promise<void> => {
+    for (let pass = 0; pass < seconds; pass += 1) {
+      await group.pass();
+      world.advance(1000);
+    }
+  };
+  await run(10);
+  assert.deepEqual([b.role, a.link, group.preserved], ['primary', 'down', []]);
+  a.savesFail = false;
+  await run(60);
+  assert.deepEqual([a.link, group.preserved], ['up', [own]]);
 });
 
 test('a replica whose data was copied takes what its new primary writes at once', async () => {
