@@ -124,10 +124,17 @@ test('install.yaml is the cluster overlay, with its namespace first', () => {
 
 for (const [scope, namespace] of Object.entries({ cluster: 'understudy-system', namespace: 'quantshift' }))
   test(`the chart with scope=${scope} is that overlay, and keeps the CRD`, () => {
+    const annotations = {
+      ...kept.annotations,
+      'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+      'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+    };
     const expected = overlay(scope)
       .filter(({ kind }) => kind !== 'Namespace')
       .map((one) =>
-        one.kind === 'CustomResourceDefinition' ? { ...one, metadata: { ...one.metadata, ...kept } } : one,
+        one.kind === 'CustomResourceDefinition'
+          ? { ...one, metadata: { ...one.metadata, annotations } }
+          : one,
       );
     assert.deepEqual(byName(rendered(namespace, `scope=${scope}`)), byName(expected));
   });
