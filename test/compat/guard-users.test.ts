@@ -126,10 +126,16 @@ for (const release of releasesWith('guard'))
       await rm(group.path('group.status.json'));
       await resume(group);
       await assertGuardIsAsRecorded(group);
-      for (const node of nodes)
-        assert.deepEqual(
-          guardLines(node, await read(group.servers[node].configFile)),
-          guardLines(node, await migrated(group, node, 'conf')),
-        );
+      for (const node of nodes) {
+        const recorded = await migrated(group, node, 'conf');
+        const saved = await read(group.servers[node].configFile);
+        // A standby that was in sync before it saved its mark has also saved its peer's user, disabled.
+        const peerUser = /^user understudy-replica-a .*/m;
+        const isAdded = peerUser.test(saved) && !peerUser.test(recorded);
+        const added = isAdded
+          ? peerUser.exec(await migrated(group, node, 'acl'))?.[0].replace(' on ', ' off ')
+          : '';
+        assert.deepEqual(guardLines(node, saved), guardLines(node, `${recorded}\n${added}`));
+      }
     });
   });
