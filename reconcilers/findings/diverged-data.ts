@@ -15,6 +15,7 @@ import {
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { discardsData } from '../plan/preserve.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
+import { recordedFindings } from './current.ts';
 import type { Found, Pass } from './reported.ts';
 
 /** The newest preserved snapshot of each node, apart from those that may yet turn out to be redundant. */
@@ -75,8 +76,8 @@ const listedMs = 3_600_000;
 export function discardedData({ group, verdict, plan }: Pass): Found[] {
   const { nodes, status, now } = group;
   const reason = Reason.DataDiscarded;
-  const earlier = (status.findings ?? [])
-    .filter((one) => one.reason === reason && Date.parse(one.until ?? '') > now)
+  const earlier = recordedFindings(status, now)
+    .filter((one) => one.reason === reason)
     .map((one) => ({ ...one, reason }));
   const source = nodes.find(({ name }) => name === (verdict.change?.to ?? verdict.current));
   if (!discardsData(group) || source === undefined) return earlier;

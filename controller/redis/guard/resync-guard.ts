@@ -29,7 +29,7 @@ const done: Outcome = { kind: 'done' };
 const outcomeOf = (reply: Reply<readonly Answer[]>): Outcome =>
   reply.kind === 'done' ? (failureOf({ kind: 'answered', answers: reply.value }) ?? done) : reply;
 
-type Step = (state: GuardState, run: Pipeline) => Promise<Outcome>;
+type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean) => Promise<Outcome>;
 
 /** Changes the resync guard of one server. Every save of its ACL users goes through here, so that no admission reaches the disk. */
 export class ResyncGuard {
@@ -57,10 +57,7 @@ export class ResyncGuard {
   /** Switches the replication login. The caller rewrites the config file, and retries until that has worked. */
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
-    const outcome = await this.#with(async (state, run) => {
-      const found = await run([['config', 'GET', 'aclfile']]);
-      if (found.kind !== 'done') return found;
-      const hasAclFile = Boolean(list(found.value[0])[1]);
+    const outcome = await this.#with(async (state, run, hasAclFile) => {
       const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
@@ -127,13 +124,14 @@ export class ResyncGuard {
       linkQuestion,
       ['config', 'GET', 'masteruser'],
       ['config', 'GET', 'masterauth'],
+      ['config', 'GET', 'aclfile'],
     ]);
     if (reply.kind !== 'done') return reply;
     // Without the permission to list users there is no guard, and files are saved as they are.
     const read = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isDenial(answer)) });
     if (read.kind !== 'done') return read;
-    const [info, counts, users, link, ...login] = reply.value;
-    const [masteruser, masterauth] = login.map((answer) => list(answer)[1]);
+    const [info, counts, users, link, ...settings] = reply.value;
+    const [masteruser, masterauth, aclFile] = settings.map((answer) => list(answer)[1]);
     return step(
       new GuardState(this.#probe.options, {
         info,
@@ -144,6 +142,7 @@ export class ResyncGuard {
         isConnecting: isConnecting(link),
       }),
       run,
+      Boolean(aclFile),
     );
   }
 }
