@@ -1,5 +1,5 @@
 import type { LineageEntry } from '../../crd/lineage-status.ts';
-import { type History, isRedis6, type Server } from './history.ts';
+import { type History, hasNoPosition, isRedis6, type Server } from './history.ts';
 
 /** The data of a node at the last probe before a restart. */
 export interface BeforeRestart extends History {
@@ -46,6 +46,9 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   if (server.previousEndOffset !== undefined)
     return Math.max(0, before.offset + 1 - server.previousEndOffset);
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
+  // Its RDB may be of a history that began after that probe.
+  if (before.isOld === true && server.role === 'replica' && !hasNoPosition(server))
+    return Math.max(0, before.offset - server.offset);
   // Redis 6.2 ignores the history in an RDB when it starts as a primary. Any other server has started without a file.
   const mayHaveLoaded = server.role === 'primary' && isRedis6(server);
   return mayHaveLoaded ? lostByKeys(before, server) : before.offset;

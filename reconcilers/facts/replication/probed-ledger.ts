@@ -47,6 +47,9 @@ function dataOnRecord({ status, now }: GroupFacts, name: string): BeforeRestart 
   const isOld = now - Date.parse(seen.time) > recentMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
+  // Nothing says how much of this history the node had.
+  if (!shared.hadBacklog && (file ?? seen.syncedOffset ?? seen.previousEndOffset) === undefined)
+    return undefined;
   const offset = file?.offset ?? replicatedOffset(seen);
   // The key count is the primary's.
   return {

@@ -56,3 +56,22 @@ test('of a node that restarted again and again out of sight, each history that i
   );
   assert.deepEqual(histories, ['id-1', 'id-9', 'id-8']);
 });
+
+const restartOfReplica = (view: object, seen: { time: string }, inSync: boolean) => {
+  const redis = replicaOf('ct100', { replicationId: 'id-7', link: 'down', keys: 10, ...view });
+  const primaryLastSeen = { replicationId: 'id-1', offset: 5_000, keys: 10, ...seen };
+  const nodes = { ...down, ct101: { redis, recorded: { inSync } } };
+  const { memory } = withProbedLedger(groupOf({ nodes, status: { primaryLastSeen } }));
+  return memory.ledger?.find(({ replicationId }) => replicationId === 'id-7')?.restart;
+};
+
+test('a replica that was never seen in sync is not taken to have had all of the recorded data', () => {
+  const [view, seen] = [{ offset: 1, aofBytes: 900 }, { time: ago(5) }];
+  assert.equal(restartOfReplica(view, seen, false), undefined);
+  assert.equal(restartOfReplica(view, seen, true)?.offset, 5_000);
+});
+
+test('a replica whose RDB is further than an old record has not started without its data', () => {
+  const lost = (offset: number) => restartOfReplica({ offset }, { time: ago(7_200) }, true)?.lostBytes;
+  assert.deepEqual([lost(9_000), lost(4_000), lost(1)], [0, 1_000, 5_000]);
+});
