@@ -113,7 +113,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
       this.#silentLosses.restored(status);
       this.#churn.restored();
       this.#promotions.restored();
-      this.#losses.restored();
+      this.#losses.restored(status);
       this.#overlaps.restored();
       this.#standstills.restored();
     };

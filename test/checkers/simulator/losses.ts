@@ -9,8 +9,10 @@ import type { Bench } from './bench.ts';
 interface Opened {
   readonly from: string;
   readonly lives: ReadonlySet<string>;
-  /** The one on record. */
+  /** The one that it led last. */
   readonly history: string;
+  /** The one on record. After a restore of the record, it may have been lost long before. */
+  readonly recorded: string;
 }
 
 /** A promotion over a primary that was lost. */
@@ -47,8 +49,8 @@ export class Losses {
   /** By the new primary. */
   readonly #lost = new Map<string, Lost>();
   #opened: Opened | undefined;
-  /** An older backup of the record was restored, and no change has begun after that. */
-  #isRestored = false;
+  /** The history that a restored, older record names. */
+  #restoredHistory: string | undefined;
 
   constructor(bench: Bench) {
     this.#bench = bench;
@@ -70,13 +72,13 @@ export class Losses {
     const lives = new Set(this.#bench.stage.log.writtenBy(from).map(({ segment }) => segment.id));
     const { process, role, data } = this.#bench.stage.server(from);
     // Promoted by hand, and lost before that was on record: what it took then is of its own history.
-    const isOver = this.#isRestored && this.#wasLostBefore(recorded, data);
-    this.#isRestored = false;
+    const isOver = this.#restoredHistory === recorded && this.#wasLostBefore(recorded, data);
+    this.#restoredHistory = undefined;
     const history = lives.has(recorded) && !isOver ? recorded : data.segment.id;
     // It came back already, and writes until it is demoted.
     if (process === 'running' && role === 'primary' && data.segment.id !== history)
       lives.delete(data.segment.id);
-    return { from, history, lives };
+    return { from, history, recorded, lives };
   }
 
   /** The node lost that history earlier. The record that reported this loss is gone: an older backup took its place. */
@@ -114,9 +116,9 @@ export class Losses {
   }
 
   /** An older record tells of an earlier change, and of what was known of its loss by then. */
-  restored(): void {
+  restored({ primaryReplicationId }: Status): void {
     this.#lost.clear();
-    this.#isRestored = true;
+    this.#restoredHistory = primaryReplicationId;
   }
 
   /** A controller makes it a replica. */
@@ -182,7 +184,7 @@ export class Losses {
     if (lostBytesExact ? lostBytes < least || lostBytes > most : lostBytes < this.#tolerated(known))
       breach({ rule: 'S3', words, excuse: limit, incident });
     else if (
-      lostBytes > 0 &&
+      lostBytes > this.#lostBefore(lost) &&
       Math.max(most, lost.missing, this.#missingNow(lost), this.#bytesOf(lost, undefined, true)) === 0
     )
       breach({ rule: 'S3', words, excuse: limit, incident });
@@ -193,6 +195,12 @@ export class Losses {
       tally.estimates += 1;
       if (bound < this.#tolerated(inAll - lost.heardOf)) tally.lowEstimates += 1;
     }
+  }
+
+  /** What the new primary lacks of the history on record, where the old one had lost that already. */
+  #lostBefore({ history, recorded, got }: Lost): number {
+    const past = history === recorded ? undefined : this.#bench.stage.log.whole(recorded)?.data;
+    return past === undefined ? 0 : missingFrom(got, past);
   }
 
   #wasWiped({ from, history, lives, got }: Lost): boolean {
