@@ -49,6 +49,8 @@ const meanings: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nothing listens there',
 };
 
+export const isUntrusted = ({ code = '' }: NodeJS.ErrnoException): boolean => meanings[code] === untrusted;
+
 /** Why a service could not be reached, in a few words. Its URL stays out: most are secret. */
 export function whyNoAnswer(cause: unknown, limitMs = 10_000): string {
   if (cause instanceof Error && (cause.name === 'TimeoutError' || cause.name === 'AbortError'))

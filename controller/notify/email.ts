@@ -1,4 +1,8 @@
+import { once } from 'node:events';
+import { connect, isIP, type Socket } from 'node:net';
+import { hostname as ownName } from 'node:os';
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
+import { connectOptions, trustedAuthorities } from './connection.ts';
 import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
 import { type Message, markOf, subjectOf } from './message.ts';
 
@@ -71,19 +75,46 @@ function partly(refusals: readonly Refusal[]): Delivery {
   return { ...failed(`the mail server refused ${who}.`), ...(isFinal ? { isRefused: true } : {}) };
 }
 
+const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+
+/** Without a login, the server may be the machine's own, which listens only on port 25. */
+async function socketTo(
+  url: URL,
+  port = Number(url.port || (url.protocol === 'smtps:' ? 465 : 587)),
+): Promise<Socket> {
+  const socket = connect({ host: hostOf(url), port, ...connectOptions });
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(limitMs) });
+    return socket;
+  } catch (cause) {
+    socket.destroy();
+    if (port === 587 && url.port === '' && url.username === '') return socketTo(url, 25);
+    throw cause;
+  }
+}
+
+/** Where plain text would do, any certificate does (RFC 7435). A password for another machine needs a valid one. */
+const isOpportunistic = (url: URL): boolean =>
+  url.protocol === 'smtp:' &&
+  !requiresStartTls(url) &&
+  (url.username === '' || /^(localhost|127(\.\d+){3}|::1)$/.test(hostOf(url)));
+
 async function transportTo(url: URL) {
-  const { hostname, port, protocol, username, password } = url;
+  const { protocol, username, password } = url;
   const { default: nodemailer } = await import('nodemailer');
-  const isTls = protocol === 'smtps:';
   return nodemailer.createTransport({
-    host: hostname.replace(/^\[|\]$/g, ''),
-    port: Number(port || (isTls ? 465 : 587)),
-    secure: isTls,
+    host: hostOf(url),
+    getSocket: (_options, done) => {
+      socketTo(url).then((connection) => done(null, { connection }), done);
+    },
+    secure: protocol === 'smtps:',
     requireTLS: requiresStartTls(url),
+    opportunisticTLS: isOpportunistic(url),
+    tls: isOpportunistic(url) ? { rejectUnauthorized: false } : trustedAuthorities(),
     ...(username === ''
       ? {}
       : { auth: { user: decodeURIComponent(username), pass: decodeURIComponent(password) } }),
-    connectionTimeout: limitMs,
+    connectionTimeout: 2 * limitMs,
     greetingTimeout: limitMs,
     socketTimeout: limitMs,
     disableFileAccess: true,
@@ -91,10 +122,11 @@ async function transportTo(url: URL) {
   });
 }
 
-const senderOf = ({ username, hostname }: URL): string => {
-  const user = decodeURIComponent(username);
-  return user.includes('@') ? user : `understudy@${hostname}`;
-};
+/** Mail servers refuse an IP address as the sender's domain. */
+function senderOf(url: URL): string {
+  const user = decodeURIComponent(url.username);
+  return user.includes('@') ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
+}
 
 /** Mails about one trouble are one thread, since each names the same first mail. */
 function mail(message: Message, to: readonly string[], from: string) {
@@ -117,7 +149,7 @@ function judged(cause: unknown): Delivery {
   const detail = message?.slice(0, 300);
   if (responseCode === undefined)
     return failed(
-      `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause)}.`,
+      `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause, limitMs)}.`,
       detail,
     );
   if (code === 'ETLS')

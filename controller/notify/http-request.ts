@@ -1,9 +1,6 @@
-import type { LookupAddress } from 'node:dns';
-import { lookup, Resolver } from 'node:dns/promises';
-import { readFile } from 'node:fs/promises';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import type { LookupFunction } from 'node:net';
-import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
+import { connectOptions, trustedAuthorities } from './connection.ts';
+import { type Delivery, failed, isUntrusted, whyNoAnswer } from './delivery.ts';
 
 export interface HttpRequest {
   readonly method?: 'GET' | 'POST';
@@ -32,7 +29,10 @@ export const posting = (
 /** Sends a request once. Never rejects. */
 export async function send(request: HttpRequest): Promise<Delivery> {
   try {
-    const answer = await answerTo(request);
+    // The machine's authorities take tens of milliseconds to load, and few sinks need them.
+    const answer = await answerTo(request).catch((cause) =>
+      isUntrusted(cause) ? answerTo(request, trustedAuthorities()) : Promise.reject(cause),
+    );
     return judged({ ...answer, detail: withoutSecrets(answer.detail, request).slice(0, longestDetail) });
   } catch (cause) {
     return failed(`${whyNoAnswer(cause, limitMs)}.`);
@@ -52,7 +52,10 @@ interface Answer {
 }
 
 /** Not by fetch, which takes 10 MB more. Redirections are not followed. */
-async function answerTo({ method = 'POST', url, headers = {}, body = '' }: HttpRequest): Promise<Answer> {
+async function answerTo(
+  { method = 'POST', url, headers = {}, body = '' }: HttpRequest,
+  trust: { readonly ca?: string[] } = {},
+): Promise<Answer> {
   // An import of node:http would load undici: 9 MB.
   const { request } =
     url.protocol === 'https:'
@@ -64,7 +67,8 @@ async function answerTo({ method = 'POST', url, headers = {}, body = '' }: HttpR
   const asked = request(url, {
     method,
     signal,
-    lookup: lookUp,
+    ...connectOptions,
+    ...trust,
     // The default agent uses the proxy of NODE_USE_ENV_PROXY. It must keep no connection, which could be stale when reused.
     headers: { connection: 'close', 'user-agent': 'understudy', ...length, ...headers },
   });
@@ -106,44 +110,3 @@ const meanings: Readonly<Record<number, string>> = {
 
 const meaningOf = (status: number): string =>
   meanings[status] ?? (status >= 300 && status < 400 ? ' (it has moved: use its new URL)' : '');
-
-/**
- * Finds the addresses of a name without the threads that the system's own lookup takes. There are few of them: while a DNS
- * server is silent, some sinks would take all, and the controller could not even connect to Redis.
- */
-export const lookUpBy =
-  (resolver: () => Resolver): LookupFunction =>
-  (name, { all }, done) => {
-    addressesOf(name, resolver).then(
-      (found) => {
-        const [first] = found;
-        if (all === true) done(null, [...found]);
-        else done(null, first?.address ?? '', first?.family);
-      },
-      (cause: NodeJS.ErrnoException) => done(cause, ''),
-    );
-  };
-
-/** A new resolver each time: it reads resolv.conf, which may have changed since the machine started. */
-const lookUp = lookUpBy(() => new Resolver({ timeout: 2_000, tries: 2 }));
-
-async function addressesOf(name: string, resolver: () => Resolver): Promise<readonly LookupAddress[]> {
-  if (await isInHostsFile(name)) return lookup(name, { all: true });
-  const asked = resolver();
-  const [four, six] = await Promise.allSettled([asked.resolve4(name), asked.resolve6(name)]);
-  const found = [
-    ...(four.status === 'fulfilled' ? four.value.map((address) => ({ address, family: 4 })) : []),
-    ...(six.status === 'fulfilled' ? six.value.map((address) => ({ address, family: 6 })) : []),
-  ];
-  if (found.length > 0) return found;
-  const [cause] = [four, six].flatMap((one) => (one.status === 'rejected' ? [one.reason as unknown] : []));
-  // The server answers, so the system's lookup is quick, too. It also knows search domains.
-  if ((cause as NodeJS.ErrnoException | undefined)?.code === 'ENOTFOUND') return lookup(name, { all: true });
-  throw cause;
-}
-
-async function isInHostsFile(name: string): Promise<boolean> {
-  const text = await readFile('/etc/hosts', 'utf8').catch(() => '');
-  const names = text.split('\n').flatMap((line) => line.replace(/#.*/, '').split(/\s+/).slice(1));
-  return name === 'localhost' || names.includes(name);
-}

@@ -28,7 +28,7 @@ const isRoot = process.getuid?.() === 0;
 const [uid, gid] = isRoot ? [65_534, 65_534] : [process.getuid?.() ?? 0, process.getgid?.() ?? 0];
 
 /** Takes every mail from the one user who may log in, and writes it into a file. */
-const config = (folder: string, port: number): string => `
+const config = (folder: string, port: number, offersTls: boolean): string => `
 primary_hostname = localhost
 spool_directory = ${folder}/spool
 log_file_path = ${folder}/%slog
@@ -39,7 +39,7 @@ exim_user = ${uid}
 exim_group = ${gid}
 deliver_drop_privilege = true
 keep_environment =
-tls_advertise_hosts =
+tls_advertise_hosts = ${offersTls ? '*' : ''}
 acl_smtp_rcpt = rcpt
 begin acl
 rcpt:
@@ -72,7 +72,8 @@ export class MailServer {
     this.#port = port;
   }
 
-  static async start(): Promise<MailServer> {
+  /** `offersTls`: with the certificate that Exim signs itself. */
+  static async start({ offersTls = false } = {}): Promise<MailServer> {
     const folder = mkdtempSync(join(tmpdir(), 'understudy-mail-'));
     chmodSync(folder, 0o755);
     const port = await freePort();
@@ -84,7 +85,7 @@ export class MailServer {
     // Its own user need not be on this machine.
     writeFileSync(join(folder, 'passwd'), `root:x:0:0::/:/bin/sh\nDebian-exim:x:${uid}:${gid}::/:/bin/sh\n`);
     writeFileSync(join(folder, 'group'), `root:x:0:\nDebian-exim:x:${gid}:\nmail:x:8:\n`);
-    writeFileSync(join(folder, 'exim.conf'), config(folder, port));
+    writeFileSync(join(folder, 'exim.conf'), config(folder, port, offersTls));
     if (isRoot) for (const place of ['', 'spool']) chownSync(join(folder, place), uid, gid);
     const server = new MailServer(folder, port);
     await server.launch();

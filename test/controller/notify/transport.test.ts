@@ -1,14 +1,20 @@
 import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { promisify } from 'node:util';
 import { S3Store } from '../../../controller/backup/s3-store.ts';
+import { lookUpBy } from '../../../controller/notify/connection.ts';
 import { Mailer, plainLoginWarning, smtpUrl } from '../../../controller/notify/email.ts';
 import { send } from '../../../controller/notify/http-request.ts';
 import type { Message } from '../../../controller/notify/message.ts';
 import { PingSink } from '../../../controller/notify/ping-sink.ts';
 import { freePort } from '../../support/redis/free-port.ts';
+import { until } from '../../support/redis/until.ts';
+import { MailServer } from './mail-server.ts';
 
 const message: Message = {
   id: 'g-1',
@@ -96,4 +102,31 @@ test('with requireTLS a server without STARTTLS gets no password, and without it
     urls.filter((one) => plainLoginWarning(smtpUrl(one)) !== undefined),
     [url],
   );
+});
+
+for (const [answer, flags] of [
+  ['SERVFAIL', 0x8182],
+  ['REFUSED', 0x8185],
+] as const)
+  test(`a name that DNS answers with ${answer} is left to the system's lookup`, async (t) => {
+    const dns = createSocket('udp4').on('message', (query, { port, address }) => {
+      query.writeUInt16BE(flags, 2);
+      dns.send(query, port, address);
+    });
+    await once(dns.bind(0, '127.0.0.1'), 'listening');
+    t.after(() => dns.close());
+    const resolver = new Resolver({ tries: 1 });
+    resolver.setServers([`127.0.0.1:${dns.address().port}`]);
+    // The system reads this name as a number, and asks no server.
+    const found = await promisify(lookUpBy(() => resolver))('2130706433', { all: true });
+    assert.deepEqual(found, [{ address: '127.0.0.1', family: 4 }]);
+  });
+
+test("the machine's own Exim takes mail despite its self-signed certificate, unless TLS is required", async (t) => {
+  const exim = await MailServer.start({ offersTls: true });
+  t.after(() => exim.stop());
+  const mailer = new Mailer({ smtpFrom: {}, to: ['ops@example.org'] });
+  assert.equal((await mailer.send(message, `${exim.url}?requireTLS=true`)).kind, 'failed');
+  assert.equal((await mailer.send(message, exim.url)).kind, 'delivered');
+  assert.match(await until('the mail', async () => exim.mails[0]), /with esmtpsa/);
 });

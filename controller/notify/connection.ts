@@ -1,0 +1,55 @@
+/** Reaches a sink wherever the machine's other programs do. */
+import type { LookupAddress } from 'node:dns';
+import { lookup, Resolver } from 'node:dns/promises';
+import { readFile } from 'node:fs/promises';
+import type { LookupFunction } from 'node:net';
+
+/**
+ * Finds the addresses of a name without the threads that the system's own lookup takes. There are few of them: while a DNS
+ * server is silent, some sinks would take all, and the controller could not even connect to Redis.
+ */
+export const lookUpBy =
+  (resolver: () => Resolver): LookupFunction =>
+  (name, { all }, done) => {
+    addressesOf(name, resolver).then(
+      (found) => {
+        const [first] = found;
+        if (all === true) done(null, [...found]);
+        else done(null, first?.address ?? '', first?.family);
+      },
+      (cause: NodeJS.ErrnoException) => done(cause, ''),
+    );
+  };
+
+export const connectOptions = {
+  // A new resolver each time: it reads resolv.conf, which may have changed since the machine started.
+  lookup: lookUpBy(() => new Resolver({ timeout: 2_000, tries: 2 })),
+  // Node abandons an address when it tries the next one. This outlasts two lost SYN packets.
+  autoSelectFamilyAttemptTimeout: 4_000,
+} as const;
+
+async function addressesOf(name: string, resolver: () => Resolver): Promise<readonly LookupAddress[]> {
+  if (await isInHostsFile(name)) return lookup(name, { all: true });
+  const asked = resolver();
+  const [four, six] = await Promise.allSettled([asked.resolve4(name), asked.resolve6(name)]);
+  const found = [
+    ...(four.status === 'fulfilled' ? four.value.map((address) => ({ address, family: 4 })) : []),
+    ...(six.status === 'fulfilled' ? six.value.map((address) => ({ address, family: 6 })) : []),
+  ];
+  if (found.length > 0 && name.includes('.')) return found;
+  if (four.status === 'rejected' && four.reason?.code === 'ETIMEOUT') throw four.reason;
+  // No server is silent, so the system's lookup is quick too. It also knows search domains and mDNS.
+  return lookup(name, { all: true });
+}
+
+async function isInHostsFile(name: string): Promise<boolean> {
+  const text = await readFile('/etc/hosts', 'utf8').catch(() => '');
+  const names = text.split('\n').flatMap((line) => line.replace(/#.*/, '').split(/\s+/).slice(1));
+  return name === 'localhost' || names.includes(name);
+}
+
+/** Adds the machine's certificate authorities to Node's own. */
+export function trustedAuthorities(): { readonly ca: string[] } {
+  const { getCACertificates } = process.getBuiltinModule('node:tls');
+  return { ca: [...new Set([...getCACertificates('default'), ...getCACertificates('system')])] };
+}
