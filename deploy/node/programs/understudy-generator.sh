@@ -65,6 +65,8 @@ ExecStart=
 ExecStart=$1 \${UNDERSTUDY_REDIS_ROOT}$arguments \$UNDERSTUDY_REDIS_OPTIONS
 ExecStopPost=-+/bin/sh $script after-redis-stop $group
 Environment=UNDERSTUDY_REDIS_OPENER=yes
+# Redis is ready only once it has loaded its data, and a new start would load no faster.
+TimeoutStartSec=infinity
 END
 # It stops after the handover and before Redis, so it sees the role with which Redis exits.
 cat >"$out/understudy-redis-$group.service" <<END
