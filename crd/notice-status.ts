@@ -43,12 +43,37 @@ const troubleSchema = z
     wellSince: time.optional().describe('When it was resolved. If it recurs soon, the durations add up'),
     toldReason: z.string().optional().describe('The findings in the last notification, the cause first'),
     told: z.array(sinkName).optional().describe('Sinks that were notified'),
+    ofIncident: z.boolean().optional().describe('It is resolved with the summary of the incident'),
+    summarised: z.array(sinkName).optional().describe('Sinks that got it with the summary of an incident'),
     as: z
       .strictObject({ kind, severity, title, text, alert })
       .optional()
       .describe('The notification that they received'),
   })
   .describe('An active problem. Sinks are notified if it persists');
+
+const incidentSchema = z
+  .strictObject({
+    since: time,
+    wellSince: time.optional().describe('Since when everything has worked again'),
+    lastTime: time.describe('Its latest notification'),
+    happened: z.array(title).describe('What its summary lists'),
+    outages: z
+      .array(
+        z
+          .strictObject({ startTime: time, downtime: z.string().describe('Its downtime in words') })
+          .describe('An outage'),
+      )
+      .describe('Its latest outages that have ended'),
+    sinks: z
+      .array(
+        z
+          .strictObject({ name: sinkName, kind, sent: z.int().min(0).describe('Notifications so far') })
+          .describe('A sink'),
+      )
+      .describe('The sinks that get its summary'),
+  })
+  .describe('A failure and its consequences, from the first notification until the summary');
 
 const failingSinkSchema = z
   .strictObject({
@@ -69,6 +94,7 @@ export const noticesSchema = z
     last: z.int().min(0).describe('ID of the newest notification'),
     outbox: z.array(noticeSchema).optional().describe('Notifications not yet delivered to every sink'),
     troubles: z.array(troubleSchema).optional().describe('Active problems'),
+    incident: incidentSchema.optional(),
     failing: z.array(failingSinkSchema).optional().describe('Sinks whose deliveries fail'),
   })
   .describe('Delivery state of notifications (spec.notify)');
@@ -77,3 +103,4 @@ export type NoticeRecord = z.infer<typeof noticesSchema>;
 export type Notice = z.infer<typeof noticeSchema>;
 export type Trouble = z.infer<typeof troubleSchema>;
 export type FailingSink = z.infer<typeof failingSinkSchema>;
+export type Incident = z.infer<typeof incidentSchema>;

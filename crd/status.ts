@@ -178,7 +178,7 @@ const preservedSchema = z
     precaution: z
       .boolean()
       .optional()
-      .describe('It holds the files of a standby that crashed, and no write is known to be lost'),
+      .describe('It holds the files of a node that crashed, and no write is known to be lost'),
     pendingUntil: time
       .optional()
       .describe('The snapshot is not reported before its comparison has ended, or before this time'),
@@ -227,6 +227,7 @@ const nodeFields = z.strictObject({
     .describe('How long ago it had heard from the primary when this status was last written'),
   usedMemoryBytes: bytes.optional().describe('Memory that its Redis used when this status was last written'),
   reason: z.string().optional().describe('What is wrong with it'),
+  logFile: z.string().optional().describe('The logfile of its Redis'),
   replicaPriority: z.int().min(0).optional().describe('Its replica-priority, unless that is 100'),
   unannounced: z.boolean().optional().describe('It has replica-announced no, so readers are not offered it'),
   failedChecks: z
@@ -359,6 +360,14 @@ export const statusSchema = z.strictObject({
     )
     .optional()
     .describe('The settings of spec.redis.config on each node, kept to report one that leaves the spec'),
+  raisedBuffer: z
+    .strictObject({
+      node: nodeName,
+      previous: z.string().describe('The limit to restore'),
+      raised: z.string().describe('The limit until then'),
+    })
+    .optional()
+    .describe('The client-output-buffer-limit for replicas, while it is raised for a full resync'),
   stoppedRedis: z
     .array(nodeName)
     .optional()

@@ -1,3 +1,4 @@
+import { setbacksNow } from './facts/causes/setbacks.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
 import { sightsNow } from './facts/last-seen.ts';
 import { longestUnseenMs, type Memory, type NodeMemory, roleName, withRole } from './facts/memory.ts';
@@ -20,7 +21,7 @@ import { lastRenewalNow, leaseToldNow, watchDoubtNow } from './fencing/lease.ts'
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
-import { lastOutOfMemory } from './findings/redis-limits.ts';
+import { lastGrowth, lastOutOfMemory } from './findings/redis-limits.ts';
 import { processAfter } from './lineage/run.ts';
 import { writeBlockNow } from './primary/blocked-writes.ts';
 import { lostSince } from './primary/evidence.ts';
@@ -137,6 +138,9 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     previousView: data,
     manualChanges: manualChanges(group, node),
     outOfMemoryAt: lastOutOfMemory(node, now),
+    slowFsyncAt: lastGrowth(node, 'delayedFsyncs', now) ?? before.slowFsyncAt,
+    rejectedAt: lastGrowth(node, 'rejectedConnections', now) ?? before.rejectedAt,
+    setbacks: setbacksNow(group, node),
     writeBlock: writeBlockNow(node, now),
   };
 }

@@ -13,6 +13,8 @@ interface Traits {
   readonly title?: string;
   /** Of its findings, unless the check sets one. */
   readonly severity?: Severity;
+  /** Its findings advise commands. safe: they end the finding and lose no write. judgement: a person must decide or diagnose. */
+  readonly advice?: 'safe' | 'judgement';
   /** It follows from a node's configuration alone, parts of which the controller reads only now and then. */
   readonly configFault?: true;
   /** `doctor` lists it as a problem even with severity info, which is otherwise a note. */

@@ -14,6 +14,7 @@ import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
 import { withNewPassword } from './plan/settings/password-rotation.ts';
+import { withRaisedBuffer } from './plan/settings/resync-buffer.ts';
 import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
 import { withOutage } from './report/downtime/outage.ts';
@@ -52,6 +53,7 @@ export interface Decision {
 const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
   withKeyCollapse,
+  withRaisedBuffer,
   withBackup,
   withRestore,
   withRequestedRestore,

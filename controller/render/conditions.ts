@@ -48,7 +48,8 @@ export function causeOf(account: Account, type: ConditionType): ReportedFinding 
   const condition = conditionOf(account, type);
   if (condition === undefined || condition.status === 'True') return undefined;
   const cause = account.findings.find(({ reason }) => reason === condition.reason);
-  return cause ?? { message: condition.message, remedies: joined(account.findings).remedies };
+  if (cause !== undefined && cause.cause === undefined) return cause;
+  return { message: condition.message, remedies: joined(account.findings).remedies };
 }
 
 const noFailover = (reason: Reason, advice: Advice, severity: Severity = 'critical'): ReportedFinding =>

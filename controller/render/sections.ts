@@ -81,16 +81,13 @@ export function comparisonNote(snapshot: PreservedSnapshot): string {
   return isPending(snapshot) ? '. Not yet compared with the primary.' : '';
 }
 
-/** The snapshots apart from the newest of each node, which has a finding. */
+/** The snapshots apart from those that have a finding. */
 function snapshotLines(
   { preserved = [], findings = [] }: Status,
   target: Pick<Situation, 'commandOptions'>,
 ): Section['lines'] {
-  const newest = (node: string) => preserved.find((one) => one.node === node && !isPending(one));
-  const inFindings = findings
-    .filter(({ reason }) => reason === Reason.DataPreserved)
-    .map(({ subject }) => newest(subject));
-  const others = preserved.filter((snapshot) => !inFindings.includes(snapshot));
+  const named = findings.flatMap(({ remedies = [] }) => remedies.flatMap(({ args }) => args));
+  const others = preserved.filter((snapshot) => !named.includes(keptId(snapshot)));
   const more = others.length - shownSnapshots;
   return [
     ...others

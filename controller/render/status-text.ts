@@ -1,5 +1,6 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { NodeStatus } from '../../crd/status.ts';
+import { underCauses } from '../../reconcilers/findings/reported.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { type Account, accountOf, recordedAccount } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
@@ -83,13 +84,14 @@ function nodeLine({ name, role, reachable, reason, linkStatus, units = [] }: Nod
 }
 
 const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: Page): string[] =>
-  findings.flatMap((finding) => {
-    const { reason, subject, severity, acknowledged } = finding;
+  underCauses(findings).flatMap((finding) => {
+    const { reason, subject, severity, acknowledged, cause } = finding;
+    const [margin, from] = cause === undefined ? ['', ''] : [indent, `, because of ${cause.split('/')[0]}`];
     const label = acknowledged === true ? 'acknowledged' : severity;
     const colour = label === 'critical' ? paint.red : label === 'warning' ? paint.yellow : paint.dim;
     return [
-      `${colour(label)}: ${paint.bold(reason)} (${subject})`,
-      ...wrap(finding, widthFor(reason, columns), indent),
+      `${margin}${colour(label)}: ${paint.bold(reason)} (${subject})${from}`,
+      ...wrap(finding, widthFor(reason, columns), margin + indent),
     ];
   });
 

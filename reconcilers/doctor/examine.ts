@@ -1,6 +1,6 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import { noPersistence } from '../findings/redis-limits.ts';
-import { type Found, isAcknowledged } from '../findings/reported.ts';
+import { type Found, isAcknowledged, underCauses } from '../findings/reported.ts';
 import { rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { type Finding, Reason, traitsOf } from '../reasons.ts';
 import { type Ailment, asAilment, faultOf, type WithFix, withDefaults } from './ailment.ts';
@@ -32,7 +32,7 @@ export function examination(
   const others = findings.filter(
     ({ reason, subject }) => !own.some((one) => faultOf(one.reason) === reason && one.subject === subject),
   );
-  const lists = Object.groupBy([...others, ...own], (one) =>
+  const lists = Object.groupBy(underCauses([...others, ...own]), (one) =>
     one.acknowledged === true ? 'acknowledged' : isNote(one) ? 'notes' : 'ailments',
   );
   return {

@@ -92,6 +92,30 @@ export interface ManualChange {
   readonly name: string;
 }
 
+/** Attempts after which the node has not stayed in sync. */
+export interface Episode {
+  readonly count: number;
+  /** When (ms) it is over if the node stays well. Absent: the node is not well. */
+  readonly until?: number | undefined;
+}
+
+export interface Crashes extends Episode {
+  /** The last one ended a process that was still loading its data. */
+  readonly wasLoading?: boolean | undefined;
+}
+
+export interface Setbacks {
+  readonly crashes: Crashes | undefined;
+  readonly resyncs: Episode | undefined;
+  /** The rest is what the previous probe showed. */
+  readonly restarts: number | undefined;
+  readonly repairTime: string | undefined;
+  readonly isLeaving: boolean;
+  readonly isSyncing: boolean;
+  /** `sync_full` of its primary, if that has served no other full resync since. */
+  readonly fullResyncs: number | undefined;
+}
+
 export interface NodeMemory extends WitnessMemory {
   /** Its Redis at the previous probe. This and the next four are for findings only: no decision reads them. */
   readonly previousView?: ServerView | undefined;
@@ -100,6 +124,10 @@ export interface NodeMemory extends WitnessMemory {
   readonly keyCollapse?: KeyCollapse | undefined;
   /** When (ms) it last refused writes for lack of memory. */
   readonly outOfMemoryAt?: number | undefined;
+  /** When (ms) it last delayed an fsync, and when it last rejected a connection. */
+  readonly slowFsyncAt?: number | undefined;
+  readonly rejectedAt?: number | undefined;
+  readonly setbacks?: Setbacks | undefined;
   /** What keeps it from accepting writes as a primary, and since when (ms). */
   readonly writeBlock?: { readonly cause: WriteBlock; readonly since: number } | undefined;
   /** Since when its Redis has not answered (ms). */

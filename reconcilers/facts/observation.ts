@@ -86,6 +86,13 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'> {
   readonly diskFailing: boolean;
   /** The failed write was to the AOF, so no fork is involved and BGSAVE does not help. */
   readonly isAofFailing?: boolean;
+  /** The last rewrite of its AOF failed. Redis goes on accepting writes. */
+  readonly isAofRewriteFailing?: boolean;
+  /** The age of the process that writes a snapshot or rewrites the AOF. */
+  readonly childSeconds?: number;
+  /** `aof_delayed_fsync` and `rejected_connections`, unless they are 0. */
+  readonly delayedFsyncs?: number;
+  readonly rejectedConnections?: number;
   /** Path of its config file; undefined when it was started without one. */
   readonly configFile?: string;
   /** Current values of the settings that the controller asked for. */

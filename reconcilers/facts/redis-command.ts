@@ -6,7 +6,7 @@ import type { NodeFacts } from './group-facts.ts';
 import { commandLine } from './shell-word.ts';
 
 /** The group's own ACL user may lack the right to these (docs/redis-acl.md): the default user runs them. */
-const forAdministrator: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT'];
+const forAdministrator: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT', 'BGREWRITEAOF'];
 
 type Place = Pick<NodeFacts, 'spec' | 'data'>;
 

@@ -13,10 +13,8 @@ export interface Repair {
   readonly name?: string;
 }
 
-/** A repair has lasted when it is not needed for this long (ms) after its backoff. */
-const lastingMs = 20_000;
-/** Attempts that are less than this (ms) apart are announced as one repair. */
-const episodeMs = 600_000;
+/** A repair has lasted when it is not needed again for this long (ms). Until then, its attempts are one episode. */
+export const episodeMs = 600_000;
 
 type Known = Pick<GroupFacts, 'status' | 'now'>;
 type Subject = Pick<RepairRecord, 'kind' | 'node' | 'name'>;
@@ -31,27 +29,31 @@ export const isRepairOn = ({ repair }: Pick<FailoverGroupSpec, 'repair'>, kind: 
 const recent = ({ status, now }: Known): RepairRecord[] =>
   (status.repairs ?? []).filter(({ time }) => Date.parse(time) <= now && now - Date.parse(time) < episodeMs);
 
-const dueAt = ({ time, attempts }: RepairRecord): number =>
-  backoffEnd({ at: Date.parse(time), count: attempts });
-
 /** The record of the last attempt, if that was made a short while ago. */
 export const recentRepair = (known: Known, repair: Repair): RepairRecord | undefined =>
   recent(known).find((one) => isSameRepair(one, repair));
 
-/** How many attempts in a row have not lasted. */
+/** How many attempts in a row have not lasted. One has if its node became primary afterwards. */
 export function failedRepairs(known: Known, repair: Repair): number {
   const last = recentRepair(known, repair);
-  return last === undefined || known.now >= dueAt(last) + lastingMs ? 0 : last.attempts;
+  if (last === undefined) return 0;
+  const hasLed = known.status.history?.some(
+    ({ to, startTime }) => to === repair.node && startTime > last.time,
+  );
+  return hasLed === true ? 0 : last.attempts;
 }
 
 /**
  * Whether the spec allows this repair, and the backoff after the last attempt is over. A repair waits for the end of a change
  * of primary, which its record would delay. Only paused writes do not, because clients are blocked meanwhile.
+ * `heldAt`: when (ms) the last attempt was last seen to hold. The backoff begins then.
  */
-export function mayRepair(group: Known & Pick<GroupFacts, 'spec'>, repair: Repair): boolean {
+export function mayRepair(group: Known & Pick<GroupFacts, 'spec'>, repair: Repair, heldAt = 0): boolean {
   if (group.status.transition !== undefined && repair.kind !== 'pausedWrites') return false;
-  const last = recentRepair(group, repair);
-  return isRepairOn(group.spec, repair.kind) && (last === undefined || group.now >= dueAt(last));
+  if (!isRepairOn(group.spec, repair.kind)) return false;
+  const [last, count] = [recentRepair(group, repair), failedRepairs(group, repair)];
+  if (last === undefined || count === 0) return true;
+  return group.now >= backoffEnd({ at: Math.max(heldAt, Date.parse(last.time)), count });
 }
 
 /** Old records go only when a new one is written, so that a group at rest writes nothing. */

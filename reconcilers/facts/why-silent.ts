@@ -18,6 +18,13 @@ const troubles: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>>
   unusable: 'cannot be used',
 };
 
+/** What to do about that. Only a closed port shows that no Redis runs. */
+export const redisCures: Readonly<Partial<Record<RedisView['state'], string>>> = {
+  refused: 'Start Redis there, or fix its address in the spec.',
+  silent: 'Its Redis may be running: check its machine, the network, and its address and TLS in the spec.',
+  unauthorised: 'Fix the password in the spec or on that node.',
+};
+
 /** Why a node's host gives no information. A host that refuses the login needs another fix than a silent one. */
 export function hostTrouble(node: string, host: HostView): string {
   if (host.state === 'unusable') return `${node}'s host answers, but cannot be used (${host.detail})`;

@@ -10,6 +10,8 @@ import {
   comparedSnapshots,
   comparisonText,
   hasNothingToRestore,
+  holdsLostWrites,
+  isLargerDataSet,
   isPending,
 } from '../facts/replication/snapshot-comparisons.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
@@ -18,43 +20,31 @@ import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { recordedFindings } from './current.ts';
 import type { Found, Pass } from './reported.ts';
 
-/** The newest preserved snapshot of each node, apart from those that may yet turn out to be redundant. */
+/** One preserved snapshot of each node, apart from those that may yet turn out to be redundant. */
 export function preservedSnapshots(group: GroupFacts): Finding[] {
-  const { transition, history = [] } = group.status;
   const settled = comparedSnapshots(group).filter((copy) => !isPending(copy));
-  // A later snapshot must not hide the one with most of the data.
-  return [...settled.filter(isLargerDataSet), ...settled]
+  // A later snapshot must not hide one that matters more.
+  return [...settled.filter(isLargerDataSet), ...settled.filter(holdsLostWrites), ...settled]
     .filter((copy, at, all) => all.findIndex(({ node }) => node === copy.node) === at)
-    .map((snapshot) => {
-      const { node, path, precaution } = snapshot;
-      // The change of primary reports an old primary's snapshot. Nothing else reports a standby's.
-      const isReported =
-        transition?.from === node || history.some(({ preserved }) => preserved === `${node}:${path}`);
-      const isMinor =
-        (isReported || precaution || hasNothingToRestore(snapshot)) && !isLargerDataSet(snapshot);
-      return {
-        reason: Reason.DataPreserved,
-        severity: isMinor ? 'info' : 'warning',
-        subject: node,
-        ...adviceOn(group, snapshot),
-      };
-    });
+    .map((snapshot) => ({
+      reason: Reason.DataPreserved,
+      severity: holdsLostWrites(snapshot) ? 'warning' : 'info',
+      subject: snapshot.node,
+      ...adviceOn(group, snapshot),
+    }));
 }
-
-/** The primary lacks most of its keys, as after a start without data. */
-const isLargerDataSet = ({ comparison }: PreservedSnapshot): boolean => comparison?.primaryKeys !== undefined;
 
 function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   const { node, path, comparison, onController } = snapshot;
   const id = keptId(snapshot);
   const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
   const stays = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${found}`;
-  const dismiss = say`To delete it, run: ${understudy(group, 'dismiss', id)}`;
+  const dismiss = understudy(group, 'dismiss', id);
   if (hasNothingToRestore(snapshot))
-    return say`The newest snapshot of ${node} has nothing to restore. ${stays} ${dismiss}`;
+    return say`The newest snapshot of ${node} has nothing to restore. ${stays} To delete it, run: ${dismiss}`;
   const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
   if (!isLargerDataSet(snapshot))
-    return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\n${dismiss}`;
+    return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
   const [own, present] = [String(comparison?.keys), String(comparison?.primaryKeys)];
   const restore =
     group.spec.backup === undefined
@@ -64,7 +54,7 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
     say`There are two data sets: ${node} had ${own} keys, and the primary ${present} when they were compared. ${stays} ${diff}`,
     say`To keep both, with the primary's value where both have a key, run: ${understudy(group, 'restore', id, '--keys', '*')}`,
     say`To back up the primary's data and replace it with the ${own} keys, run: ${restore}`,
-    say`After either restore, or to give up the ${own} keys, run: ${understudy(group, 'dismiss', id)}`,
+    say`After either restore, or to give up the ${own} keys, run: ${dismiss}`,
   ];
   return joined(lines, '\n');
 }

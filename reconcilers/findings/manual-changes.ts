@@ -26,7 +26,7 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   const changes = unitChanges(group, node);
   if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
   // A brief probe reuses the object.
-  if (before.config !== data.config)
+  if (before.config !== data.config && status.raisedBuffer?.node !== node.name)
     for (const name in data.config)
       if (name !== 'min-replicas-to-write' && data.config[name] !== before.config[name])
         changes.push({ kind: 'set', name });

@@ -42,6 +42,25 @@ function outOfMemory({ spec, now }: GroupFacts, node: NodeFacts | undefined): Fi
   };
 }
 
+/** `now`, if that counter has grown since the previous probe. */
+export function lastGrowth(
+  { data, memory: { previousView: before } }: NodeFacts,
+  counter: 'delayedFsyncs' | 'rejectedConnections',
+  now: number,
+): number | undefined {
+  return before !== undefined && (data?.[counter] ?? 0) > (before[counter] ?? 0) ? now : undefined;
+}
+
+/** A counter is reported for 30 s after it has grown, so that a single event notifies nobody by default. */
+export const isRecent = (at: number | undefined, now: number): boolean =>
+  at !== undefined && now - at < 30_000;
+
+function rejectedConnections({ now }: GroupFacts, { name, memory }: NodeFacts): Finding | undefined {
+  if (!isRecent(memory.rejectedAt, now)) return undefined;
+  const message = `Redis on ${name} has rejected connections, because of maxclients or protected-mode. If they come in bursts, raise spec.redis.config.maxclients.`;
+  return { reason: Reason.ConnectionsRejected, subject: name, message };
+}
+
 /** Raised at 90% and cleared below 80%, so that it does not flap. */
 function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data, primary } = node;
@@ -90,6 +109,7 @@ export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined)
     const validity = node.data?.certificate;
     found.push(
       nearMaxClients(group, node),
+      rejectedConnections(group, node),
       validity && certificateFinding(node.name, `Redis on ${node.name}`, validity, group.now),
       noPersistence(group, node),
       unknownReplicas(group, node),
@@ -148,11 +168,15 @@ export function blockedWrites(group: GroupFacts, node: NodeFacts | undefined): F
   const block = lastingBlock(node, group, briefSeconds);
   const about = { severity: 'critical', subject: node.name } as const;
   if (block === 'replicas') {
-    const advice = say`${node.name} refuses writes (NOREPLICAS): it has fewer replicas than min-replicas-to-write requires. The controller manages that setting. If this lasts and no other node is a primary, run on ${node.name}: ${redisCommand(group.spec, node, ['CONFIG', 'SET', 'min-replicas-to-write', '0'])}`;
-    return { reason: Reason.PrimaryRefusesWrites, ...about, ...advice };
+    const message = `${node.name} refuses writes (NOREPLICAS): it has fewer replicas than min-replicas-to-write requires. The controller lifts that once it is safe, so leave the setting alone. If this lasts, allow the controller's Redis user CONFIG SET on ${node.name}.`;
+    return { reason: Reason.PrimaryRefusesWrites, ...about, message };
   }
   if (block !== 'pause' && block !== 'failover') return undefined;
   const { by, end } = pauses[block];
+  if (group.status.transition !== undefined || node.isLeaving) {
+    const message = `All writes on ${node.name} are held by ${by}, so that none is lost while it hands over or stops.`;
+    return { reason: Reason.WritesPaused, ...about, message };
+  }
   const why = whyPauseStays(group, node);
   const next =
     why === undefined

@@ -15,7 +15,7 @@ export interface Pass {
 }
 
 /** A finding on its way into the list. */
-export interface Found extends Finding, Pick<ReportedFinding, 'condition' | 'until'> {
+export interface Found extends Finding, Pick<ReportedFinding, 'cause' | 'condition' | 'until'> {
   /** It makes its condition Unknown instead of False. */
   readonly isUncertain?: boolean;
   /** Ready names it even if the primary is down. */
@@ -47,7 +47,7 @@ export const isAcknowledged = (
 
 /** A finding as status records it. */
 export function reported(spec: Acknowledging, found: Found): ReportedFinding {
-  const { reason, subject = wholeGroup, condition, until } = found;
+  const { reason, subject = wholeGroup, cause, condition, until } = found;
   const { message, remedies } = found.summary ?? found;
   const severity = severityOf(found);
   return {
@@ -56,6 +56,7 @@ export function reported(spec: Acknowledging, found: Found): ReportedFinding {
     subject,
     message,
     ...(remedies === undefined ? {} : { remedies: [...remedies] }),
+    ...(cause === undefined ? {} : { cause }),
     ...(condition === undefined ? {} : { condition }),
     ...(until === undefined ? {} : { until }),
     ...(isAcknowledged(spec, { reason, subject, severity }) ? { acknowledged: true } : {}),
@@ -66,7 +67,7 @@ export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
 
 /** The same identity as a key. It is stored, and is the public subject of some notifications. */
-export const findingId = ({ reason, subject }: ReportedFinding): string => `${reason}/${subject}`;
+export const findingId = ({ reason, subject = wholeGroup }: Identity): string => `${reason}/${subject}`;
 
 const ranks: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 const rankOf = ({ severity, acknowledged }: ReportedFinding): number =>
@@ -77,6 +78,19 @@ export const inOrder = (findings: readonly ReportedFinding[]): ReportedFinding[]
   findings
     .filter((one, at) => findings.findIndex((other) => isSameFinding(one, other)) === at)
     .sort((one, other) => rankOf(one) - rankOf(other));
+
+export const causeIn = (
+  findings: readonly ReportedFinding[],
+  { cause }: ReportedFinding,
+): ReportedFinding | undefined =>
+  cause === undefined ? undefined : findings.find((one) => findingId(one) === cause);
+
+/** The order for people: each cause, then its consequences. It takes the place of the first of them. */
+export const underCauses = (findings: readonly ReportedFinding[]): ReportedFinding[] =>
+  [...Map.groupBy(findings, (one) => causeIn(findings, one) ?? one)].flatMap(([cause, all]) => [
+    cause,
+    ...all.filter((one) => one !== cause),
+  ]);
 
 /** The list in status: each fault once, under the first condition that it affects. */
 export const listed = (spec: Acknowledging, found: readonly Found[]): ReportedFinding[] =>

@@ -7,6 +7,8 @@ export interface Recipient {
   readonly kinds: readonly NoticeKind[];
   /** How long (ms) a warning must last before it is sent. */
   readonly afterMs: number;
+  /** It shows people only the alerts that are open. */
+  readonly keepsAlerts: boolean;
 }
 
 const defaultAfterSeconds = 60;
@@ -17,6 +19,13 @@ export function recipientsOf(sinks: readonly SinkSpec[]): readonly Recipient[] {
     const kind = kindOf(sink);
     if (wordless.includes(kind)) return [];
     const afterMs = (sink.afterSeconds ?? defaultAfterSeconds) * 1000;
-    return [{ name: names[at] ?? kind, kinds: wantedKinds(sink), afterMs }];
+    return [
+      {
+        name: names[at] ?? kind,
+        kinds: wantedKinds(sink),
+        afterMs,
+        keepsAlerts: kind === 'pagerduty' || kind === 'alertmanager',
+      },
+    ];
   });
 }

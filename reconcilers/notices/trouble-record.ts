@@ -1,30 +1,43 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
-import type { Notice, Trouble } from '../../crd/notice-status.ts';
+import type { Incident, Notice, Trouble } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { findingId, wholeGroup } from '../findings/reported.ts';
+import { findingId, underCauses, wholeGroup } from '../findings/reported.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import type { Recipient } from './recipients.ts';
-import { isAlarming, provesOutage, standbyIsOut, topicOf, topicsWith, troublesIn } from './troubles.ts';
+import {
+  isAftermath,
+  isAlarming,
+  isDisruption,
+  provesOutage,
+  standbyIsOut,
+  topicOf,
+  topicsWith,
+  troublesIn,
+} from './troubles.ts';
 
 /** A message before it has a number. */
 export type Draft = Omit<Notice, 'id' | 'time'>;
 
 /** A trouble is resolved once it has been gone for this long (ms). If it returns sooner, it was never over. */
-const calmMs = 30_000;
+export const calmMs = 30_000;
 /** One that was not notified is remembered for this long (ms), so that recurrences add up. */
 const rememberedMs = 300_000;
 /** One that lasted less than this (ms) is not remembered. */
 const shortestMs = 3_000;
 const criticalGraceMs = 30_000;
+/** An incident holds a notification back for at most this long (ms). What lasts longer needs a person. */
+const heldMs = 180_000;
 
-interface Context {
+export interface Context {
   readonly status: Status;
   readonly recipients: readonly Recipient[];
   readonly now: number;
   /** The command that lists the group's findings. */
   readonly statusCommand: string;
+  /** The incident that is not over yet. */
+  readonly incident?: Incident | undefined;
 }
 
 interface Step {
@@ -94,8 +107,9 @@ const notifiedCause = ({ subject, toldReason = '' }: Trouble): string[] =>
 function lasting(
   known: Trouble,
   findings: readonly [ReportedFinding, ...ReportedFinding[]],
-  { recipients, now }: Context,
+  context: Context,
 ): Step {
+  const { recipients, now } = context;
   const [cause, ...others] = findings;
   const { subject, told = [], as: sent } = known;
   const { kind, graceMs } = topicOf(cause);
@@ -109,17 +123,23 @@ function lasting(
   const due = recipients.filter(({ name, kinds, afterMs }) => {
     const isTold = told.includes(name);
     const since = isTold || sent === undefined ? trouble.reasonSince : trouble.since;
-    const hasLasted =
-      now - Date.parse(since) >= (graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs));
-    return hasLasted && (isTold ? isChanged : kinds.includes(kind));
+    const usualMs = graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs);
+    const waitMs = Math.max(usualMs, isHeld(known, findings, name, context) ? heldMs : 0);
+    const isWanted = isTold ? isChanged : kinds.includes(kind) && !known.summarised?.includes(name);
+    return isWanted && now - Date.parse(since) >= waitMs;
   });
   if (due.length === 0) return { trouble };
   const all = recipients.filter((one) => due.includes(one) || told.includes(one.name));
   // A long text is truncated, so new findings come before those already sent.
   others.sort((one, other) => Number(wasNotified(known, one)) - Number(wasNotified(known, other)));
-  const lines = [cause, ...others].map(({ message }) => message);
+  const lines = [...new Set(underCauses([cause, ...others]).map(({ message }) => message))];
   if (cause.reason === Reason.SpecInvalid && severity !== 'critical')
     lines.push('Until then, the controller works with the last valid settings.');
+  // The summary waits for the lost node, and people must know before then that the rest works.
+  const ended = context.incident?.outages.find(
+    ({ startTime }) => startTime === context.status.outage?.startTime,
+  );
+  if (ended !== undefined && subject === 'protection') lines.push(`The outage is over. ${ended.downtime}`);
   const text = lines.join('\n');
   const revision = sent === undefined ? 0 : (sent.alert?.revision ?? 0) + 1;
   const alert = isChanged ? { time: isoTime(now), revision } : sent?.alert;
@@ -132,9 +152,46 @@ function lasting(
       toldReason: findings.map(findingId).join(' '),
       told: all.map(({ name }) => name),
       as,
+      ...(findings.some(isDisruption) ? { ofIncident: true } : {}),
     },
     draft: { ...as, state: 'firing', subject, to, ...(isChanged && sent && { replaces }) },
   };
+}
+
+/** These offer a decision, but end by themselves. */
+const waits: readonly string[] = [Reason.PrimaryUnverified, Reason.WaitingForLease, Reason.WaitingForReplica];
+
+const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
+  reason === Reason.RedisCrashLooping ||
+  reason === Reason.ResyncFailing ||
+  (!waits.includes(reason) &&
+    remedies.some(({ args }) => args[1] === 'accept-data-of' || args[1] === 'confirm-off'));
+
+/** Whether the sink knows of the incident, and these findings are only its next stage. */
+function isHeld(
+  known: Trouble,
+  findings: readonly ReportedFinding[],
+  name: string,
+  context: Context,
+): boolean {
+  const { incident, status } = context;
+  const sink = incident?.sinks.find((one) => one.name === name);
+  if (sink === undefined) return false;
+  if (findings.every(isAftermath)) return true;
+  const alerts = (status.notices?.troubles ?? []).filter(
+    ({ ofIncident, told }) => ofIncident && told?.includes(name),
+  );
+  const fresh = findings.filter((one) => !alerts.some((alert) => wasNotified(alert, one)));
+  const isStage = (one: ReportedFinding): boolean =>
+    (isDisruption(one) || one.cause !== undefined) && !needsPerson(one);
+  if (!findings.some(isDisruption) || !fresh.every(isStage)) return false;
+  // An outage is never held back, unless the sink has an alert about this very one.
+  const isOutage = findings.some(
+    (one) => one.severity === 'critical' && one.reason !== Reason.PeerControllerMissing,
+  );
+  if (!isOutage) return alerts.length > 0 || sink.sent >= 2;
+  const { severity, alert } = known.told?.includes(name) ? (known.as ?? {}) : {};
+  return severity === 'critical' && (alert?.time ?? '') >= (status.outage?.writesStopTime ?? '');
 }
 
 function titleOf(cause: ReportedFinding, others: readonly ReportedFinding[]): string {
@@ -178,6 +235,7 @@ function continues(
   const isRelated = finding.subject.split('/').some((part) => about.includes(part));
   if (isCritical) return isRelated || (topic.kind === 'ProgramTrouble' && trouble.as?.kind === topic.kind);
   if (trouble.as?.severity === 'critical') return false;
+  if (isAftermath(finding)) return false;
   if (hidesOthers.includes(reason)) return isRelated || about.includes(wholeGroup);
   const [subject] = [...standing].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
@@ -192,7 +250,7 @@ function ending(
   standing: Standing,
   context: Context,
 ): Step {
-  const { status, recipients, now, statusCommand } = context;
+  const { status, recipients, now, incident } = context;
   const { findings = [] } = status;
   const { wellSince = isoTime(now), ...trouble } = known;
   const { subject, told = [], since } = trouble;
@@ -200,16 +258,25 @@ function ending(
   // A change of primary suspends the checks that have no condition.
   const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
   if (isSuspended || findings.some((one) => continues(one, trouble, standing, status))) return { trouble };
-  if (now - Date.parse(wellSince) < calmMs) return { trouble: { ...trouble, wellSince } };
+  const waitMs = incident !== undefined && known.ofIncident === true ? heldMs : calmMs;
+  if (now - Date.parse(wellSince) < waitMs) return { trouble: { ...trouble, wellSince } };
   const accepted = findings.filter(({ acknowledged }) => acknowledged === true);
   const isPartly = accepted.some((one) => topicOf(one).subject === subject);
   const title = accepted.some((one) => wasNotified(trouble, one))
     ? 'A warning was acknowledged'
     : ((isPartly ? undefined : topic?.resolved) ?? `Resolved: ${sent.title}`);
-  const next = findings.some((one) => isAlarming(one) || (one.severity !== 'info' && !accepted.includes(one)))
-    ? `Other problems remain. To list them, run: ${statusCommand}`
-    : 'You need not do anything.';
+  const next = otherProblems(findings, context) ?? nothingToDo;
   const text = `The trouble lasted ${formatSeconds((Date.parse(wellSince) - Date.parse(since)) / 1000)}. ${next}`;
   const to = told.filter((name) => recipients.some((one) => one.name === name));
   return { draft: { ...sent, state: 'resolved', subject, title, text, to } };
 }
+
+export const nothingToDo = 'You need not do anything.';
+
+export const otherProblems = (
+  findings: readonly ReportedFinding[],
+  { statusCommand }: Context,
+): string | undefined =>
+  findings.some((one) => isAlarming(one) || (one.severity !== 'info' && one.acknowledged !== true))
+    ? `Other problems remain. To list them, run: ${statusCommand}`
+    : undefined;

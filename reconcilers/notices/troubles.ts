@@ -1,6 +1,6 @@
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
-import { findingId } from '../findings/reported.ts';
+import { causeIn, findingId } from '../findings/reported.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 
 /** How some findings are notified. */
@@ -101,7 +101,7 @@ const topics: readonly Topic[] = [
     resolved: 'Every program gives signs of life again',
   },
   {
-    reasons: [Reason.Paused],
+    reasons: [Reason.Paused, Reason.RedisCrashLooping, Reason.ResyncFailing],
     condition: 'FailoverReady',
     subject: 'protection',
     partOf: ['primary', 'second-primary'],
@@ -180,6 +180,33 @@ export const isAlarming = ({ reason, severity, acknowledged }: ReportedFinding):
 export const provesOutage = (finding: ReportedFinding): boolean =>
   topicOf(finding).outage?.reasons.includes(finding.reason) === true;
 
+const outageTopics: readonly (string | undefined)[] = ['primary', 'second-primary', 'units', 'programs'];
+
+const disrupting: readonly string[] = [
+  ...standbyIsOut,
+  Reason.CandidateHostSilent,
+  Reason.OldPrimaryHostSilent,
+  Reason.PeerControllerMissing,
+  Reason.NodeStopping,
+  Reason.WaitingForLease,
+  Reason.PrimaryRefusesWrites,
+  Reason.WritesPaused,
+  Reason.RedisCrashLooping,
+  Reason.ResyncFailing,
+];
+
+/** Whether a node or a program does not work, which is what an incident is about. Any other finding is a risk. */
+export const isDisruption = (finding: ReportedFinding): boolean =>
+  finding.acknowledged !== true &&
+  finding.reason !== Reason.NodeDrained &&
+  (disrupting.includes(finding.reason) ||
+    finding.condition === 'ReplicaInSync' ||
+    outageTopics.includes(topicOf(finding).subject));
+
+/** What an incident leaves behind. */
+export const isAftermath = ({ reason }: Pick<ReportedFinding, 'reason'>): boolean =>
+  reason === Reason.DataPreserved || reason === Reason.DataDiscarded;
+
 /** The findings of each trouble that stands, by its subject. The cause comes first, and its consequences last. */
 export function troublesIn(findings: readonly ReportedFinding[]): Map<string, ReportedFinding[]> {
   const troubles = new Map<string, ReportedFinding[]>();
@@ -191,7 +218,7 @@ export function troublesIn(findings: readonly ReportedFinding[]): Map<string, Re
   for (const topic of [...topics, otherTopic]) {
     const parent = topic.partOf?.find((subject) => troubles.has(subject));
     for (const finding of alarming.filter((one) => topicOf(one) === topic)) {
-      const subject = parent ?? topic.subject ?? findingId(finding);
+      const subject = parent ?? troubleOfCause(troubles, finding) ?? topic.subject ?? findingId(finding);
       troubles.set(subject, [...(troubles.get(subject) ?? []), finding]);
     }
   }
@@ -200,4 +227,15 @@ export function troublesIn(findings: readonly ReportedFinding[]): Map<string, Re
     .get('primary')
     ?.push(...findings.filter((one) => one.condition === 'PrimaryAvailable' && !isAlarming(one)));
   return troubles;
+}
+
+function troubleOfCause(
+  troubles: ReadonlyMap<string, ReportedFinding[]>,
+  finding: ReportedFinding,
+): string | undefined {
+  const isOnLostNode = ({ reason, subject }: ReportedFinding): boolean =>
+    finding.reason === Reason.PeerControllerMissing &&
+    reason === Reason.CandidateUnreachable &&
+    subject === finding.subject;
+  return [...troubles].find(([, all]) => causeIn(all, finding) !== undefined || all.some(isOnLostNode))?.[0];
 }

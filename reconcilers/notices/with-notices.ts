@@ -7,13 +7,14 @@ import type { SinkReport } from '../facts/observation.ts';
 import { operatorCommand } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
 import { type News, type Occurrence, occurrencesOf, type Target } from '../report/occurrences.ts';
+import { notificationsOf } from './incident.ts';
 import { recipientsOf } from './recipients.ts';
-import { type Draft, troublesAfter } from './trouble-record.ts';
+import type { Draft } from './trouble-record.ts';
 
 /** More than this many messages do not wait: the oldest go first. They are in status, which has to stay small. */
 const longestOutbox = 100;
 /** Longer texts are cut. */
-const longestText = 1_500;
+const longestText = 2_000;
 
 /**
  * Status with the messages that people should get because of it. They are written in the same record as what they report:
@@ -25,14 +26,16 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
   const { notify = [] } = spec;
   if (notify.length === 0) return after.notices === undefined ? after : rest;
   const recipients = recipientsOf(notify);
-  const news = changeNotices(before, after, situation).map((one): Draft => {
-    const to = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
-    return { ...one, state: 'news', to };
-  });
+  const news = changeNotices(before, after, situation);
   const statusCommand = operatorCommand(situation, 'status');
-  const { troubles, drafts } = troublesAfter({ status: after, recipients, now, statusCommand });
-  const fresh = [...news, ...drafts].filter(({ to }) => to.length > 0);
-  const { outbox: _sent, troubles: _known, failing: _failed, ...kept } = known;
+  const { incident, troubles, drafts } = notificationsOf(news, {
+    status: after,
+    recipients,
+    now,
+    statusCommand,
+  });
+  const fresh = drafts.filter(({ to }) => to.length > 0);
+  const { outbox: _sent, troubles: _known, failing: _failed, incident: _open, ...kept } = known;
   const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, now, after)];
   const outbox = waiting.slice(-longestOutbox);
   const failing = withDropped(known.failing ?? [], waiting.slice(0, -longestOutbox));
@@ -41,7 +44,8 @@ export function withNotices(situation: Target & Pick<Situation, 'status' | 'now'
     last: known.last + fresh.length,
     ...(outbox.length === 0 ? {} : { outbox }),
     ...(failing.length === 0 ? {} : { failing }),
-    ...(troubles.length === 0 ? {} : { troubles }),
+    ...(troubles.length === 0 ? {} : { troubles: [...troubles] }),
+    ...(incident === undefined ? {} : { incident }),
   };
   return { ...rest, notices };
 }

@@ -79,6 +79,6 @@ function holdFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: 
   return {
     reason: Reason.ResyncHeldBack,
     subject: node.name,
-    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. To have that data promoted or preserved, run: ${understudy(group, 'resume')}\nTo delete the data of ${node.name} instead${discard}`,
+    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. One of the two data sets can stay, and the other moves to a snapshot. To have the controller do that, run: ${understudy(group, 'resume')}\nTo delete the data of ${node.name} instead${discard}`,
   };
 }

@@ -23,7 +23,7 @@ export function crashedRedisStarts(group: GroupFacts): Repairing {
   const repairs = group.nodes
     .filter((node) => isRestarted(group, node) && !isOursToStart(group, node) && !isFollowed(group, node))
     .map(({ name }): Repair => ({ kind: 'crashedRedis', node: name }))
-    .filter((repair) => mayRepair(group, repair));
+    .filter((repair) => mayRepair(group, repair, group.memory.nodes[repair.node]?.redisHeardAt));
   return { actions: repairs.map(({ node }) => start(node)), repairs };
 }
 

@@ -22,6 +22,7 @@ import { backupRetries, saveRetries } from './retries.ts';
 import { unsavedWrites } from './settings/config-files.ts';
 import { newPasswordActions, rotationActions } from './settings/password-rotation.ts';
 import { configActions, refusedSetting } from './settings/redis-config.ts';
+import { bufferChanges } from './settings/resync-buffer.ts';
 import { reconnectStalled } from './stalled-links.ts';
 import { askWhetherOff, switchOn } from './switched-off.ts';
 
@@ -71,7 +72,9 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const outdated = outdatedRestarts(group, primary);
   const saves = saveRetries(group, primary);
   const checks = rehearsals(group, primary);
+  const buffer = bufferChanges(group);
   const repairs = [
+    ...buffer.repairs,
     ...saves.repairs,
     ...checks.repairs,
     ...backupRetries(group, primary),
@@ -91,6 +94,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...warmStandbys(group, primary),
       ...checks.actions,
       ...saves.actions,
+      ...buffer.actions,
     ],
     notFollowing: replicas.notFollowing,
     ...(repairs.length === 0 ? {} : { repairs }),

@@ -1,6 +1,6 @@
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
-import { failedSave } from '../facts/causes/failed-save.ts';
+import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
 import { howToUndrain, isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSightOf, pastOf } from '../facts/last-seen.ts';
@@ -35,6 +35,10 @@ const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
   planned && data.diskFailing
     ? { reason: Reason.CandidateDiskFailing, ...failedSave(group.spec, node) }
     : undefined;
+
+/** A primary whose own rewrites fail is no better. */
+const aofWorks: Check<Candidacy> = ({ group, node, from, planned }) =>
+  planned && from.data?.isAofRewriteFailing !== true ? failedRewrite(group.spec, node) : undefined;
 
 const hasRoom: Check<Candidacy> = ({ group, node, from, planned }) =>
   planned ? tooSmallFor(node, from, group) : undefined;
@@ -126,6 +130,7 @@ const checks: readonly Check<Candidacy>[] = [
   isCloseBehind,
   heardEnough /* safeguard: heard-enough */,
   diskWorks,
+  aofWorks,
   hasRoom /* safeguard: has-room */,
   mayBePromoted,
 ];
@@ -144,7 +149,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   if (data === undefined) {
     const trouble = `${name} ${redisTrouble(node.redis)}.`;
     const remedy =
-      from.primary === undefined ? howToStart(node) : (standbyWayBack(group, node) ?? howToWake(node));
+      from.primary === undefined ? howToStart(node) : (standbyWayBack(group, node) ?? howToWake(node, from));
     const advice = remedy === undefined ? { message: trouble } : say`${trouble} ${remedy}`;
     return { reason: Reason.CandidateUnreachable, ...advice };
   }

@@ -99,7 +99,7 @@ function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Findin
   const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
   return {
     reason: lacks ? Reason.CandidateTooFarBehind : Reason.CandidateHistoryUnknown,
-    ...say`${name} restarted without ${missing}. To continue with ${name} without that, run: ${acceptDataOf(group, name)}`,
+    ...say`${name} restarted without ${missing}. To give that up and continue with ${name}, run: ${acceptDataOf(group, name)}`,
     asksForData: true,
   };
 }
@@ -123,7 +123,7 @@ export function orGiveUp(candidacy: Candidacy, finding: Finding): Finding {
   const wayOut =
     from.data === undefined
       ? say`Start ${from.name} with its data. To give that data up instead, run: ${command}`
-      : say`To continue with the data of ${node.name}, run: ${command}`;
+      : say`To continue with the data of ${node.name}, and give up what it lacks, run: ${command}`;
   return { ...finding, ...say`${finding} ${wayOut}`, asksForData: true };
 }
 
@@ -183,6 +183,7 @@ function differences({ node, data, from }: Candidacy): string {
 /** A promotion changes the replication ID, which rules out a partial resync. No client can write within the transaction. */
 function howToResync({ group, node, from, isStale }: Candidacy): Advice | string {
   if (from.primary === undefined || from.spec === undefined || isStale) return '';
+  if (node.replica !== undefined && node.replica.link !== 'up') return '';
   const { host, port } = from.spec.redis;
   const resync = redisCommands(group.spec, node, [
     'MULTI',

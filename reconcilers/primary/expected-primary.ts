@@ -8,7 +8,7 @@ import { pastOf } from '../facts/last-seen.ts';
 import type { ReplicaView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { epochOf, isCurrentOverride } from '../facts/situation.ts';
-import { redisTrouble } from '../facts/why-silent.ts';
+import { redisCures, redisTrouble } from '../facts/why-silent.ts';
 import { writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import type { Finding } from '../reasons.ts';
@@ -147,7 +147,7 @@ function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaV
   const otherwise =
     replica.link === 'up'
       ? 'That server is running. To give it up instead, first stop the programs and Redis there, then run'
-      : 'If it is gone for good, run';
+      : 'If it is gone for good, give up what only it had, and run';
   const advice = say`${name} replicates from ${host}:${port}, which is not in spec.nodes, so no node here is promoted. If that server is in use, add it to spec.nodes, switch over, then remove it. ${otherwise}: ${acceptDataOf(group, name)}`;
   return { reason: Reason.FollowsUnknownServer, ...advice, asksForData: true };
 }
@@ -181,8 +181,10 @@ function firstPrimary(group: GroupFacts): Expected {
       return { kind: 'none', finding: followsUnknownServer(group, node.name, node.replica) };
   const silent = nodes.filter(({ data }) => data === undefined);
   if (silent.length > 0) {
-    const troubles = silent.map(({ name, redis }) => `${name} ${redisTrouble(redis)}`);
-    const message = `No primary is recorded yet, and none can be chosen until every node answers: ${troubles.join('; ')}. Start Redis there, or fix its address or password in the spec.`;
+    const troubles = silent.map(({ name, redis }) =>
+      `${name} ${redisTrouble(redis)}. ${redisCures[redis.state] ?? ''}`.trim(),
+    );
+    const message = `No primary is recorded yet, and none can be chosen until every node answers: ${troubles.join(' ')}`;
     return { kind: 'none', finding: { reason: Reason.NoPrimaryKnown, message } };
   }
   const whole = nodes.filter((node) => containsAllOthers(group, node));

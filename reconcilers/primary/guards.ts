@@ -4,7 +4,6 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { wholeSecond } from '../facts/iso-time.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
-import { redisCommand } from '../facts/redis-command.ts';
 import { epochOf } from '../facts/situation.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
@@ -120,12 +119,12 @@ const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
 };
 
 /** Otherwise, clients of the old primary could go on writing to it, and those acknowledged writes would be lost. */
-const oldPrimaryWillRefuseWrites: Check<Switchover> = ({ group, from }) => {
+const oldPrimaryWillRefuseWrites: Check<Switchover> = ({ from }) => {
   const { name, data } = from;
   // safeguard: read-only-replica
   if (data?.config['replica-read-only'] !== 'no') return undefined;
-  const advice = say`${name} has replica-read-only no: as a replica it would accept writes and then drop them. The controller sets it to yes first. If this lasts, run on ${name}: ${redisCommand(group.spec, from, ['CONFIG', 'SET', 'replica-read-only', 'yes'])}`;
-  return { reason: Reason.ReplicaWritable, ...advice };
+  const message = `${name} has replica-read-only no: as a replica it would accept writes and then drop them. The controller sets it to yes first. If this lasts, allow the controller's Redis user CONFIG SET on ${name}.`;
+  return { reason: Reason.ReplicaWritable, message };
 };
 
 /** Healthy programs are not stopped for a node where they would fail. In a shutdown or a rollback they are down anyway. */

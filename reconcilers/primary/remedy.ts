@@ -1,11 +1,11 @@
 import type { Status } from '../../crd/status.ts';
 import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
+import { redisLog } from '../facts/causes/redis-log.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { endedUnit } from '../facts/process-evidence.ts';
-import { unitLog } from '../facts/programs/unit-failures.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
@@ -65,7 +65,7 @@ export function standbyWayBack(group: GroupFacts, node: NodeFacts): Advice | und
   if (group.whyIdle !== undefined || !isRestarted(group, node)) return leftStopped(group, node);
   if (failedRepairs(group, { kind: 'crashedRedis', node: node.name }) < 2)
     return say`It has crashed, and the controller starts it again.`;
-  return say`It does not stay up, and the controller keeps starting it. ${unitLog(node, group.spec.redis.unit)}`;
+  return say`It does not stay up, and the controller keeps starting it. ${redisLog(group.spec, node)}`;
 }
 
 /** A standby's Redis that has ended, and that the controller does not start as a repair. */
@@ -119,14 +119,21 @@ function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[
 
 /** The next step while no node can take over from a dead Redis, by the controller or by a person. */
 export function wayBack(
-  { whyIdle }: Pick<GroupFacts, 'whyIdle'>,
+  { whyIdle, spec, status, nodes }: GroupFacts,
   primary: NodeFacts,
   remedy: Remedy | undefined,
 ): Advice {
-  if (remedy !== undefined && whyIdle === undefined)
-    return say`\nThe controller starts Redis on ${remedy.node} again.`;
+  const isOurs = whyIdle === undefined;
+  const isRisky = mayWipe(status, primary, othersThan(nodes, primary));
+  if (isOurs && !isRisky && hasFailed(primary) && (primary.memory.redisStarts?.count ?? 0) >= 2)
+    return say`\nRedis on ${primary.name} does not stay up, and the controller keeps starting it. ${redisLog(spec, primary)}`;
+  if (isOurs && remedy !== undefined) return say`\nThe controller starts Redis on ${remedy.node} again.`;
   const start = howToStart(primary);
-  return start === undefined ? { message: '' } : say`\n${start}`;
+  const risk =
+    isRisky && hasFailed(primary)
+      ? `A start may give up the writes since its last snapshot, because a replica may copy its data. `
+      : '';
+  return start === undefined ? { message: '' } : say`\n${risk}${start}`;
 }
 
 /** The command by which a person starts a Redis that has ended, or nothing. It may come back with an old copy of the data. */
@@ -137,19 +144,35 @@ export function howToStart(node: NodeFacts): Advice | undefined {
   // No systemd starts it there. Without a record it counts as never started, and the controller starts it.
   if (spec?.local !== undefined)
     return say`To have the controller start Redis on ${name} again, run: ${runOn(name, 'rm', recordFile(spec.local.directory, unit.name))}`;
-  return say`To start Redis on ${name} with the data on its disk, run there: ${runOn(name, 'systemctl', 'start', unit.name)}`;
+  const timeout =
+    unit.result === 'timeout'
+      ? `${unit.name} timed out. If it was loading its data, raise its TimeoutStartSec first. `
+      : '';
+  return say`${timeout}To start Redis on ${name} with the data on its disk, run there: ${runOn(name, 'systemctl', 'start', unit.name)}`;
 }
 
 /** The next step for a standby that is unreachable. Its data comes from the primary, so Redis may be restarted there. */
-export function howToWake({ name, redis, host, spec }: NodeFacts): Advice | undefined {
+export function howToWake(
+  { name, redis, host, spec }: NodeFacts,
+  { primary }: NodeFacts,
+): Advice | undefined {
   if ('isForeign' in redis) return undefined;
+  const replicates = primary?.replicas.some(
+    (one) =>
+      one.host === spec?.redis.host &&
+      one.port === spec.redis.port &&
+      one.state === 'online' &&
+      one.lagSeconds <= 2,
+  );
+  if (redis.state === 'silent' && replicates === true)
+    return say`It still replicates, so check the network between the controller and ${name}.`;
   if (redis.state === 'silent' && host.state === 'silent')
     return say`Nor does its machine: switch it on, or look at its network.`;
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   if (unit?.state !== 'running' || spec?.local !== undefined) return undefined;
   if (redis.state === 'refused')
     return say`Yet ${unit.name} is active there. If this lasts, check bind, port and the firewall.`;
-  if (redis.state !== 'silent') return undefined;
+  if (redis.state !== 'silent' || redis.detail !== undefined) return undefined;
   return say`Its machine answers, so Redis hangs or a firewall drops its packets. If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
 }
 

@@ -130,7 +130,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
   const seconds = standbyWaitSeconds[verdictAtRestart(group, node, primary)];
   if (waitedMs >= seconds * 1000) return undefined;
-  return say`No program starts for up to ${String(seconds)} s while ${away.name}, which was in sync, does not answer. To continue with the data of ${name} now, run: ${acceptDataOf(group, name)}`;
+  return say`The controller waits up to ${String(seconds)} s for ${away.name}, which was in sync and may have newer data. To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`;
 }
 
 function isAwaited(group: GroupFacts, node: NodeFacts, primary: PrimaryView): boolean {

@@ -4,10 +4,12 @@ reasons:
     severity: info
     meaning: "The group is paused: the controller changes nothing and does not fail over."
     remedy: Run `understudy resume`.
+    advice: safe
     repaired: { ground: deliberate }
   OtherFailoverAgent:
     meaning: A Sentinel also monitors these servers, so the controller changes nothing.
     remedy: Run `SENTINEL REMOVE NAME` on every Sentinel.
+    advice: judgement
     repaired:
       ground: choice
       detail: only one of the two may manage the group
@@ -15,6 +17,7 @@ reasons:
     inDoctor: { urgency: 1 }
     meaning: Another controller or group already manages these Redis servers, so this one changes nothing.
     remedy: Stop one controller or delete one group; the other then takes over.
+    advice: judgement
     repaired:
       ground: choice
       detail: only one of the two may manage the group
@@ -31,19 +34,23 @@ reasons:
   FailoverIsManual:
     meaning: "`failover.mode` is `Manual`, so a failover needs your request."
     remedy: When the primary is down, run `understudy switchover NODE`.
+    advice: judgement
     repaired: { ground: deliberate }
   CoolingDown:
     severity: info
     meaning: The last failover was less than `failover.cooldownSeconds` ago. An unresponsive primary gets twice the usual wait, and automatic failback and scheduled drills wait. A crashed primary is replaced at once.
     remedy: "None: it ends by itself. `understudy switchover NODE` is not delayed."
+    advice: judgement
     repaired: { ground: transient }
   FencingMissing:
     meaning: Nothing proves, or would prove, that a failed node has stopped. Also refuses a `power-off` drill without `fence.powerOn`.
     remedy: In an outage, power the node off, then run `understudy confirm-off NODE`. Otherwise set `nodes[].fence`, get a lease (`nodes[].ssh`, a program and `failover.leaseSeconds`), choose `BestEffort` fencing, or acknowledge it.
+    advice: judgement
     repaired: { ground: unproved }
   WaitingForLease:
     meaning: An unreachable node may accept writes or run programs until its lease expires.
     remedy: Wait until the time in the message. Or power the node off, then run `understudy confirm-off NODE`.
+    advice: judgement
     repaired: { ground: transient }
   WaitingForSnapshot:
     severity: info
@@ -67,6 +74,7 @@ reasons:
   SwitchoverFailed:
     meaning: A switchover was rolled back and will not be retried.
     remedy: Fix the cause in the message, then run `understudy switchover NODE`.
+    advice: safe
     repaired:
       ground: reach
       detail: the cause lasts, and each attempt stops healthy programs
@@ -74,6 +82,7 @@ reasons:
     severity: info
     meaning: The primary has moved away from the node in `spec.primary`, usually in a failover. If an automatic failback waits for `failback.window` or the cooldown, the message says until when.
     remedy: Run `understudy failback`, or set `spec.primary` to the current primary.
+    advice: safe
     repaired:
       partly: moves back if `failback.policy` is `Automatic`
       left: any other failback, since it interrupts the programs
@@ -91,6 +100,7 @@ reasons:
   PreserveImpossible:
     meaning: A snapshot of diverged data cannot be preserved, so the node cannot become a replica.
     remedy: Fix the cause in the message, such as a full disk. To discard that data, run `understudy accept-data-of PRIMARY`.
+    advice: judgement
     repaired:
       partly: retries, and deletes older preserved snapshots if the disk is short
       left: freeing space, or discarding the data
@@ -111,4 +121,5 @@ reasons:
   WaitingForReplica:
     meaning: An unreachable replica may have writes that the others lack. The failover waits up to `failover.waitForReplicaSeconds` for it.
     remedy: Bring that replica back, or wait.
+    advice: judgement
     repaired: { ground: transient }

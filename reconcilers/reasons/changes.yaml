@@ -33,6 +33,7 @@ reasons:
     failsDoctor: true
     meaning: A full restore keeps the programs stopped and Redis closed to writes. Other requests wait or are refused.
     remedy: Wait until it ends. `status.restores.open` shows the step.
+    advice: judgement
     repaired: notAFault
   Drill:
     title: A drill moved the primary
@@ -136,6 +137,7 @@ reasons:
     title: Diverged data was preserved
     meaning: A node may have had writes that the primary lacks, so a snapshot of it was preserved.
     remedy: If keys differ, list them with `understudy diff kept` and recover them with `understudy restore kept --keys PATTERN`. Then delete it with `understudy dismiss ID`.
+    advice: judgement
     repaired:
       partly: deletes a snapshot whose data the primary provably has
       left: keys that differ

@@ -25,12 +25,14 @@ reasons:
     inDoctor: { subject: no-controller, reason: no-controller }
     meaning: No controller manages the group, so there is no failover. Commands report this; it is never in `status.findings`.
     remedy: Start `understudy run`, or use the running controller's `--file` or `--namespace`.
+    advice: judgement
     repaired: { ground: reach }
   ControllerStuck:
     severity: critical
     inDoctor: { subject: no-controller, reason: no-controller }
     meaning: The controller is frozen, so there is no failover and its record is stale. It has not answered a command for 5 s, or not contacted Redis for 10 s.
     remedy: Restart it with the command in the message. If it recurs, check its disk and memory.
+    advice: judgement
     repaired:
       partly: a standby controller takes over, if there is one
       left: the frozen controller
@@ -46,10 +48,12 @@ reasons:
   FileSkipped:
     meaning: A YAML file in the controller's folder is unreadable, too large or invalid. A group in it has no failover.
     remedy: Fix or remove the file. `understudy validate FILE` lists its problems.
+    advice: judgement
     repaired: { ground: reach }
   CrdTooOld:
     meaning: The installed CRD is older than the controller, so the API server drops fields.
     remedy: Apply this version's CRD with the command in the message.
+    advice: safe
     repaired:
       ground: reach
       detail: the controller may not change CRDs

@@ -5,26 +5,31 @@ reasons:
     sameFault: UnitsNotRunning
     meaning: A program does not run on the primary. The message ends with its log.
     remedy: Fix the error in the log.
+    advice: judgement
     repaired: { see: "`UnitsNotRunning`" }
   job-failed:
     severity: warning
     meaning: The last run of a timer's job failed.
     remedy: Read `journalctl -u UNIT` on the node.
+    advice: judgement
     repaired: { ground: reach }
   job-at-boot:
     severity: warning
     meaning: A timer's job is enabled at boot, although only the timer should start it.
     remedy: Run `systemctl disable UNIT` on the node.
+    advice: safe
     repaired: { ground: notBuilt }
   refused-login:
     severity: warning
     meaning: Redis rejected a client's password in the last 10 minutes.
     remedy: Give the client the current password, then run `ACL LOG RESET`.
+    advice: safe
     repaired: { ground: reach }
   open-secret:
     severity: warning
     meaning: Every user of the controller's machine can read the Redis password or the SSH key.
     remedy: Run `chmod 600 FILE`.
+    advice: safe
     repaired: { ground: reach }
   unreadable-secret:
     severity: warning
@@ -50,16 +55,19 @@ reasons:
     severity: critical
     meaning: A node cannot connect to another node's Redis, so it could not replicate from there. `adopt` and `setup` check this too.
     remedy: Check `bind`, the firewalls and the route.
+    advice: safe
     repaired: { ground: reach }
   overcommit-memory:
     severity: warning
     meaning: The kernel may refuse Redis the memory for a snapshot.
     remedy: Run `sysctl -w vm.overcommit_memory=1`, and make it permanent. For a container, do so on its host.
+    advice: judgement
     repaired: { ground: reach }
   disk:
     severity: warning
     meaning: Less than 10% of the disk with Redis's data is free.
     remedy: Free disk space.
+    advice: judgement
     repaired: { ground: reach }
   fence:
     severity: warning
@@ -70,17 +78,20 @@ reasons:
     severity: warning
     meaning: Redis does not start when its node boots.
     remedy: Run `systemctl enable UNIT` on the node.
+    advice: safe
     repaired: { ground: reach }
   handover-unit:
     severity: warning
     meaning: Redis does not wait for a switchover when its node shuts down, so a reboot can lose writes.
     remedy: Run `understudy node install --node NODE`.
+    advice: safe
     repaired: { ground: reach }
   script:
     severity: info
     failsDoctor: true
     meaning: The node script is of another version than the controller.
     remedy: Run `understudy node install --node NODE`.
+    advice: safe
     repaired: { ground: reach }
   not-examined:
     severity: info
@@ -93,18 +104,21 @@ reasons:
     failsDoctor: true
     meaning: Transparent huge pages are always on, which costs Redis memory and latency while it saves.
     remedy: Set them to `madvise`. For a container, do so on its host.
+    advice: judgement
     repaired: { ground: reach }
   clock:
     severity: info
     failsDoctor: true
     meaning: A node's clock differs from the controller's by more than 5 s.
     remedy: Run `timedatectl set-ntp true` on the node.
+    advice: judgement
     repaired: { ground: reach }
   update:
     severity: info
     failsDoctor: true
     meaning: An update of the Redis package is available.
     remedy: Install it, on the standby first.
+    advice: judgement
     repaired: { ground: reach }
   config-damaged:
     severity: critical
@@ -122,52 +136,62 @@ reasons:
     severity: warning
     meaning: With `appendfsync no`, a power loss costs up to 30 s of writes.
     remedy: Set it to `everysec`.
+    advice: safe
     repaired: { ground: choice }
   maxmemory:
     severity: warning
     meaning: The memory limit is above 90% of the machine's memory.
     remedy: Lower it to about 60%.
+    advice: judgement
     repaired: { ground: choice }
   repl-backlog-size:
     severity: warning
     meaning: The backlog holds less than a minute of writes, so a short network partition causes a full resync.
     remedy: Raise it with the command that `doctor` prints.
+    advice: safe
     repaired: { ground: choice }
   client-output-buffer-limit:
     severity: warning
     meaning: The hard limit for replicas is below 64 MiB, so a replica may never get in sync.
     remedy: Raise it to 256 MiB.
+    advice: safe
     repaired: { ground: choice }
   repl-timeout:
     severity: warning
     meaning: The replication link times out in less than 20 s.
     remedy: Set it to 60.
+    advice: safe
     repaired: { ground: choice }
   stop-writes-on-bgsave-error:
     severity: warning
     meaning: Redis keeps accepting writes when it cannot save them.
     remedy: Set it to `yes`.
+    advice: safe
     repaired: { ground: choice }
   replica-priority:
     severity: warning
     sameFault: CandidatePriorityZero
     meaning: A node has `replica-priority 0`, so it is never promoted.
     remedy: Set it to 100.
+    advice: safe
     repaired: { see: "`CandidatePriorityZero`" }
   timeout:
     severity: info
     failsDoctor: true
     meaning: Redis closes idle connections after less than 300 s.
     remedy: Set it to 0.
+    advice: safe
     repaired: { ground: choice }
   maxclients:
     severity: warning
     meaning: Redis accepts fewer than 100 connections, which may lock the controller out.
     remedy: Set it to 10000.
+    advice: safe
     repaired: { ground: choice }
   auto-aof-rewrite-percentage:
     severity: info
     failsDoctor: true
     meaning: The AOF is never rewritten, so it grows without limit.
     remedy: Set it to 100.
+    advice: safe
     repaired: { ground: choice }

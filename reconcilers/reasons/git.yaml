@@ -10,6 +10,7 @@ reasons:
     title: A commit was rejected
     meaning: The newest commit has an invalid file, names an unreadable secret or lacks a required signature. The last good one stays in force.
     remedy: Push a correction, or provide the secret. `understudy validate` lists the mistakes in a file.
+    advice: safe
     repaired:
       ground: choice
       detail: only you know the intended value
@@ -17,6 +18,7 @@ reasons:
     title: The Git branch was force-pushed
     meaning: The commit in force is no longer on the branch, so the branch is not followed.
     remedy: Restore the branch, or accept it with `understudy sync --force`.
+    advice: judgement
     repaired:
       ground: choice
       detail: the new history may undo a switchover
@@ -24,6 +26,7 @@ reasons:
     title: The Git repository cannot be followed
     meaning: Three fetches in a row have failed, or their result could not be stored. The last good commit stays in force, and failover works.
     remedy: Fix the server, credentials or disk named in the message, then run `understudy sync`.
+    advice: safe
     repaired:
       partly: retries, and replaces a damaged clone
       left: the server
@@ -37,4 +40,5 @@ reasons:
     severity: info
     meaning: "`switchover`, `pause` or `resume` has set a field to another value than Git has. It holds until a commit changes that field."
     remedy: Commit the value, or undo it with the command in the message.
+    advice: judgement
     repaired: { ground: choice }

@@ -4,6 +4,7 @@ reasons:
     title: The primary is out of memory
     meaning: The primary has reached `maxmemory` and refuses writes. `Ready` is False. The controller switches over only to a standby with a higher limit.
     remedy: Raise `maxmemory` in `spec.redis.config`, or delete data.
+    advice: judgement
     repaired:
       partly: switches over to a standby with a higher limit (`repair.refusedWrites`)
       left: raising the limit, or deleting data
@@ -12,9 +13,33 @@ reasons:
     title: Redis is running out of connections
     meaning: A Redis has reached 90% of `maxclients`. Clears below 80%.
     remedy: Raise the limit, or find leaked connections with `CLIENT LIST`.
+    advice: judgement
     repaired:
       ground: choice
       detail: a higher limit, or fewer clients
+  ConnectionsRejected:
+    title: Redis rejects connections
+    meaning: In the last 30 s a Redis rejected a connection, because of `maxclients` or `protected-mode`.
+    remedy: Raise the limit, or use a connection pool.
+    repaired:
+      ground: choice
+      detail: a higher limit, or fewer clients
+  AofRewriteFailing:
+    title: Redis cannot rewrite its AOF
+    meaning: The last AOF rewrite failed, so a standby may have nothing on its disk. It is refused for a switchover, but still takes over in a failover.
+    remedy: Fix the cause in its Redis log, such as a lack of memory or a full disk. Then run `BGREWRITEAOF` there.
+    advice: safe
+    repaired: { ground: reach }
+  AofFsyncSlow:
+    title: A disk is too slow for the AOF
+    meaning: In the last 30 s a sync of the AOF took more than 2 s.
+    remedy: Check what else uses that disk.
+    repaired: { ground: reach }
+  SaveStuck:
+    title: A save does not end
+    meaning: A snapshot or an AOF rewrite has run for two minutes, plus a second for each MB of data.
+    remedy: Check that node's disk and swap.
+    repaired: { ground: reach }
   PasswordWhitespace:
     meaning: The saved password differs from the one in use only in outer white space. It is not rotated.
     remedy: Undo the edit, or save a different password.
@@ -36,6 +61,7 @@ reasons:
     inDoctor: { subject: save, urgency: 2 }
     meaning: A Redis has neither snapshots nor an AOF.
     remedy: Set `save` or `appendonly`. For a cache, add the reason to `spec.acknowledge`.
+    advice: safe
     repaired:
       ground: choice
       detail: snapshots, an AOF, or neither
@@ -43,6 +69,7 @@ reasons:
     title: The primary lost most of its keys
     meaning: The primary [lost more than half of its keys](../troubleshooting.md#most-keys-are-gone) without a restart, failover or restore. Clears after a full restore, when 90% of the count is back, or after 24 hours.
     remedy: Run `understudy restore ID --keys '*'` with a backup from before. For a cache, add the reason to `spec.acknowledge`.
+    advice: judgement
     repaired:
       ground: choice
       detail: the deletion may be intended
@@ -50,6 +77,7 @@ reasons:
     title: Redis has an unknown replica
     meaning: A server that is not in `spec.nodes` replicates from a node. It is neither repointed nor promoted in a failover.
     remedy: Add it to `spec.nodes`, detach it, or add the reason to `spec.acknowledge`.
+    advice: judgement
     repaired:
       ground: choice
       detail: the replica may be intended
@@ -57,12 +85,14 @@ reasons:
     title: The controller's disk is nearly full
     meaning: The disk of the state directory has less than 100 MB and less than 10% free, or fewer than 100 inodes.
     remedy: Free space there, or choose another `--state-dir`.
+    advice: judgement
     repaired: { ground: reach }
   ControllerDiskFull:
     title: The controller's disk is full
     severity: critical
     meaning: The disk of the state directory is full. Once the controller's reserve of 256 KiB is used up, status cannot be saved and there is no failover.
     remedy: Free space there, or choose another `--state-dir`.
+    advice: judgement
     repaired:
       partly: saves status in its reserve
       left: the disk
@@ -71,6 +101,7 @@ reasons:
     title: An action of the controller has no effect
     meaning: An action succeeded 10 times in a row and is still needed. The controller now repeats it with a backoff of up to 30 s. An action that protects data or stops a second copy of a program is repeated every second.
     remedy: Look for a script or another tool that undoes it on that node. If there is none, report a bug with the output of `understudy doctor`.
+    advice: judgement
     repaired:
       partly: repeats the action
       left: whatever undoes it
@@ -79,6 +110,7 @@ reasons:
     title: A manual change was undone
     meaning: In the last 10 minutes the controller reverted a manual stop, start, promotion or `CONFIG SET`.
     remedy: Use `understudy hold` or `understudy switchover`, or edit the spec.
+    advice: judgement
     repaired:
       fully: the change is already reverted
   DataDiscarded:
@@ -109,6 +141,7 @@ reasons:
     title: A setting has left the spec but still applies
     meaning: In the last 24 hours a setting was removed from `spec.redis.config`, and Redis still has its value.
     remedy: Run the command in the message, or keep the value in the spec or in redis.conf.
+    advice: judgement
     repaired:
       ground: choice
       detail: an earlier `maxmemory` or `appendonly` could cost data
@@ -123,4 +156,5 @@ reasons:
     inDoctor: { subject: held, urgency: 3 }
     meaning: An operator keeps a program stopped.
     remedy: Run `understudy release UNIT`.
+    advice: safe
     repaired: { ground: deliberate }

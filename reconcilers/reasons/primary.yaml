@@ -46,6 +46,7 @@ reasons:
     title: Understudy cannot reach the primary
     meaning: The primary is unreachable, and no replica is available to confirm that or take over.
     remedy: Check the controller's network, then the nodes.
+    advice: judgement
     repaired:
       partly: starts a crashed Redis, unless that could wipe a replica
       left: a node that is only unreachable
@@ -53,6 +54,7 @@ reasons:
   PrimaryUnverified:
     meaning: The primary has restarted, and a replica may have newer data. The controller compares their keys for up to 2 s, or waits up to 90 s for a replica that was in sync.
     remedy: Wait, or start the replica. `understudy accept-data-of PRIMARY` ends the wait.
+    advice: judgement
     repaired:
       fully: compares the data, and continues with the newer
   PrimaryRestartedStale:
@@ -86,6 +88,7 @@ reasons:
     title: The primary cannot save its data
     meaning: The primary cannot save its data. If it refuses writes for that reason, the controller switches over to a standby that can save.
     remedy: Fix the cause in its Redis log, such as a failed fork or a full disk. After a failed snapshot, run `BGSAVE` there.
+    advice: safe
     repaired:
       partly: switches over if it refuses all writes and a standby would accept them (`repair.refusedWrites`), and runs `BGSAVE` once the disk has room (`repair.failedSaves`)
       left: the disk
@@ -102,6 +105,7 @@ reasons:
     title: Writes are paused on the primary
     meaning: A `CLIENT PAUSE` or `FAILOVER` holds all writes on the primary. The controller ends it after 15 s by default.
     remedy: To end it sooner, run `CLIENT UNPAUSE` or `FAILOVER ABORT` there.
+    advice: safe
     repaired:
       fully: ends it (`repair.pausedWrites`)
   PrimaryUnusable:
@@ -118,6 +122,7 @@ reasons:
   FollowsUnknownServer:
     meaning: A node replicates from a server outside `spec.nodes`, so no node is promoted.
     remedy: Add that server to `spec.nodes` and switch over. If it is gone for good, run `understudy accept-data-of NODE`.
+    advice: judgement
     repaired:
       ground: choice
       detail: that server may have newer data
@@ -125,6 +130,7 @@ reasons:
     title: Split brain needs your decision
     meaning: "Split brain: several nodes have data, and none has all of it."
     remedy: Choose with `understudy accept-data-of NODE`.
+    advice: judgement
     repaired:
       ground: choice
       detail: either way, one node's writes are given up

@@ -8,6 +8,7 @@ reasons:
   UnitsNotProvedStopped:
     meaning: Programs may still run on an unreachable node, so they do not start on the primary.
     remedy: Bring that host back. Or power it off, then run `understudy confirm-off NODE`.
+    advice: judgement
     repaired:
       partly: asks the fence whether the node is off
       left: a node with neither a fence nor a lease
@@ -27,10 +28,12 @@ reasons:
     severity: info
     meaning: A program is still stopping; systemd kills it after `TimeoutStopSec`.
     remedy: Wait, or run `systemctl kill -s KILL UNIT` on that node.
+    advice: judgement
     repaired: { ground: transient }
   UnitsNotRunning:
     meaning: A program is stopped, fails to start, keeps crashing or keeps ending at once, or its host is unreachable. Starts are retried with backoff.
     remedy: Read `journalctl -u UNIT` on the node in the message.
+    advice: judgement
     repaired:
       partly: restarts it with backoff, and moves the primary once if the trouble is tied to its node (`repair.failedPrograms`)
       left: a program that fails on every node
@@ -38,6 +41,7 @@ reasons:
   UnitNotSetUp:
     meaning: The node's installation does not include a unit that the spec names, or is too old for timers.
     remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
+    advice: safe
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host
@@ -48,6 +52,7 @@ reasons:
   ProgramHung:
     meaning: A program's heartbeat is stale, or systemd's watchdog killed it. A stale heartbeat leads to two restarts, then to one switchover if the trouble is tied to the node.
     remedy: Read the program's log.
+    advice: judgement
     repaired:
       partly: restarts it twice, then moves the primary once if the trouble is tied to its node
       left: a program that still hangs
@@ -55,6 +60,7 @@ reasons:
   ProgramFailed:
     meaning: A program is missing on the primary's host, does not start there or keeps exiting. The primary moves once, with this cause, if the trouble is tied to its node.
     remedy: Read the program's log.
+    advice: judgement
     repaired:
       partly: moves the primary once (`repair.failedPrograms`)
       left: a program that fails on every node
@@ -70,6 +76,7 @@ reasons:
   RunsElsewhere:
     meaning: "A heartbeat comes from a node other than the primary: a second instance is running."
     remedy: Stop that instance now.
+    advice: judgement
     repaired:
       ground: reach
       detail: that instance runs outside the units that the controller manages
@@ -80,12 +87,14 @@ reasons:
   GateMissing:
     meaning: "A `standby: Warm` program has no gate on a node, so it starts cold there."
     remedy: Run `understudy setup` (without the service, `understudy node install --node NODE`).
+    advice: safe
     repaired:
       ground: reach
       detail: only root may widen what the controller can do on a host
   ProgramOutdated:
     meaning: A warm program waits with older code than its `sameFiles`. The controller restarts it, unless it may be the last copy that works.
     remedy: Deploy working code, then run `understudy rollout`.
+    advice: judgement
     repaired:
       partly: restarts the waiting copy (`repair.outdatedPrograms`)
       left: a copy that may be the last one that works
@@ -93,6 +102,7 @@ reasons:
   IgnoresItsGate:
     meaning: "A `standby: Warm` program did not wait at its gate and was stopped on the standby."
     remedy: Make it [wait at the gate](../programs.md), then run `understudy setup` (without the service, `understudy node install --node NODE`).
+    advice: judgement
     repaired:
       partly: stops it on the standby, and starts it cold in its turn
       left: the program
@@ -101,6 +111,7 @@ reasons:
     title: A check failed on a standby
     meaning: The unit in `units[].check` failed on a standby.
     remedy: Fix what its log reports, then run `understudy rehearse`.
+    advice: safe
     repaired:
       partly: runs it again, up to four times (`repair.failedChecks`)
       left: a lasting cause

@@ -15,6 +15,7 @@ reasons:
   ConfigFileReadable:
     meaning: Every user of the node can read a password in a config file of Redis. Only `doctor` and `adopt` check this.
     remedy: Run `chmod o-rwx FILE`, and run Redis with umask 007, since CONFIG REWRITE resets the mode.
+    advice: safe
     repaired: { ground: reach }
   ConfigFileRewritten:
     severity: info
@@ -25,6 +26,7 @@ reasons:
     configFault: true
     meaning: systemd would try to start a program at boot even on a standby. Only its guard prevents that.
     remedy: Run `systemctl disable UNIT` on every node.
+    advice: safe
     repaired:
       partly: stops a copy that starts on a standby
       left: "`systemctl disable`"
@@ -34,6 +36,7 @@ reasons:
     configFault: true
     meaning: The drop-in that guards a program, a timer or its job is gone, or a later one cancels it. The unit can then be started on a standby.
     remedy: Run `understudy node install`, and delete any empty `Assert` line from the unit's other drop-ins.
+    advice: safe
     repaired:
       partly: stops a copy that starts on a standby
       left: restoring the drop-in
@@ -47,12 +50,14 @@ reasons:
   RedisOutsideUnit:
     meaning: Redis runs outside `spec.redis.unit`, so its host can neither confirm a crash nor fence it.
     remedy: Correct `spec.redis.unit`, or pause the group and restart Redis through that unit.
+    advice: judgement
     repaired:
       ground: choice
       detail: either the spec or the host is wrong
   HostUnusable:
     meaning: "The host responds but cannot be used: an unknown host key, rejected credentials, no sudo, or an incompatible node script."
     remedy: Follow the message; usually run `understudy setup` (without the service, `understudy node install --node NODE`).
+    advice: safe
     repaired: { ground: reach }
   LoginWrong:
     meaning: A node rejects the group's password, or has a wrong `masterauth` or `masteruser`.
@@ -65,12 +70,14 @@ reasons:
     configFault: true
     meaning: A command that a failover needs is renamed, or denied to the controller's Redis user.
     remedy: Run the `ACL SETUSER` command in the message, or remove the `rename-command` lines.
+    advice: safe
     repaired:
       ground: reach
       detail: the controller does not grant itself permissions
   ConfigFileNotWritten:
     meaning: The node's role is not saved, so it could restart in an old role. Its start record was not stored or, without a start hook, the rewrite of redis.conf failed, is overridden, or was skipped as unsafe.
     remedy: Fix the cause in the message, such as permissions, a full or read-only file system, or a line in an included file.
+    advice: judgement
     repaired:
       partly: retries a failed rewrite
       left: permissions or included files
@@ -82,6 +89,7 @@ reasons:
   AddressNotServed:
     meaning: Redis does not listen on the virtual IP, or a host does not know the current `spec.address`.
     remedy: Run the commands in the message, in their order.
+    advice: safe
     repaired:
       ground: choice
       detail: it changes where clients can reach Redis
@@ -96,12 +104,14 @@ reasons:
   PeerControllerMissing:
     meaning: With a database, no second controller has reported for 15 s although its node is up.
     remedy: Run `systemctl start understudy` there, and check that it uses the same database.
+    advice: judgement
     repaired:
       ground: reach
       detail: the controller may not start its peer
   PeerControllerImpaired:
     meaning: The second controller runs, but lacks a secret, has another Redis password, or cannot reach what the leader reaches.
     remedy: Run `understudy setup` on the node whose secrets are right. It copies them to the other.
+    advice: judgement
     repaired:
       ground: choice
       detail: only you know which node's secrets are right
@@ -122,6 +132,7 @@ reasons:
     configFault: true
     meaning: The nodes differ in a way that matters after a failover, such as settings or ACL users.
     remedy: Align what the message lists. `spec.redis.config` applies a setting to every node.
+    advice: judgement
     repaired:
       partly: applies `spec.redis.config` to every node
       left: other differences, where either node may be right
@@ -134,18 +145,21 @@ reasons:
   DrillFailed:
     meaning: The last drill failed. Scheduled drills are suspended until one passes.
     remedy: Fix the cause, then run `understudy drill KIND`.
+    advice: safe
     repaired:
       ground: choice
       detail: another drill interrupts the programs, and may fail again
   DrillOverdue:
     meaning: No drill has passed for two scheduled runs. Drills begin only in a healthy group.
     remedy: Check `FailoverReady`, then run `understudy drill KIND`.
+    advice: safe
     repaired:
       ground: choice
       detail: a drill outside its schedule interrupts the programs
   BackupFailed:
     meaning: A backup could not be made, read or verified.
     remedy: Fix the cause in the message, then run `understudy backup`.
+    advice: safe
     repaired:
       partly: repeats a scheduled backup that stored nothing, up to four times (`repair.failedBackups`)
       left: a lasting cause
@@ -153,6 +167,7 @@ reasons:
   BackupOverdue:
     meaning: There has been no verified backup for two scheduled runs.
     remedy: Run `understudy backup`, and check that the controller runs at the scheduled time.
+    advice: safe
     repaired:
       partly: makes up for a missed run
       left: the cause of failed runs
@@ -160,6 +175,7 @@ reasons:
   SinkFailing:
     meaning: A sink in `spec.notify` does not accept notifications.
     remedy: Fix its URL or credentials, then run `understudy notify test`.
+    advice: judgement
     repaired:
       partly: retries with backoff
       left: the sink
@@ -168,6 +184,7 @@ reasons:
     title: The resync guard is off
     meaning: The controller's Redis user cannot manage ACL users, so a primary that restarts empty can wipe its replicas before the controller reacts.
     remedy: Grant the permissions with the command in the message.
+    advice: safe
     repaired:
       ground: reach
       detail: the controller does not grant itself permissions
@@ -175,6 +192,7 @@ reasons:
     title: A replica has data that its primary may lack
     meaning: The group is paused, and a replica has data that its primary may lack. The resync guard keeps it from replicating.
     remedy: Run `understudy resume`, which promotes or preserves that data, or delete it with the command in the message.
+    advice: judgement
     repaired:
       ground: deliberate
       detail: the group is paused
@@ -182,6 +200,7 @@ reasons:
     title: A file bypasses the resync guard
     meaning: A file that Redis reads at start-up enables a user of the resync guard, so its next restart is unguarded.
     remedy: Delete the users `understudy-replica-*` from the file. For an `aclfile`, run `ACL LOAD` afterwards.
+    advice: judgement
     repaired:
       partly: rewrites redis.conf and the `aclfile`
       left: other or read-only files

@@ -15,6 +15,7 @@ reasons:
   NoEligibleCandidate:
     meaning: The primary is down, and no standby can take over.
     remedy: Restart the old primary, or fix the cause that the message gives for each standby.
+    advice: judgement
     repaired:
       partly: starts a crashed Redis, unless that could wipe a replica
       left: a promotion that gives up writes
@@ -22,6 +23,7 @@ reasons:
   CandidateUnreachable:
     meaning: The standby's Redis is unreachable or unusable.
     remedy: If it keeps crashing, read its log. Otherwise start it, or fix its address, password or network.
+    advice: safe
     repaired:
       partly: starts a crashed Redis, with backoff (`repair.crashedRedis`). One that a person stopped, or on a drained node, stays stopped
       left: restarting a hung Redis
@@ -29,11 +31,13 @@ reasons:
   CandidateNotReplica:
     meaning: The standby does not replicate from the primary.
     remedy: Wait for the controller to repoint it. If it lasts, run `understudy plan`.
+    advice: judgement
     repaired:
       fully: repoints it, after preserving data that only it has
   CandidateLinkDown:
     meaning: The standby's replication link is down, which blocks a switchover.
     remedy: "If it lasts, read its Redis log: `masterauth` or the address may be wrong, or its Redis older than the primary's."
+    advice: safe
     repaired:
       partly: corrects `masterauth`, and admits the standby through the resync guard
       left: the network or the Redis version
@@ -42,9 +46,28 @@ reasons:
     meaning: The standby is in a full resync.
     remedy: Wait until it completes.
     repaired: { ground: transient }
+  ResyncFailing:
+    title: A full resync keeps failing
+    meaning: The standby has begun three full resyncs in a row. Clears once it has been in sync for a minute.
+    remedy: Read the Redis logs of both nodes. If they name `client-output-buffer-limit`, raise it in `spec.redis.config`.
+    advice: judgement
+    repaired:
+      partly: raises that limit for the length of the resync (`repair.failedResyncs`)
+      left: a limit that the machine may have no memory for
+      ground: choice
+  RedisCrashLooping:
+    title: Redis keeps crashing
+    meaning: A Redis was started again three times in a row, by the controller or its supervisor. Without host access, manual restarts count too. Clears after 10 minutes in sync or as the primary, or with a drain.
+    remedy: Read its log, and check its machine's memory.
+    advice: judgement
+    repaired:
+      partly: starts it, with backoff (`repair.crashedRedis`)
+      left: the cause of the crashes
+      ground: reach
   CandidateNeverInSync:
     meaning: The standby has not yet been in sync with this primary.
     remedy: Let it sync; start the primary if it is down. To accept the loss instead, run `understudy accept-data-of NODE`.
+    advice: judgement
     repaired:
       partly: lets it catch up, and starts a crashed primary where that is safe
       left: a promotion that gives up writes
@@ -52,6 +75,7 @@ reasons:
   CandidateHistoryUnknown:
     meaning: The standby's replication ID does not show that it has the primary's data.
     remedy: Start the node that has the data. If the message offers `understudy accept-data-of NODE`, that accepts the loss.
+    advice: judgement
     repaired:
       partly: lets it catch up, and starts a crashed primary where that is safe
       left: a promotion that gives up writes
@@ -59,6 +83,7 @@ reasons:
   CandidateTooFarBehind:
     meaning: The standby lags by more than `failover.maxLagBytes`, or restarted without writes that it had.
     remedy: Let it catch up; start the primary if it is down. To accept the loss instead, run `understudy accept-data-of NODE`.
+    advice: judgement
     repaired:
       partly: lets it catch up, and starts a crashed primary where that is safe
       left: a promotion that gives up writes
@@ -66,6 +91,7 @@ reasons:
   CandidateStalenessUnknown:
     meaning: The standby lost its link long before the primary failed, so the possible loss is unknown.
     remedy: Start the old primary. To accept the loss instead, run `understudy accept-data-of NODE`.
+    advice: judgement
     repaired:
       partly: lets it catch up, and starts a crashed primary where that is safe
       left: a promotion that gives up writes
@@ -73,6 +99,7 @@ reasons:
   CandidateDiskFailing:
     meaning: The standby's last snapshot or AOF write failed. It is refused for a switchover and loses a tie in a failover.
     remedy: Fix the cause in its Redis log, such as a failed fork or a full disk. After a failed snapshot, run `BGSAVE` there.
+    advice: safe
     repaired:
       partly: runs `BGSAVE` once the disk has room (`repair.failedSaves`)
       left: the disk
@@ -80,12 +107,14 @@ reasons:
   CandidateTooSmall:
     meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes."
     remedy: Raise `maxmemory` there or in `spec.redis.config`.
+    advice: judgement
     repaired:
       ground: choice
       detail: the host may not have more memory
   CandidatePriorityZero:
     meaning: The standby has `replica-priority 0`, so it is never promoted.
     remedy: To allow promotion, set `replica-priority 100` there.
+    advice: safe
     repaired: { ground: deliberate }
   CandidateHostSilent:
     meaning: The standby's host is unreachable, so programs cannot start there.
@@ -94,6 +123,7 @@ reasons:
   CandidateUnitMissing:
     meaning: A unit in `spec.units` is missing, masked or invalid on a node.
     remedy: Install, unmask or correct the unit file there.
+    advice: safe
     repaired: { ground: reach }
   NodeDrained:
     severity: info
@@ -101,6 +131,7 @@ reasons:
     inDoctor: { subject: drained, urgency: 2 }
     meaning: "The node is drained: the primary moves off it, and it does not take over."
     remedy: "After maintenance, run `understudy undrain NODE`, or remove `drain: true` from the spec."
+    advice: safe
     repaired: { ground: deliberate }
   NodeStopping:
     severity: info
@@ -112,6 +143,7 @@ reasons:
   NodeSwitchedOff:
     meaning: The controller powered the node off to fence it.
     remedy: Power it on. With `fence.powerOn`, the controller does that.
+    advice: safe
     repaired:
       partly: runs `fence.powerOn`
       left: a node without that command
@@ -119,6 +151,7 @@ reasons:
   CandidateDataIncomplete:
     meaning: "The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, it evicted keys, or it has fewer keys at the same offset."
     remedy: Read its Redis log, align modules, version and `rename-command` with the primary, set `replica-ignore-maxmemory yes`, and resync it as the message says.
+    advice: judgement
     repaired:
       partly: Redis repeats a failed resync
       left: the forced resync after you have fixed the cause

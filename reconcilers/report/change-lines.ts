@@ -16,7 +16,7 @@ const causes: Readonly<Record<string, (node: string) => string>> = {
   [Reason.PrimaryStopped]: (node) => `Redis on ${node} was stopped`,
   [Reason.PrimaryPortClosed]: (node) => `Redis on ${node} took no connections`,
   [Reason.PrimaryHung]: (node) => `Redis on ${node} hung`,
-  [Reason.PrimaryHostDown]: (node) => `the machine of ${node} was down`,
+  [Reason.PrimaryHostDown]: (node) => `the machine of ${node} was unreachable`,
   [Reason.PrimaryNotAnswering]: (node) => `Redis on ${node} did not answer`,
   [Reason.PrimaryIsolated]: (node) => `${node} was cut off`,
   [Reason.PrimaryUnreachable]: (node) => `nobody could reach ${node}`,
@@ -35,7 +35,7 @@ const causes: Readonly<Record<string, (node: string) => string>> = {
 };
 
 /** A cause as a clause that follows "because". Only a reason from a newer version appears by its name. */
-const causeText = (cause: string, node = 'the primary'): string =>
+export const causeText = (cause: string, node = 'the primary'): string =>
   causes[cause]?.(node) ??
   traitsOf(cause).title?.replace(/^./, (first) => first.toLowerCase()) ??
   `of ${cause}`;
@@ -107,23 +107,24 @@ interface OutageText {
   readonly text: string;
 }
 
-/** The last outage in words; undefined while it lasts, or if it was brief. */
-export function describeOutage({
-  outage,
-  lastTransition: last,
-  history = [],
-  currentPrimary,
-}: Status): OutageText | undefined {
-  const seconds = secondsInto(outage, outage?.endTime);
-  const changes = [last ?? [], history.slice(1)]
-    .flat()
-    .filter((one) => one.outage?.startTime === outage?.startTime);
-  const handovers = changes.filter((one) => !endsStop(one)).map(writeGap);
+const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
+  [last ?? [], history.slice(1)].flat().filter((one) => one.outage?.startTime === outage?.startTime);
+
+/** How long programs and writes were down in the last outage, as clauses. */
+export function outageDowntime(status: Status): string[] {
+  const { outage } = status;
+  const handovers = changesInOutage(status)
+    .filter((one) => !endsStop(one))
+    .map(writeGap);
   const gaps = [stoppedSeconds(outage), ...handovers].filter((gap) => gap !== undefined);
-  const downtime = downtimeTexts(
-    outage,
-    gaps.length === 0 ? undefined : gaps.reduce((sum, gap) => sum + gap),
-  );
+  return downtimeTexts(outage, gaps.length === 0 ? undefined : gaps.reduce((sum, gap) => sum + gap));
+}
+
+/** The last outage in words; undefined while it lasts, or if it was brief. */
+export function describeOutage(status: Status): OutageText | undefined {
+  const { outage, currentPrimary } = status;
+  const seconds = secondsInto(outage, outage?.endTime);
+  const [changes, downtime] = [changesInOutage(status), outageDowntime(status)];
   if (outage === undefined || seconds === undefined || downtime.length === 0) return undefined;
   if (changes.length === 0 && seconds < notableSeconds) return undefined;
   const node = outage.node ?? changes.at(-1)?.from ?? currentPrimary;

@@ -6,7 +6,14 @@ import { isDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { pausedFinding } from '../findings/group-state.ts';
-import { type Found, isAcknowledged, isSameFinding, listed, type Pass } from '../findings/reported.ts';
+import {
+  type Found,
+  findingId,
+  isAcknowledged,
+  isSameFinding,
+  listed,
+  type Pass,
+} from '../findings/reported.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type ConditionType, type Finding, Reason } from '../reasons.ts';
@@ -129,11 +136,15 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
 
 const viewTypes = Object.keys(views) as (keyof typeof views)[];
 
-/** The findings of one condition, each in the words that status lists it with. */
+/** The findings of one condition, each in the words that status lists it with. A condition is read alone, so it names the cause. */
 const ownOf = (found: readonly Found[], type: ConditionType): Found[] =>
   found
     .filter(({ condition }) => condition === type)
-    .map((one) => ({ ...one, message: (found.find((first) => isSameFinding(first, one)) ?? one).message }));
+    .map((one) => {
+      const { message, cause } = found.find((first) => isSameFinding(first, one)) ?? one;
+      const why = cause === undefined ? undefined : found.find((other) => findingId(other) === cause);
+      return { ...one, message: why === undefined ? message : `${message} ${why.message}` };
+    });
 
 function stateOf({ summary, otherwise }: View, [first, ...others]: readonly Found[], pass: Pass): State {
   if (first === undefined) return otherwise(pass);

@@ -1,6 +1,6 @@
 import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
-import { failedSave } from '../facts/causes/failed-save.ts';
+import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
 import { needsStopProof } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
@@ -10,6 +10,7 @@ import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { hostTrouble } from '../facts/why-silent.ts';
 import { isWatched } from '../fencing/lease.ts';
+import { withoutEchoes } from '../findings/causes.ts';
 import { whyNotWritten } from '../plan/settings/config-files.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { tooSmallFor, whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
@@ -93,7 +94,7 @@ const otherAgent: Check<Place> = ({ node: { name, data } }) => {
 /** A standby with a failing disk takes over only if no other has as much data, and might refuse writes then (redis.conf: stop-writes-on-bgsave-error). */
 const failingDisk: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
-  if (data?.diskFailing !== true) return undefined;
+  if (data?.diskFailing !== true) return failedRewrite(group.spec, node);
   const advice = say`${name} may refuse writes as a primary. ${failedSave(group.spec, node)}`;
   return { reason: Reason.CandidateDiskFailing, ...advice };
 };
@@ -260,13 +261,6 @@ const checks: readonly Checks<Rehearsal>[] = [
   thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : unfenced(place))),
 ];
 
-/** Findings that add nothing to another one about the same node. */
-const explainedBy: Partial<Record<Reason, readonly Reason[]>> = {
-  FencingMissing: [Reason.CandidateUnreachable, Reason.NodeSwitchedOff, Reason.NodeDrained],
-  CandidateHostSilent: [Reason.HostUnusable],
-  OldPrimaryHostSilent: [Reason.HostUnusable],
-};
-
 /** Everything that would keep a failover from succeeding now. */
 export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): readonly Finding[] {
   let all: readonly Finding[] = [];
@@ -274,8 +268,5 @@ export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): r
     const found = check({ group, from });
     if (found !== undefined) all = all.concat(found);
   }
-  return all.filter(
-    ({ reason, subject }) =>
-      !all.some((cause) => cause.subject === subject && explainedBy[reason]?.includes(cause.reason)),
-  );
+  return withoutEchoes(all);
 }

@@ -4,6 +4,7 @@ import { unitsOn } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { isCrashLooping } from '../facts/programs/unit-failures.ts';
+import { withCauses } from '../findings/causes.ts';
 import { discardedData, preservedSnapshots } from '../findings/diverged-data.ts';
 import {
   failedProgramFindings,
@@ -13,8 +14,10 @@ import {
 } from '../findings/group-state.ts';
 import { undoneChanges } from '../findings/manual-changes.ts';
 import { membershipFindings } from '../findings/membership.ts';
+import { persistenceFindings } from '../findings/persistence.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { type Found, type Pass, severityOf } from '../findings/reported.ts';
+import { setbackFindings } from '../findings/setbacks.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
 import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
@@ -61,6 +64,8 @@ const checks: readonly Check[] = [
   { keeps: 'Ready', find: (pass) => aboutNode(pass, pass.plan.blocked) },
   { keeps: 'Ready', find: ({ group, primary }) => blockedWrites(group, primary) },
   { find: ({ group, primary }) => redisFindings(group, primary) },
+  { find: ({ group }) => persistenceFindings(group) },
+  { find: ({ group }) => setbackFindings(group) },
   { find: ({ group, primary }) => splitBrain(group, primary) },
   { find: ({ group, primary }) => failedProgramFindings(group, primary) },
   { find: ({ group }) => membershipFindings(group) },
@@ -88,7 +93,7 @@ export function findingList(pass: Pass, conditions: readonly ConditionType[]): F
     for (const one of 'reason' in result ? [result] : result)
       found.push({ ...one, condition: one.condition ?? keeps ?? (isOutage(one) ? 'Ready' : undefined) });
   }
-  return found.concat(pass.group.contributed ?? []);
+  return withCauses(found.concat(pass.group.contributed ?? []));
 }
 
 /** Ready requires these conditions. Programs that do not run are worse than a standby that is missing. */

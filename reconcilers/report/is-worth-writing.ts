@@ -32,6 +32,7 @@ const moving: ReadonlySet<string> = new Set<keyof NodeStatus>([
   'lagBytes',
   'lastIoSecondsAgo',
   'usedMemoryBytes',
+  'logFile',
 ]);
 
 /** A past event has its expiry on record, so its removal can wait for another write. */

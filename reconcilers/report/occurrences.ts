@@ -10,6 +10,7 @@ import { keptId } from '../facts/replication/kept-copies.ts';
 import {
   comparisonText,
   hasNothingToRestore,
+  holdsLostWrites,
   isPending,
   settledSnapshots,
   withoutPendingSnapshot,
@@ -37,6 +38,8 @@ export type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'title' | 'text'> {
   /** What people may do now. It follows the text, and may end with a command. */
   readonly advice?: (target: Target) => string;
+  /** Its place in an incident, which decides whether it is sent or left to the summary. Absent: it stands alone. */
+  readonly part?: 'change' | 'fault' | 'consequence' | 'loss' | 'aftermath' | 'recovery' | undefined;
 }
 
 /** One thing that happened between two records of status. */
@@ -70,6 +73,7 @@ function watchStop(record: TransitionRecord): Occurrence {
     event: observed('warning', Reason.StoppedByWatch, fact),
     notice: {
       kind: 'ProgramTrouble',
+      part: 'consequence',
       subject: `stopped-${record.to}`,
       severity: 'warning',
       title: `${record.to} has stopped its programs`,
@@ -77,6 +81,17 @@ function watchStop(record: TransitionRecord): Occurrence {
     },
   };
 }
+
+/** Causes of a switchover that nobody asked the controller for. */
+const forced: readonly string[] = [
+  Reason.NodeStopping,
+  Reason.PrimaryRefusesWrites,
+  Reason.ProgramFailed,
+  Reason.ProgramHung,
+];
+
+const isIncident = (record: TransitionRecord): boolean =>
+  record.kind === 'Failover' || isOwnRestart(record) || forced.includes(record.cause);
 
 /** A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own. */
 function change(record: TransitionRecord, after: Status): Occurrence {
@@ -87,7 +102,8 @@ function change(record: TransitionRecord, after: Status): Occurrence {
   const { title, severity, downtime, losses } = describeChange(withoutPendingSnapshot(record, after));
   const previous = kind === 'Adoption' && from !== undefined ? [`the previous primary was ${from}`] : [];
   const text = sentences([...downtime, ...losses, ...previous]) || `${title}.`;
-  const notice = { kind: 'PrimaryChanged', subject: `epoch-${epoch}`, severity, title, text } as const;
+  const part = isIncident(record) ? 'change' : undefined;
+  const notice = { kind: 'PrimaryChanged', subject: `epoch-${epoch}`, severity, title, text, part } as const;
   if (kind !== 'Failover') return { event, notice };
   return { event, notice: { ...notice, advice: (target) => afterFailover(from, target) } };
 }
@@ -175,7 +191,11 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
   if ((drills?.open ?? rollouts?.open) !== undefined) return [{ event }];
   const isOfPrimary = outage.writesStopTime !== undefined || last?.outage?.startTime === outage.startTime;
   const kind = isOfPrimary ? 'PrimaryChanged' : 'ProgramTrouble';
-  return [{ event, notice: { kind, subject: `outage-${outage.startTime}`, severity: 'info', ...ended } }];
+  const isOfSwitchover = last?.outage?.startTime === outage.startTime && !isIncident(last);
+  const isIntended =
+    outage.cause === Reason.RestoreInProgress || (isOfSwitchover && outage.writesStopTime === undefined);
+  const notice = { kind, subject: `outage-${outage.startTime}`, severity: 'info', ...ended } as const;
+  return [{ event, notice: isIntended ? notice : { ...notice, part: 'recovery' } }];
 }
 
 const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
@@ -204,12 +224,18 @@ function recountNews(known: TransitionRecord, last: TransitionRecord): News | un
     // Still not exact. That is only worth a message when there is a copy to look into.
     if (last.preserved === undefined || last.preserved === known.preserved) return undefined;
     const title = `The data that only ${from} had is kept`;
-    return { ...common, severity: 'info', title, text: sentences(texts) };
+    return { ...common, severity: 'info', title, text: sentences(texts), part: 'aftermath' };
   }
   const isLost = last.lostBytes > 0;
   const title = `The failover to ${last.to} lost ${isLost ? '' : 'no '}writes`;
   const text = `${from} is back, so they could be counted. ${sentences(texts)}`;
-  return { ...common, severity: isLost ? 'warning' : 'info', title, text };
+  return {
+    ...common,
+    severity: isLost ? 'warning' : 'info',
+    title,
+    text,
+    part: isLost ? 'loss' : 'aftermath',
+  };
 }
 
 function newSnapshots(before: Status, after: Status): Occurrence[] {
@@ -241,7 +267,14 @@ function keptNews(snapshot: PreservedSnapshot, found: string, { history }: Statu
   const record = history?.find(({ preserved }) => preserved === `${node}:${path}`);
   if (record === undefined) return undefined;
   const text = `The snapshot is at ${node}:${path} (${formatBytes(bytes)}).${found}`;
-  const news = { kind: 'PrimaryChanged', subject: `epoch-${record.epoch}`, severity: 'info', text } as const;
+  const severity = holdsLostWrites(snapshot) ? 'warning' : 'info';
+  const news = {
+    kind: 'PrimaryChanged',
+    subject: `epoch-${record.epoch}`,
+    severity,
+    text,
+    part: 'aftermath',
+  } as const;
   if (!hasNothingToRestore(snapshot)) return { ...news, title: `The data that only ${node} had is kept` };
   return {
     ...news,
@@ -275,6 +308,7 @@ function restarted(
     return [
       {
         kind: 'ProgramTrouble',
+        part: 'fault',
         subject: `hung-${name}`,
         severity: 'warning',
         title: `${name} hung${place} and is restarted`,
@@ -285,11 +319,13 @@ function restarted(
   });
 }
 
-function exited({ unitExits: known = [] }: Status, { unitExits = [] }: Status): readonly News[] {
+function exited({ unitExits: known = [], outage }: Status, { unitExits = [] }: Status): readonly News[] {
+  const lacksRedis = outage?.writesStopTime !== undefined && outage.endTime === undefined;
   return unitExits
     .filter((exit) => !known.some(({ name, time }) => name === exit.name && time === exit.time))
     .map(({ name, node, result }) => ({
       kind: 'ProgramTrouble',
+      part: lacksRedis ? 'consequence' : 'fault',
       subject: `exited-${name}`,
       severity: 'warning',
       title:
@@ -306,7 +342,10 @@ function repair(record: RepairRecord): Occurrence {
   const kind = record.name === undefined ? 'ProtectionLost' : 'ProgramTrouble';
   const subject = ['repair', record.kind, record.node, record.name ?? []].flat().join('-');
   const event = decided('warning', Reason.RepairStarted, `${title}. ${text}`);
-  return { event, notice: { kind, subject, severity: 'info', title, text } };
+  const part = ['crashedRedis', 'failedResyncs', 'pausedWrites'].includes(record.kind)
+    ? 'consequence'
+    : undefined;
+  return { event, notice: { kind, subject, severity: 'info', title, text, part } };
 }
 
 function rollback(before: Status, { failedAttempt: attempt }: Status): Occurrence[] {

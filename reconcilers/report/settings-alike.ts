@@ -1,11 +1,11 @@
-import { say } from '../facts/advice.ts';
+import { joined, say } from '../facts/advice.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { keepInAcl, lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
-import { type Finding, Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
 
 type Difference = Omit<Finding, 'reason'>;
@@ -103,15 +103,13 @@ function releaseOf(version = ''): { readonly server: string; readonly release: n
 }
 
 /** Settings in spec.redis.config are left out: the controller keeps them the same everywhere. */
-function settingDifferences({ spec, primary, node, wanted, shown, other: at }: Pair): Difference[] {
+function settingDifferences(pair: Pair): Difference[] {
+  const { spec, primary, node, wanted, shown } = pair;
   return comparedSettings.flatMap((name) => {
     const [one, other] = [wanted.config[name], shown.config[name]];
     if (one === undefined || other === undefined || one === other || Object.hasOwn(spec.redis.config, name))
       return [];
-    const remedy =
-      name === 'databases'
-        ? `Set it in ${node}'s redis.conf and restart Redis there.`
-        : say`To change that, run on ${node}: ${lastingRedisCommand(spec, at, ['CONFIG', 'SET', name, one])}`;
+    const remedy = howToAlign(pair, name, saferValue(name, one, other));
     return [
       {
         subject: `${node}/${name}`,
@@ -119,6 +117,39 @@ function settingDifferences({ spec, primary, node, wanted, shown, other: at }: P
       },
     ];
   });
+}
+
+function howToAlign({ spec, from, other }: Pair, name: string, value: string | undefined): Advice {
+  const choose = `set spec.redis.config.${name}.`;
+  if (value === undefined) return say`Either may be the one that your programs need. To choose, ${choose}`;
+  const lacking = [from, other].filter(({ data }) => data?.config[name] !== value);
+  if (name === 'databases')
+    return say`Set it to ${value} in the redis.conf of ${lacking[0]?.name ?? ''}, and restart Redis while that node is a standby.`;
+  const where =
+    name === 'maxmemory' ? 'If its machine has the memory' : 'To use the value that takes nothing away';
+  const commands = lacking.map(
+    (at) =>
+      say`${where}, run on ${at.name}: ${lastingRedisCommand(spec, at, ['CONFIG', 'SET', name, value])}`,
+  );
+  return say`${joined(commands, '\n')}\nFor another value, ${choose}`;
+}
+
+/** `A` stands for these classes of keyspace events. */
+const flagsOf = (value: string): string[] => [...value.replace('A', 'Ag$lshzxetd')];
+
+/**
+ * The value that costs neither keys, events, connections nor persistence. The primary's is no guide, because the primary may
+ * just have moved to the node that lacks the setting.
+ */
+function saferValue(name: string, one: string, other: string): string | undefined {
+  const both = [one, other];
+  if (name === 'maxmemory-policy') return undefined;
+  if (name === 'appendonly') return 'yes';
+  if (name === 'save') return both.includes('') ? one + other : undefined;
+  if (name !== 'notify-keyspace-events')
+    return both.includes('0') ? '0' : String(Math.max(...both.map(Number)));
+  const all = [...new Set(one + other)];
+  return both.find((value) => all.every((flag) => flagsOf(value).includes(flag))) ?? all.join('');
 }
 
 const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? value : `"${value}"`);
@@ -136,17 +167,17 @@ function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pa
       return [
         {
           subject,
-          ...say`The ACL user ${name} is missing on ${primary}. Add it there, or remove it by running on ${node}: ${redisCommand(spec, other, ['ACL', 'DELUSER', name])}\n${keepInAcl}`,
+          ...say`The ACL user ${name} is missing on ${primary}. Set it there with ACL SETUSER. To see its rules, run on ${node}: ${redisCommand(spec, other, ['ACL', 'LIST'])}\nIf no client needs it, give it up instead: ${redisCommand(spec, other, ['ACL', 'DELUSER', name])}\n${keepInAcl}`,
         },
       ];
     const what =
       theirs[name] === undefined
-        ? `The ACL user ${name} is missing on ${node}.`
-        : `The ACL user ${name} has other rules or passwords on ${node} than on ${primary}.`;
+        ? `The ACL user ${name} is missing on ${node}. Set it there with ACL SETUSER, as on ${primary}.`
+        : `The ACL user ${name} has other rules or passwords on ${node} than on ${primary}. Give both the ones that its clients need, with ACL SETUSER.`;
     return [
       {
         subject,
-        ...say`${what} Set it there with ACL SETUSER, as on ${primary}. To see its rules, run on ${primary}: ${redisCommand(spec, from, ['ACL', 'LIST'])}\n${keepInAcl}`,
+        ...say`${what} To see its rules, run on ${primary}: ${redisCommand(spec, from, ['ACL', 'LIST'])}\n${keepInAcl}`,
       },
     ];
   });

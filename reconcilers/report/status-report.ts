@@ -5,6 +5,7 @@ import {
   type Status,
 } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
+import { redisLogFile } from '../facts/causes/redis-log.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { isDrained } from '../facts/drained-nodes.ts';
 import { expiredOverrides } from '../facts/expired-overrides.ts';
@@ -155,10 +156,12 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
       primary === undefined || node.name === primary.name ? undefined : syncVerdict(group, node, primary);
     const failed = failedChecks(group, node);
     const unloaded = failedLoads(node);
+    const logFile = redisLogFile(node);
     return {
       ...(node.host.state === 'answers' ? {} : unmanagedUnits(node.recorded)),
       ...picture(node),
       ...replicaSettings(node),
+      ...(logFile === undefined ? {} : { logFile }),
       ...addressesOnRecord(group, node),
       ...leaseOf(node, group.spec.failover.leaseSeconds),
       ...(node.hasOutsideReplica ? { outsideReplica: true } : {}),

@@ -201,7 +201,17 @@ const progressAndGauges: Tolerance = new Map([
 /** What every probe refreshes. Decisions read it only once a node has failed. */
 const sightings: Tolerance = new Map([
   ...numbers('redisHeardAt', 'hostHeardAt', 'until', 'upSince'),
-  ...anything('lastSeen', 'pace', 'previousView', 'heard', 'cpu', 'reception', 'run', 'keyCounts'),
+  ...anything(
+    'lastSeen',
+    'pace',
+    'previousView',
+    'heard',
+    'cpu',
+    'reception',
+    'run',
+    'keyCounts',
+    'setbacks',
+  ),
 ]);
 
 /** Whether two situations differ only in time, memory and progress; with `gauges`, also in memory use and clients. */

@@ -43,7 +43,7 @@ function finding(group: GroupFacts, restore: Restore): Finding {
     reason,
     severity: 'critical',
     asksForData: true,
-    ...say`${message} ${why} If this keeps failing, continue with whatever ${restore.to} has: ${acceptDataOf(group, restore.to)}`,
+    ...say`${message} ${why} If this keeps failing, give up the previous data and continue with whatever ${restore.to} has: ${acceptDataOf(group, restore.to)}`,
   };
 }
 

@@ -27,6 +27,7 @@ const recalled: readonly InfoField[] = [
   'errorstat_OOM',
   'evicted_keys',
   'connected_clients',
+  'rejected_connections',
 ];
 
 /** Long texts that a view keeps, and that rarely change. */

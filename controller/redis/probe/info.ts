@@ -54,6 +54,9 @@ const listed = [
   'sync_full',
   'evicted_keys',
   'aof_last_write_status',
+  'aof_last_bgrewrite_status',
+  'aof_delayed_fsync',
+  'rejected_connections',
   'aof_rewrite_in_progress',
   'aof_rewrite_scheduled',
   'rdb_current_bgsave_time_sec',
@@ -149,6 +152,12 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   if (isAofFailing) data.isAofFailing = true;
   if (info.get('aof_rewrite_in_progress') === '1' || info.get('aof_rewrite_scheduled') === '1')
     data.isAofRewriting = true;
+  if (info.get('aof_enabled') === '1' && info.get('aof_last_bgrewrite_status') === 'err')
+    data.isAofRewriteFailing = true;
+  const delayedFsyncs = natural(info, 'aof_delayed_fsync');
+  if (delayedFsyncs) data.delayedFsyncs = delayedFsyncs;
+  const rejectedConnections = natural(info, 'rejected_connections');
+  if (rejectedConnections) data.rejectedConnections = rejectedConnections;
   const configFile = configFileOf(info);
   if (configFile !== undefined) data.configFile = configFile;
   const maxMemoryBytes = natural(info, 'maxmemory');
@@ -163,6 +172,7 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   if (unsavedChanges !== undefined) data.unsavedChanges = unsavedChanges;
   if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
   const childSeconds = childSecondsIn(info);
+  if (childSeconds) data.childSeconds = childSeconds;
   if (childSeconds !== undefined && childHoldsSockets(version(info).version))
     data.socketsHeldSeconds = childSeconds;
   return Object.assign(data, version(info), history(info), appendOnlyFile(info));

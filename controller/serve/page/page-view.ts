@@ -4,6 +4,7 @@ import type { TransitionRecord } from '../../../crd/status.ts';
 import { isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
+import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import { accountOf } from '../../render/conditions.ts';
@@ -73,7 +74,9 @@ export function pageView(look: Look, key: string, history: LagHistory): PageView
     isPaused: situation.spec.paused,
     headlines: top.map(({ level, text }) => ({ level, words: partsOf(text) })),
     nodes: situation.observation.nodes.map((node) => nodeCard(look, node, history)),
-    problems: account.findings.filter((one) => !top.some(({ text }) => text === one)).map(problem),
+    problems: underCauses(account.findings)
+      .filter((one) => !top.some(({ text }) => text === one))
+      .map(problem),
     ...(last === undefined ? {} : { change: lastChange(last) }),
     events: events.slice(-shownEvents).toReversed().map(eventRow),
     sections: sections.filter(({ title }) => title !== 'Last change').map(inWords),

@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
-import type { Advice } from '../../reasons.ts';
+import { type Advice, type Finding, Reason } from '../../reasons.ts';
 import { say } from '../advice.ts';
 import type { NodeFacts } from '../group-facts.ts';
 import { redisCommand } from '../redis-command.ts';
@@ -18,4 +18,10 @@ export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFac
   if (data?.isAofFailing === true)
     return say`${name} cannot write its AOF.${short} The Redis log has the cause, such as a full or failing disk. Redis retries by itself.`;
   return say`The last snapshot on ${name} failed.${short} ${snapshotCauses} Fix that, then run there: ${redisCommand(spec, node, ['BGSAVE'])}`;
+}
+
+export function failedRewrite(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Finding | undefined {
+  if (node.data?.isAofRewriteFailing !== true) return undefined;
+  const advice = say`The last AOF rewrite on ${node.name} failed. Its AOF keeps growing, and after a full resync it lacks the data altogether. ${snapshotCauses} Fix that, then run there: ${redisCommand(spec, node, ['BGREWRITEAOF'])}`;
+  return { reason: Reason.AofRewriteFailing, subject: node.name, ...advice };
 }

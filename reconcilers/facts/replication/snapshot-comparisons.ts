@@ -28,7 +28,9 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
     const compared = {
       ...snapshot,
       ...(comparison && { comparison }),
-      ...(isPrecaution(group, snapshot) && { precaution: true }),
+      ...((isOfCrashedStandby(group, snapshot) || isOfLosslessChange(status, snapshot)) && {
+        precaution: true,
+      }),
     };
     const isNew = reports !== undefined && !status.preserved?.some((one) => isSameSnapshot(one, snapshot));
     const pendingUntil = isNew ? isoTime(now + longestPendingMs) : recordedUntil;
@@ -118,7 +120,7 @@ function indexed(group: GroupFacts, { node, path }: PreservedSnapshot): HostCopy
 }
 
 /** Whether it holds just the files of a standby that was following the present primary when it crashed. */
-function isPrecaution(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
+function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   const { replicationId } = indexed(group, snapshot) ?? {};
   const primary = primaryOf(group);
   const isFromFiles = journalOf(nodeOf(group, snapshot.node).host)?.some(
@@ -127,6 +129,27 @@ function isPrecaution(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   if (isFromFiles !== true || primary === undefined || replicationId === undefined) return false;
   return entryOf(ledgerOf(group), replicationId)?.restart?.replicationId === primary.replicationId;
 }
+
+/** A probe interval and a replica's lag (s). */
+const keptUpSeconds = 2;
+
+/** Whether it is of an old primary whose standby kept up to the end. Its keys then differ by later writes of clients. */
+function isOfLosslessChange({ history = [] }: Status, { node, path }: PreservedSnapshot): boolean {
+  const record = history.find(({ preserved }) => preserved === `${node}:${path}`);
+  if (record?.lostBytes !== 0) return false;
+  return (
+    record.lostBytesExact === true ||
+    (record.unreplicatedSeconds ?? Number.POSITIVE_INFINITY) <= keptUpSeconds
+  );
+}
+
+/** The primary lacks most of its keys, as after a start without data. */
+export const isLargerDataSet = ({ comparison }: PreservedSnapshot): boolean =>
+  comparison?.primaryKeys !== undefined;
+
+/** Whether it may be the only copy of some writes. That alone decides its severity. */
+export const holdsLostWrites = (snapshot: PreservedSnapshot): boolean =>
+  isLargerDataSet(snapshot) || !(snapshot.precaution === true || hasNothingToRestore(snapshot));
 
 /** Whether its replication history proves that it has writes which the primary never got. */
 function isAhead(group: GroupFacts, snapshot: PreservedSnapshot): boolean {

@@ -3,6 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
+import { logSettings } from '../../facts/causes/redis-log.ts';
 import {
   closedAtStart,
   closedToWrites,
@@ -18,6 +19,7 @@ import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { defaultKeepalive, hasImposedKeepalive, keepalive } from './imposed-keepalive.ts';
 import { mayLogInAnew } from './password-rotation.ts';
+import { bufferLimit } from './resync-buffer.ts';
 
 /** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
 export const comparedSettings: readonly string[] = [
@@ -81,7 +83,9 @@ export const implicitSettings: readonly string[] = [
 export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Status = {}): string[] {
   const names = [...Object.keys(wantedEverywhere(spec)), ...settings.map(({ name }) => name)];
   const listens = spec.address === undefined ? [] : ['bind'];
-  return [...new Set([...names, alone, ...comparedSettings, ...listens, keepalive])];
+  return [
+    ...new Set([...names, alone, ...comparedSettings, ...listens, keepalive, bufferLimit, ...logSettings]),
+  ];
 }
 
 /**
@@ -119,7 +123,7 @@ const isSame = (shown: string, wanted: string): boolean =>
   shown === wanted || canonical(shown) === canonical(wanted);
 
 /** Redis shows these in another form than they were set in. */
-const respelled: readonly string[] = ['notify-keyspace-events', 'client-output-buffer-limit'];
+const respelled: readonly string[] = ['notify-keyspace-events', bufferLimit];
 
 /** The managed settings that a server has taken, as it shows them. One that it refused is left to its config file. */
 export function appliedSettings(

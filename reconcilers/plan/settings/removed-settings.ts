@@ -56,7 +56,7 @@ export function leftOverSettings(group: GroupFacts): Finding[] {
       const remedy =
         previous === undefined
           ? 'No earlier value is known. For another one, use CONFIG SET and edit redis.conf.'
-          : say`To restore the earlier value, run on ${node.name}: ${lastingRedisCommand(group.spec, node, ['CONFIG', 'SET', name, previous])}`;
+          : say`To restore the earlier value${/^(maxmemory|appendonly|save)/.test(name) ? ', which may give up keys or their persistence' : ''}, run on ${node.name}: ${lastingRedisCommand(group.spec, node, ['CONFIG', 'SET', name, previous])}`;
       return {
         reason: Reason.SettingLeftOver,
         subject: `${node.name}/${name}`,

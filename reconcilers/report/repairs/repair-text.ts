@@ -23,6 +23,10 @@ const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairTex
     title: `Redis on ${node} could not save its data`,
     text: 'Its disk has room, so the controller runs BGSAVE there until one succeeds.',
   }),
+  failedResyncs: ({ node }) => ({
+    title: `A full resync from ${node} keeps failing`,
+    text: 'The controller raises client-output-buffer-limit there until the replica is in sync.',
+  }),
   failedChecks: ({ node, name }) => ({
     title: `${name} failed on ${node}`,
     text: 'The controller runs it again, up to four times.',

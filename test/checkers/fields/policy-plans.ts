@@ -84,6 +84,7 @@ const policies: readonly FieldPlan[] = [
     'failedPrograms',
     'outdatedPrograms',
     'failedSaves',
+    'failedResyncs',
     'failedChecks',
     'failedBackups',
   ].map((kind) => plain(`repair.${kind}`, [false, true], [['off', /must be true or false/]])),

@@ -40,6 +40,36 @@ const scenes: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     });
   },
 
+  'the primary is cut off for 100 s': async ({ group: { world }, when }) => {
+    await when('ct100 is cut off, and accepts one more write', 100, () => {
+      isolate(world, 'ct100', true);
+      world.write();
+    });
+    await when('it is back', 300, () => isolate(world, 'ct100', false));
+  },
+
+  'both nodes lose power': async ({ group: { world }, when }) => {
+    const boot = (name: string) => () => {
+      world.power(name, true);
+      startProcess(world.get(name), world.now);
+    };
+    await when('a client writes, and only ct101 saves that', 5, () => {
+      world.write();
+      world.advance(1000);
+      world.get('ct101').snapshot = world.get('ct101').data;
+    });
+    await when('both are off', 60, () => {
+      for (const name of ['ct100', 'ct101']) world.power(name, false);
+    });
+    await when('ct100 is on again', 50, boot('ct100'));
+    await when('ct101 is on again', 300, boot('ct101'));
+  },
+
+  'the standby keeps crashing': async ({ group: { world }, when }) => {
+    for (const seconds of [25, 25, 25, 25, 25, 700])
+      await when('Redis on ct101 dies', seconds, () => endProcess(world.get('ct101'), 'crashed', world.now));
+  },
+
   'somebody stops Redis on the standby': async ({ group: { world }, when }) => {
     await when('Redis on ct101 is stopped', 120, () => endProcess(world.get('ct101'), 'stopped', world.now));
     await when('Redis starts again there', 60, () => startProcess(world.get('ct101'), world.now));

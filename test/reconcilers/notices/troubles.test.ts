@@ -74,10 +74,11 @@ test('an older warning about the same node delays no recovery, but the recovery 
   assert.match(sent[0]?.text ?? '', /Other problems remain.*understudy status$/);
 });
 
-test('the primary recovers after a failover, though the old one is still down', () => {
+test('the primary recovers after a failover, though the old one stays down for minutes', () => {
   const run = timeline();
   run(40, [primaryDead]);
-  const sent = run(70, [{ ...standbyDown, subject: 'a' }]);
+  assert.deepEqual(run(170, [{ ...standbyDown, subject: 'a' }]), []);
+  const sent = run(20, [{ ...standbyDown, subject: 'a' }]);
   assert.deepEqual(summary(sent), ['resolved primary', 'firing protection']);
 });
 

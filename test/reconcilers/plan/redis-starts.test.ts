@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
 import { endProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
@@ -80,7 +81,31 @@ test('the backoff begins again after a Redis has stayed up', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   crash(group, 'b');
   await watch(group, 16, () => crash(group, 'b'));
-  await watch(group, 90);
+  await watch(group, 640);
   crash(group, 'b');
   assert.deepEqual((await watch(group, 4, () => crash(group, 'b'))).starts, [0, 1, 3]);
+});
+
+test('a Redis that crashes 25 s after each start backs off, and has a warning until it has stayed in sync', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  const isReported = () =>
+    group.status.findings?.some(({ reason }) => reason === 'RedisCrashLooping') === true;
+  const rounds = [];
+  for (let round = 0; round < 5; round += 1) {
+    crash(group, 'b');
+    rounds.push([...(await watch(group, 25)).starts, isReported()]);
+  }
+  assert.deepEqual(rounds, [
+    [0, false],
+    [0, false],
+    [1, true],
+    [3, true],
+    [7, true],
+  ]);
+  group.restart();
+  const findingsAfter = async (seconds: number) => {
+    await watch(group, seconds);
+    return recordedFindings(group.status, group.world.now).map(({ reason }) => reason);
+  };
+  assert.deepEqual([await findingsAfter(500), await findingsAfter(100)], [['RedisCrashLooping'], []]);
 });

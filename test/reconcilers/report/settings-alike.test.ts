@@ -27,9 +27,9 @@ test('each difference between the nodes is named with the command that helps, an
   assert.equal(found(status)?.status, 'False');
   const message = found(status)?.message ?? '';
   for (const words of [
-    'maxmemory is 50 on b and 100 on a. To change that, run on b: redis-cli CONFIG SET maxmemory 100 && redis-cli CONFIG REWRITE\n',
+    'maxmemory is 50 on b and 100 on a. If its machine has the memory, run on b: redis-cli CONFIG SET maxmemory 100 && redis-cli CONFIG REWRITE\n',
     "run on b: redis-cli CONFIG SET save '3600 1 300 100' &&",
-    "databases is 4 on b and 16 on a. Set it in b's redis.conf",
+    'databases is 4 on b and 16 on a. Set it to 16 in the redis.conf of b',
     'The ACL user bot has other rules or passwords on b',
     'The ACL user web is missing on b',
     'run ACL SAVE if Redis has an aclfile',
@@ -77,3 +77,25 @@ test('an API server whose CRD does not know the condition is not sent it', async
   const { primaryLastSeen: _dropped, ...status } = seen.status;
   assert.equal(found(reconcile({ ...seen, status }).status), undefined);
 });
+
+for (const [name, one, other, advised] of [
+  ['notify-keyspace-events', 'AKE', '', ['AKE']],
+  ['notify-keyspace-events', 'AKE', 'xE', ['AKE']],
+  ['appendonly', 'yes', 'no', ['yes']],
+  ['save', '900 1', '', ['900 1']],
+  ['maxmemory', '0', '100', ['0']],
+  ['maxclients', '20000', '500', ['20000']],
+  ['maxmemory-policy', 'noeviction', 'allkeys-lru', []],
+] as const)
+  test(`the advice on ${name} "${one}" and "${other}" does not turn round when the primary moves`, async () => {
+    const seen = await converged();
+    const valuesFor = (a: string, b: string) => {
+      const { status } = reconcile(
+        withRedis(seen, { a: { config: { [name]: a } }, b: { config: { [name]: b } } }),
+      );
+      const { remedies = [] } =
+        status.findings?.find(({ reason }) => reason === 'SettingsDiffer') ?? assert.fail();
+      return remedies.map(({ args }) => args.at(-1));
+    };
+    assert.deepEqual([valuesFor(one, other), valuesFor(other, one)], [advised, advised]);
+  });

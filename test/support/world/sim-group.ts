@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { Observer } from '../../../controller/loop/observe.ts';
 import type { PassEvent, PassResult } from '../../../controller/loop/reconcile-pass.ts';
 import { reconcilePass } from '../../../controller/loop/reconcile-pass.ts';
@@ -11,6 +12,7 @@ import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Absence } from '../../../reconcilers/facts/time/watched-time.ts';
+import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { statusAtExit } from '../../../reconcilers/report/primary-sight.ts';
 import { simAddress, simAddressUnit } from '../node/held-address.ts';
 import { toldOffset } from '../node/history.ts';
@@ -186,6 +188,11 @@ export class SimGroup {
   #write(status: Status): Outcome {
     if (this.meddling.killAfter === 0) throw new ControllerKilled();
     if (this.storeFails) return { kind: 'refused', reason: 'StoreUnavailable', message: 'no room' };
+    for (const { reason, remedies } of status.findings ?? [])
+      assert.ok(
+        !remedies || traitsOf(reason).advice,
+        `${reason} advises a command, but has no "advice" in the catalogue`,
+      );
     this.status = structuredClone(status);
     this.statusWrites += 1;
     if (this.meddling.killAfter !== undefined) this.meddling.killAfter -= 1;

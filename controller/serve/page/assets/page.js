@@ -114,10 +114,10 @@ function show({ view, groups, mode }) {
   );
   draw('nodes', view?.nodes, nodes);
   draw('problems', view?.problems, (all) =>
-    all.map(({ title, reason, subject, words: parts }) =>
+    all.map(({ title, reason, subject, cause, words: parts }) =>
       el(
         'li',
-        { class: title.toLowerCase() },
+        { class: title.toLowerCase() + (cause === undefined ? '' : ' consequence') },
         el('strong', { title: `${reason} (${subject})` }, title),
         el('p', {}, ...words(parts)),
       ),

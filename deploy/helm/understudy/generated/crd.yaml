@@ -845,6 +845,9 @@ spec:
                     failedSaves:
                       description: "Run BGSAVE where the last snapshot failed, with backoff, once the disk has room. Absent: true."
                       type: boolean
+                    failedResyncs:
+                      description: "Raise the primary's output buffer for replicas while a full resync keeps failing. Absent: true."
+                      type: boolean
                     failedChecks:
                       description: "Run a failed check on a standby again, up to four times, before its next turn. Absent: true."
                       type: boolean
@@ -2298,6 +2301,23 @@ spec:
                           until:
                             description: Timestamp (RFC 3339, UTC)
                             type: string
+                raisedBuffer:
+                  description: The client-output-buffer-limit for replicas, while it is raised for a full resync
+                  type: object
+                  required:
+                    - node
+                    - previous
+                    - raised
+                  properties:
+                    node:
+                      description: Name of a node
+                      type: string
+                    previous:
+                      description: The limit to restore
+                      type: string
+                    raised:
+                      description: The limit until then
+                      type: string
                 stoppedRedis:
                   description: Nodes whose Redis the controller stopped to fence it. The controller starts it again
                   type: array
@@ -2392,7 +2412,7 @@ spec:
                             format: int64
                             minimum: 0
                       precaution:
-                        description: It holds the files of a standby that crashed, and no write is known to be lost
+                        description: It holds the files of a node that crashed, and no write is known to be lost
                         type: boolean
                       pendingUntil:
                         description: The snapshot is not reported before its comparison has ended, or before this time
@@ -3424,6 +3444,15 @@ spec:
                             items:
                               description: "Name of a sink: an entry of spec.notify"
                               type: string
+                          ofIncident:
+                            description: It is resolved with the summary of the incident
+                            type: boolean
+                          summarised:
+                            description: Sinks that got it with the summary of an incident
+                            type: array
+                            items:
+                              description: "Name of a sink: an entry of spec.notify"
+                              type: string
                           as:
                             description: The notification that they received
                             type: object
@@ -3469,6 +3498,74 @@ spec:
                                     type: integer
                                     format: int64
                                     minimum: 0
+                    incident:
+                      description: A failure and its consequences, from the first notification until the summary
+                      type: object
+                      required:
+                        - since
+                        - lastTime
+                        - happened
+                        - outages
+                        - sinks
+                      properties:
+                        since:
+                          description: Timestamp (RFC 3339, UTC)
+                          type: string
+                        wellSince:
+                          description: Since when everything has worked again
+                          type: string
+                        lastTime:
+                          description: Its latest notification
+                          type: string
+                        happened:
+                          description: What its summary lists
+                          type: array
+                          items:
+                            description: What happened
+                            type: string
+                        outages:
+                          description: Its latest outages that have ended
+                          type: array
+                          items:
+                            description: An outage
+                            type: object
+                            required:
+                              - startTime
+                              - downtime
+                            properties:
+                              startTime:
+                                description: Timestamp (RFC 3339, UTC)
+                                type: string
+                              downtime:
+                                description: Its downtime in words
+                                type: string
+                        sinks:
+                          description: The sinks that get its summary
+                          type: array
+                          items:
+                            description: A sink
+                            type: object
+                            required:
+                              - name
+                              - kind
+                              - sent
+                            properties:
+                              name:
+                                description: "Name of a sink: an entry of spec.notify"
+                                type: string
+                              kind:
+                                description: Kind of notification
+                                type: string
+                                enum:
+                                  - PrimaryChanged
+                                  - ProtectionLost
+                                  - ProgramTrouble
+                                  - ActionNeeded
+                              sent:
+                                description: Notifications so far
+                                type: integer
+                                format: int64
+                                minimum: 0
                     failing:
                       description: Sinks whose deliveries fail
                       type: array
@@ -3547,6 +3644,9 @@ spec:
                               items:
                                 description: The program, or one argument
                                 type: string
+                      cause:
+                        description: REASON/SUBJECT of the finding that it follows from, which has the advice
+                        type: string
                       condition:
                         description: The condition that it keeps from being True
                         type: string
@@ -3678,6 +3778,9 @@ spec:
                         minimum: 0
                       reason:
                         description: What is wrong with it
+                        type: string
+                      logFile:
+                        description: The logfile of its Redis
                         type: string
                       replicaPriority:
                         description: Its replica-priority, unless that is 100

@@ -9,6 +9,7 @@ const traitsSchema = z
   .object({
     title: z.string(),
     severity: z.enum(['critical', 'warning', 'info']),
+    advice: z.enum(['safe', 'judgement']),
     configFault: z.literal(true),
     failsDoctor: z.literal(true),
     inDoctor: z.strictObject({ subject: z.string(), reason: z.string(), urgency: z.int() }).partial(),

@@ -34,9 +34,7 @@ async function withHeartbeats(): Promise<SimBots> {
 const news = ({ status }: SimGroup): Notice[] =>
   (status.notices?.outbox ?? []).filter(({ state }) => state === 'news');
 const told = (group: SimGroup): string =>
-  news(group)
-    .map(({ title, text }) => `${title}: ${text}`)
-    .join('\n');
+  (group.status.notices?.outbox ?? []).map(({ title, text }) => `${title}: ${text}`).join('\n');
 
 function assertLasted(group: SimGroup, least: number, most: number): void {
   const { startTime = '', endTime = '' } = group.status.outage ?? {};
@@ -57,7 +55,7 @@ test('a failover is announced at once, and its downtime when the first heartbeat
   await bots.minutes(1);
   // The simulated source is read every 10 s.
   assertLasted(group, 12, 22);
-  assert.match(told(group), /The outage is over after \d\d s.*until their first heartbeat/);
+  assert.match(told(group), /The programs were down for \d\d s, until their first heartbeat/);
   const { lastTransition, outage } = group.status;
   assert.ok(lastTransition);
   assert.deepEqual(lastTransition.outage, outage);
@@ -99,7 +97,7 @@ test('a program that hung before the primary moved has been down since its last 
   assert.equal(last?.cause, 'ProgramHung');
   const untilMove = (Date.parse(last.startTime) - since) / 1000;
   assertLasted(group, untilMove, untilMove + 30);
-  assert.match(told(group), /a program hung on a. The programs were down for \d min/);
+  assert.match(told(group), /a program hung on a.*\nThe programs were down for \d min/);
 });
 
 test('a failover that waited for a person counts from the failure, across a restart of the controller', async () => {
@@ -113,7 +111,7 @@ test('a failover that waited for a person counts from the failure, across a rest
   await runLoop(group, 30);
   assertLasted(group, 213, 216);
   assert.match(told(group), /Failover: b is primary.*No writes for 3 min 3\d s/);
-  assert.doesNotMatch(told(group), /outage is over/);
+  assert.doesNotMatch(told(group), /outage is over|incident lasted/);
 });
 
 test('a primary that died while no controller ran has been down since its replica lost it', async () => {
@@ -173,7 +171,7 @@ test('a pause of writes that the controller ends is reported with its length', a
   blockWrites(group.world.get('a'), 'forgetPause', group.world.now);
   await runLoop(group, 60);
   assertLasted(group, 15, 18);
-  assert.match(told(group), /outage is over.*writes were paused.*No writes for 1\d s/);
+  assert.match(told(group), /incident lasted.*writes were paused.*No writes for 1\d s/s);
 });
 
 test('a controller that was cut off from every node reports no outage', async () => {
@@ -202,11 +200,11 @@ test('a program that keeps exiting has one outage, which is reported only once i
   const unit = group.world.host('a').units.get(bot) ?? {};
   Object.assign(unit, { kind: 'crashes', state: 'failed' });
   await runLoop(group, 120);
-  assert.doesNotMatch(told(group), /outage is over/);
+  assert.doesNotMatch(told(group), /outage is over|incident lasted/);
   Object.assign(unit, { kind: 'ready' });
   await runLoop(group, 90);
   assertLasted(group, 110, 135);
-  assert.equal(told(group).match(/outage is over/g)?.length, 1);
+  assert.equal(told(group).match(/incident lasted/g)?.length, 1);
 });
 
 test('an outage with two changes of primary names the node that failed, and counts every stop of writes', async () => {
@@ -229,7 +227,7 @@ test('an outage with two changes of primary names the node that failed, and coun
   group.annotations = { [failbackAnnotation]: String(group.status.epoch) };
   await bots.minutes(3);
   assert.equal(group.status.lastTransition?.from, 'b');
-  assert.match(told(group), /outage is over.*because Redis on a had died.*No writes for 3\d s/);
+  assert.match(told(group), /incident lasted.*because Redis on a had died.*No writes for 3\d s/s);
 });
 
 test('a heartbeat in Redis is waited for, although the outage itself made it unreadable', async () => {
@@ -249,7 +247,7 @@ test('a heartbeat in Redis is waited for, although the outage itself made it unr
   for (const one of Object.values(bots.bots)) one.writes = true;
   await bots.minutes(1);
   assertLasted(group, 58, 71);
-  assert.match(told(group), /outage is over.*until their first heartbeat. No writes for 4\d s/);
+  assert.match(told(group), /incident lasted.*until their first heartbeat. No writes for 4\d s/s);
 });
 
 for (const [kind, loadMs, expected] of [

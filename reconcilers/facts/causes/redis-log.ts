@@ -1,0 +1,24 @@
+import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
+import type { Advice } from '../../reasons.ts';
+import { runOn, say } from '../advice.ts';
+import type { NodeFacts } from '../group-facts.ts';
+import { unitLog } from '../programs/unit-failures.ts';
+
+export const logSettings: readonly string[] = ['logfile', 'dir'];
+
+/** The file that its Redis logs to, also while that is down. */
+export function redisLogFile({ data, recorded }: NodeFacts): string | undefined {
+  const { logfile, dir } = data?.config ?? {};
+  if (logfile === undefined) return recorded?.logFile;
+  if (logfile === '' || logfile.startsWith('/dev/')) return undefined;
+  return logfile.startsWith('/') ? logfile : `${dir}/${logfile}`;
+}
+
+/** Where to read why a Redis fails. It ends the message. */
+export function redisLog({ redis }: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
+  const file = redisLogFile(node);
+  const output =
+    node.host.state === 'none' ? say`Read the output of its unit or container.` : unitLog(node, redis.unit);
+  if (file === undefined) return say`If redis.conf names a logfile, the cause is there. ${output}`;
+  return say`To read its log, run on ${node.name}: ${runOn(node.name, 'tail', '-n', '50', file)}\nA kill or a mistake in redis.conf shows only in its unit. ${output}`;
+}

@@ -1,0 +1,93 @@
+/** Counts what sets a node back again and again. Each single probe shows it as progress. */
+import { Reason } from '../../reasons.ts';
+import { isDrained } from '../drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
+import type { Crashes, Episode, Setbacks } from '../memory.ts';
+import { episodeMs, failedRepairs } from '../repairs.ts';
+
+const reportedFrom = 3;
+/** A full resync has succeeded when the replica has been in sync for this long (ms). */
+const syncedMs = 60_000;
+
+export const isRepeated = (episode: Episode | undefined): episode is Episode =>
+  episode !== undefined && episode.count >= reportedFrom;
+
+export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
+  const { name, host, data, replica, memory } = node;
+  const before = memory.setbacks;
+  const probed = {
+    restarts: host.state === 'answers' ? host.redisUnit?.restarts : before?.restarts,
+    repairTime: group.status.repairs?.find((one) => one.kind === 'crashedRedis' && one.node === name)?.time,
+    isLeaving: node.isLeaving || (data === undefined && before?.isLeaving === true),
+    isSyncing: data === undefined ? before?.isSyncing === true : replica?.link === 'syncing',
+    fullResyncs: servedFor(group, node),
+  };
+  return { ...probed, crashes: crashesNow(group, node, probed), resyncs: resyncsNow(group, node, probed) };
+}
+
+type Probed = Omit<Setbacks, 'crashes' | 'resyncs'>;
+
+/** A new controller continues the episode that status reports. */
+function onRecord({ status, now }: GroupFacts, node: string, reason: Reason): Episode | undefined {
+  const found = status.findings?.find((one) => one.reason === reason && one.subject === node);
+  const until = found?.until === undefined ? undefined : Date.parse(found.until);
+  return found === undefined || (until ?? now) < now ? undefined : { count: reportedFrom, until };
+}
+
+function continued<T extends Episode>(
+  episode: T,
+  isWell: boolean,
+  now: number,
+  calmMs: number,
+): T | undefined {
+  const until = isWell ? (episode.until ?? now + calmMs) : undefined;
+  return episode.count === 0 || (until !== undefined && now >= until) ? undefined : { ...episode, until };
+}
+
+function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes | undefined {
+  const { name, primary, inSyncWith, memory } = node;
+  const before = memory.setbacks;
+  // As for a repair, a start has lasted if the node then takes over.
+  const hasLasted = group.status.transition?.to === name && !isRepeated(before?.crashes);
+  if (hasLasted || isDrained(group, node)) return undefined;
+  const known: Crashes = (before ? before.crashes : onRecord(group, name, Reason.RedisCrashLooping)) ?? {
+    count: before ? 0 : failedRepairs(group, { kind: 'crashedRedis', node: name }),
+  };
+  const added = before === undefined ? 0 : newCrashes(node, before, probed);
+  const episode =
+    added === 0 ? known : { count: known.count + added, wasLoading: memory.loadingSince !== undefined };
+  return continued(episode, (primary ?? inSyncWith) !== undefined, group.now, episodeMs);
+}
+
+/** Starts by its supervisor and by the controller. Without a unit, only an announced stop is known to be no crash. */
+function newCrashes({ data, memory }: NodeFacts, before: Probed, { restarts, repairTime }: Probed): number {
+  if (restarts === undefined)
+    return Number(
+      !before.isLeaving && data !== undefined && data.runId !== (memory.run?.runId ?? data.runId),
+    );
+  const isRepaired = repairTime !== undefined && repairTime !== before.repairTime;
+  return Math.max(0, restarts - (before.restarts ?? restarts)) + Number(isRepaired);
+}
+
+/** Backups and other replicas count in `sync_full` too. */
+function servedFor({ nodes }: GroupFacts, { follows, replica, memory }: NodeFacts): number | undefined {
+  const source =
+    replica?.link === 'syncing' ? nodes.find(({ name }) => name === follows)?.primary : undefined;
+  if (source === undefined) return undefined;
+  const isShared = source.replicas.filter(({ state, port }) => state === 'syncing' || port === 0).length > 1;
+  return isShared ? undefined : (source.fullResyncs ?? memory.setbacks?.fullResyncs);
+}
+
+function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode | undefined {
+  const { name, data, inSyncWith, memory } = node;
+  const before = memory.setbacks;
+  const hasRestarted = data !== undefined && data.runId !== (memory.run?.runId ?? data.runId);
+  if (data?.role === 'primary' || group.status.transition !== undefined) return undefined;
+  const known = before ? before.resyncs : onRecord(group, name, Reason.ResyncFailing);
+  const { count = 0, until } = hasRestarted ? {} : (known ?? {});
+  const hasBegun = probed.isSyncing && before?.isSyncing !== true;
+  // A replica may begin anew between two probes.
+  const unseen = (probed.fullResyncs ?? 0) - (before?.fullResyncs ?? Number.POSITIVE_INFINITY);
+  const episode = { count: count + (hasBegun ? 1 : Math.max(0, unseen)), until };
+  return continued(episode, inSyncWith !== undefined, group.now, syncedMs);
+}

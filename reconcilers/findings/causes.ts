@@ -1,0 +1,96 @@
+/** Which finding follows from which. A check sees only its own subject, so its advice may be wrong beside another's. */
+import { type Finding, Reason } from '../reasons.ts';
+import { type Found, findingId } from './reported.ts';
+
+interface Rule {
+  readonly reasons: readonly Reason[];
+  readonly follows: (cause: Found, subject: string) => boolean;
+  /** What is left of the message. */
+  readonly fact: (subject: string) => string;
+}
+
+const onSameNode =
+  (...reasons: readonly Reason[]): Rule['follows'] =>
+  (cause, subject) =>
+    cause.subject === subject && reasons.includes(cause.reason);
+
+/** A failing disk leaves the choice of primary settled. */
+const isUnsettled = ({ condition, reason }: Found): boolean =>
+  condition === 'PrimaryAvailable' && reason !== Reason.PrimaryDiskFailing;
+
+const settingOf = (subject = ''): string => subject.split('/')[1] ?? '';
+
+const rules: readonly Rule[] = [
+  {
+    reasons: [Reason.PrimaryRefusesWrites, Reason.WritesPaused],
+    follows: (cause) => isUnsettled(cause) || cause.reason === Reason.SplitBrain,
+    fact: (node) => `${node} accepts no writes meanwhile.`,
+  },
+  {
+    reasons: [Reason.OldPrimaryHostSilent, Reason.FencingMissing],
+    follows: onSameNode(Reason.PrimaryHostDown, Reason.PrimaryUnreachable),
+    fact: (node) => `The host of ${node} cannot confirm that nothing runs there.`,
+  },
+  {
+    reasons: [Reason.LoginWrong],
+    follows: onSameNode(Reason.PrimaryUnverified),
+    fact: (node) => `${node} gets its replication login afterwards.`,
+  },
+  {
+    reasons: [Reason.CandidateUnreachable],
+    follows: onSameNode(Reason.ForeignServer, Reason.LoginWrong),
+    fact: (node) => `${node} cannot take over.`,
+  },
+  {
+    reasons: [
+      Reason.CandidateSyncing,
+      Reason.CandidateLinkDown,
+      Reason.CandidateNeverInSync,
+      Reason.CandidateHistoryUnknown,
+      Reason.CandidateTooFarBehind,
+      Reason.CandidateDataIncomplete,
+      Reason.ReplicaLagging,
+    ],
+    follows: (cause, node) => cause.until === undefined && onSameNode(Reason.ResyncFailing)(cause, node),
+    fact: (node) => `${node} cannot take over before a full resync succeeds.`,
+  },
+  {
+    reasons: [Reason.ConnectionsRejected],
+    follows: onSameNode(Reason.MaxClientsNear),
+    fact: (node) => `Redis on ${node} has rejected connections.`,
+  },
+  {
+    reasons: [Reason.SettingsDiffer],
+    follows: ({ reason, subject }, own) =>
+      reason === Reason.SettingLeftOver
+        ? settingOf(subject) === settingOf(own)
+        : reason === Reason.CandidateTooSmall && own === `${subject}/maxmemory`,
+    fact: (subject) => `${settingOf(subject)} differs between the nodes.`,
+  },
+  {
+    reasons: [Reason.PeerControllerMissing],
+    follows: onSameNode(Reason.PrimaryHostDown, Reason.NodeSwitchedOff),
+    fact: (node) => `No second controller runs while ${node} is away.`,
+  },
+];
+
+/** Gives each consequence its cause, and takes its advice away. What keeps the group without a primary keeps its advice. */
+export const withCauses = (found: readonly Found[]): Found[] =>
+  found.map((one) => {
+    const { reason, subject, condition } = one;
+    const rule = rules.find(({ reasons }) => reasons.includes(reason));
+    if (rule === undefined || subject === undefined || condition === 'PrimaryAvailable') return one;
+    const cause = found.find((other) => rule.follows(other, subject));
+    if (cause === undefined) return one.cause === undefined ? one : { ...one, cause: undefined };
+    return { ...one, cause: findingId(cause), message: rule.fact(subject), remedies: undefined };
+  });
+
+const echoes: Partial<Record<Reason, Rule['follows']>> = {
+  FencingMissing: onSameNode(Reason.CandidateUnreachable, Reason.NodeSwitchedOff, Reason.NodeDrained),
+  CandidateHostSilent: onSameNode(Reason.HostUnusable),
+  OldPrimaryHostSilent: onSameNode(Reason.HostUnusable),
+};
+
+/** Leaves out the obstacles to a failover that add nothing to their cause. */
+export const withoutEchoes = (all: readonly Finding[]): Finding[] =>
+  all.filter(({ reason, subject = '' }) => !all.some((cause) => echoes[reason]?.(cause, subject)));

@@ -1,0 +1,39 @@
+import { say } from '../facts/advice.ts';
+import { redisLog } from '../facts/causes/redis-log.ts';
+import { isRepeated } from '../facts/causes/setbacks.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { wholeSecond } from '../facts/iso-time.ts';
+import type { Episode } from '../facts/memory.ts';
+import { bufferLimit } from '../plan/settings/resync-buffer.ts';
+import { Reason } from '../reasons.ts';
+import type { Found } from './reported.ts';
+
+const expiryOf = ({ until }: Episode): Pick<Found, 'until'> =>
+  until === undefined ? {} : { until: wholeSecond(until) };
+
+function crashLoop({ spec }: GroupFacts, node: NodeFacts): Found[] {
+  const crashes = node.memory.setbacks?.crashes;
+  if (!isRepeated(crashes)) return [];
+  const cause =
+    crashes.wasLoading === true
+      ? `It ends while it loads its data: check its files, its memory, and TimeoutStartSec of ${spec.redis.unit}.`
+      : 'A lack of memory is a common cause.';
+  const advice = say`Redis on ${node.name} does not stay up: it was started again at least three times in a row. ${cause} ${redisLog(spec, node)}`;
+  return [{ reason: Reason.RedisCrashLooping, subject: node.name, ...expiryOf(crashes), ...advice }];
+}
+
+function failingResync({ spec, status, nodes }: GroupFacts, { name, memory, follows }: NodeFacts): Found[] {
+  const resyncs = memory.setbacks?.resyncs;
+  const source = nodes.find((node) => node.name === follows);
+  if (!isRepeated(resyncs) || source?.primary === undefined) return [];
+  const raised =
+    status.raisedBuffer === undefined
+      ? ''
+      : ' The controller has raised it as far as is safe, until the resync is over.';
+  const advice = say`The full resync of ${name} has failed repeatedly. Most often, the writes during it exceed ${bufferLimit} on ${source.name}.${raised} If the log of ${source.name} names that limit, raise it in spec.redis.config, as far as the machine has memory. Otherwise read the log of ${name}: check its disk, its version and repl-timeout. ${redisLog(spec, source)}`;
+  return [{ reason: Reason.ResyncFailing, subject: name, ...expiryOf(resyncs), ...advice }];
+}
+
+/** Nodes that keep starting over. */
+export const setbackFindings = (group: GroupFacts): Found[] =>
+  group.nodes.flatMap((node) => [...crashLoop(group, node), ...failingResync(group, node)]);

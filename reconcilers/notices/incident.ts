@@ -1,0 +1,167 @@
+/** A failure is one story: its beginning, what people must know meanwhile, and a summary (docs/design/status.md#incidents). */
+import type { Incident, Trouble } from '../../crd/notice-status.ts';
+import type { Status } from '../../crd/status.ts';
+import { isoTime } from '../facts/iso-time.ts';
+import { isPending } from '../facts/replication/snapshot-comparisons.ts';
+import { outageDowntime, sentences } from '../report/change-lines.ts';
+import type { News } from '../report/occurrences.ts';
+import { summaryOf } from './incident-summary.ts';
+import { type Context, calmMs, type Draft, troublesAfter } from './trouble-record.ts';
+import { isAftermath, isDisruption, troublesIn } from './troubles.ts';
+
+interface Notified {
+  readonly incident: Incident | undefined;
+  readonly troubles: readonly Trouble[];
+  readonly drafts: readonly Draft[];
+}
+
+const mostListed = 5;
+
+/** The notifications of one pass, and the records that they leave. */
+export function notificationsOf(news: readonly News[], context: Context): Notified {
+  const { status, recipients, now } = context;
+  let incident = status.notices?.incident;
+  const drafts: Draft[] = [];
+  for (const { part, ...one } of news) {
+    const wanting = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
+    const draft: Draft = { ...one, state: 'news', to: wanting };
+    // A drill has a summary of its own.
+    const standsAlone =
+      incident === undefined &&
+      (part === 'aftermath' || part === 'loss' || status.drills?.open !== undefined);
+    if (part === undefined || standsAlone) {
+      drafts.push(draft);
+      continue;
+    }
+    const { wellSince: _disturbed, ...open } =
+      incident ?? begun(context, part === 'recovery' ? status.outage?.startTime : undefined);
+    const to = wanting.filter((name) => isSent({ ...one, part }, name, open, status));
+    const isEvent = part === 'change' || part === 'fault' || part === 'consequence';
+    incident = noted(open, draft, to, isEvent ? one.title : undefined, now);
+    drafts.push({ ...draft, to });
+  }
+  incident &&= followed(incident, context);
+  if (incident !== undefined && isOver(incident, context)) return closed(incident, drafts, context);
+  const { troubles, drafts: alerts } = troublesAfter({ ...context, incident });
+  for (const alert of alerts) {
+    const trouble = troubles.find(({ subject }) => subject === alert.subject);
+    const [cause] = (troublesIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
+    if (trouble === undefined || cause === undefined) continue;
+    // An outage names its own cause.
+    const isStory = incident === undefined && !hasOutage(status);
+    const event = isStory ? `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})` : undefined;
+    incident = noted(incident ?? begun(context, trouble.since), alert, alert.to, event, now);
+  }
+  return { incident, troubles, drafts: [...drafts, ...alerts] };
+}
+
+const hasOutage = ({ outage }: Status): boolean => outage !== undefined && outage.endTime === undefined;
+
+const isUnderWay = (status: Status): boolean =>
+  status.transition !== undefined ||
+  hasOutage(status) ||
+  (status.preserved ?? []).some(isPending) ||
+  (status.findings ?? []).some(isDisruption);
+
+/** Its alerts get a while to end too, as when the standby is back but its programs still load. */
+function isOver({ wellSince }: Incident, { status, now }: Context): boolean {
+  const hasBeenWell = (since: string | undefined, ms: number): boolean =>
+    since !== undefined && now - Date.parse(since) >= ms;
+  const alerts = (status.notices?.troubles ?? []).filter(({ ofIncident }) => ofIncident);
+  return hasBeenWell(
+    wellSince,
+    alerts.every((one) => hasBeenWell(one.wellSince, calmMs)) ? calmMs : 3 * calmMs,
+  );
+}
+
+/** It began with the outage or the change that has led to its first notification. */
+function begun({ status: { outage, lastTransition: last }, now }: Context, since = isoTime(now)): Incident {
+  const starts = [
+    since,
+    ...(outage !== undefined && outage.endTime === undefined ? [outage.startTime] : []),
+    ...(last?.completionTime === isoTime(now) ? [last.outage?.startTime ?? last.startTime] : []),
+  ];
+  return { since: starts.sort()[0] ?? since, lastTime: since, happened: [], outages: [], sinks: [] };
+}
+
+/** What is not sent is left to the summary. */
+function isSent({ part, title }: News, name: string, incident: Incident, status: Status): boolean {
+  const sent = incident.sinks.find((sink) => sink.name === name)?.sent ?? 0;
+  if (part === 'change') return true;
+  if (part === 'fault') return sent === 0 || !incident.happened.includes(title);
+  if (part === 'loss') return sent < 2;
+  if (part !== 'recovery') return sent === 0;
+  // A node may stay away for days, and an outage meanwhile must not wait for its return.
+  return isUnderWay(status) && (sent === 0 || (status.outage?.startTime ?? '') > incident.lastTime);
+}
+
+/** Every recipient of the draft gets the summary. Those in `sentTo` get the draft too. */
+function noted(
+  incident: Incident,
+  { kind, to }: Draft,
+  sentTo: readonly string[],
+  event: string | undefined,
+  now: number,
+): Incident {
+  const added = to.filter((name) => !incident.sinks.some((sink) => sink.name === name));
+  const sinks = [...incident.sinks, ...added.map((name) => ({ name, kind, sent: 0 }))].map((sink) => ({
+    ...sink,
+    sent: sink.sent + Number(sentTo.includes(sink.name)),
+  }));
+  const happened = [...new Set([...incident.happened, event ?? []].flat())].slice(0, mostListed);
+  return { ...incident, sinks, happened, ...(sentTo.length === 0 ? {} : { lastTime: isoTime(now) }) };
+}
+
+/** Status keeps only the last outage, so the incident notes each one's downtime. */
+function followed({ wellSince, ...incident }: Incident, { status, now }: Context): Incident {
+  const { startTime = '', endTime = '' } = status.outage ?? {};
+  const earlier = incident.outages.filter((one) => one.startTime !== startTime);
+  const ended = endTime >= incident.since ? [{ startTime, downtime: sentences(outageDowntime(status)) }] : [];
+  const outages = [...earlier, ...ended].slice(-mostListed);
+  return { ...incident, outages, ...(isUnderWay(status) ? {} : { wellSince: wellSince ?? isoTime(now) }) };
+}
+
+/** The summary resolves a sink's alert, if it has one. */
+function closed(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
+  const { status, recipients } = context;
+  const { troubles, drafts } = troublesAfter({ ...context, status: withSummarised(incident, context) });
+  const { title, text, severity } = summaryOf(incident, context);
+  const isLast = ({ state, subject }: Draft): boolean =>
+    state === 'resolved' &&
+    status.notices?.troubles?.some((one) => one.subject === subject && one.ofIncident) === true;
+  const sinks = incident.sinks.filter(({ name }) => recipients.some((one) => one.name === name));
+  const unalerted = sinks.filter(
+    ({ name }) => !drafts.some((draft) => isLast(draft) && draft.to.includes(name)),
+  );
+  const subject = `outage-${incident.outages.at(-1)?.startTime ?? incident.since}`;
+  const news = [...Map.groupBy(unalerted, ({ kind }) => kind)].map(
+    ([kind, all]): Draft => ({
+      kind,
+      state: 'news',
+      subject,
+      severity,
+      title,
+      text,
+      to: all.map(({ name }) => name),
+    }),
+  );
+  return {
+    incident: undefined,
+    troubles,
+    drafts: [
+      ...earlier,
+      ...drafts.map((draft) => (isLast(draft) ? { ...draft, title, text } : draft)),
+      ...news,
+    ],
+  };
+}
+
+/** The summary names what is left to do, so those findings need no notification of their own. */
+function withSummarised({ sinks }: Incident, { status, recipients }: Context): Status {
+  const { notices } = status;
+  const summarised = recipients
+    .filter(({ name, keepsAlerts }) => !keepsAlerts && sinks.some((sink) => sink.name === name))
+    .map(({ name }) => name);
+  const troubles = notices?.troubles?.map((one) => (isAftermath(one) ? { ...one, summarised } : one));
+  return notices === undefined ? status : { ...status, notices: { ...notices, troubles } };
+}

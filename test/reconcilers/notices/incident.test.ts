@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
+import { endProcess } from '../../support/node/server.ts';
+import { isolate } from '../../support/world/events.ts';
+import type { SimGroup } from '../../support/world/sim-group.ts';
+import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
+
+const urlFrom = { env: 'URL' };
+const notify: SinkSpec[] = [
+  ...[0, 30, 60, 300].map((afterSeconds) => ({
+    name: `after-${afterSeconds}`,
+    afterSeconds,
+    slack: { urlFrom },
+  })),
+  { name: 'changes', on: ['PrimaryChanged'], slack: { urlFrom } },
+  { name: 'action', on: ['ActionNeeded'], slack: { urlFrom } },
+  { name: 'alerts', alertmanager: { urlFrom } },
+];
+
+/** Nobody delivers them, so they stay in the outbox. */
+const sentTo = ({ status }: SimGroup, name: string) =>
+  (status.notices?.outbox ?? []).filter(({ to }) => to.includes(name));
+
+async function cutOff(seconds: number) {
+  const group = await settledGroup(['a', 'b'], 15);
+  group.edit({ notify });
+  await runLoop(group, 5);
+  isolate(group.world, 'a', true);
+  group.world.write();
+  await runLoop(group, seconds);
+  return group;
+}
+
+for (const seconds of [30, 60, 400])
+  test(`a cut of ${seconds} s sends at most three notifications across controllers, and the last names the snapshot`, async () => {
+    const group = await cutOff(seconds);
+    group.restart();
+    isolate(group.world, 'a', false);
+    await runLoop(group, 400);
+    for (const name of ['after-30', 'after-60', 'after-300', 'changes']) {
+      const sent = sentTo(group, name);
+      assert.ok(sent.length <= 3, `${name}: ${sent.map(({ title }) => title).join('; ')}`);
+      assert.equal(sent.at(-1)?.title, 'Protected again, but writes were lost', name);
+      assert.match(
+        sent.at(-1)?.text ?? '',
+        /unreachable.*No writes for.*10 bytes of writes lost.*understudy restore/s,
+      );
+    }
+    for (const name of ['action', 'alerts'])
+      assert.partialDeepStrictEqual(sentTo(group, name).at(-1), {
+        state: 'firing',
+        subject: 'DataPreserved/a',
+        severity: 'warning',
+      });
+  });
+
+test('a second outage during an incident is not held back', async () => {
+  const group = await cutOff(90);
+  endProcess(group.world.get('b'), 'stopped', group.world.now);
+  await runLoop(group, 35);
+  assert.partialDeepStrictEqual(sentTo(group, 'after-60').at(-1), {
+    subject: 'primary',
+    severity: 'critical',
+  });
+});
