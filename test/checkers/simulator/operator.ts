@@ -1,10 +1,12 @@
+/** An operator who knows only what status prints. */
+import type { Remedy } from '../../../crd/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
-import { missingFrom } from '../../support/node/history.ts';
+import { isNodeCommand, runOnNode } from '../../support/node/advised-commands.ts';
 import type { Stage } from '../../support/node/stage.ts';
 import type { Judge } from './judge.ts';
 import type { SimStore } from './sim-store.ts';
 
-export const isAsking = (status: Status): boolean => offered(status).length > 0;
+export const isAsking = (status: Status): boolean => offered(status).length + urgent(status).length > 0;
 
 /** The nodes whose data can be accepted by a command that status prints. */
 const offered = ({ conditions = [] }: Status): string[] =>
@@ -12,25 +14,30 @@ const offered = ({ conditions = [] }: Status): string[] =>
     [...message.matchAll(/accept-data-of (\S+)/g)].map(([, node = '']) => node),
   );
 
-/** Where the controller stops and asks, the operator runs one of the commands offered: the one that keeps most data. */
+const urgent = ({ findings = [] }: Status): Remedy[] =>
+  findings.flatMap(({ severity, remedies = [] }) =>
+    severity === 'critical' ? remedies.filter(isNodeCommand) : [],
+  );
+
+/** An earlier hand would hide an outage that the controller should have ended. */
+const wakesAfterMs = 180_000;
+
+/** Runs what critical findings advise on the nodes, unless a question comes first. The judge excuses nothing for that. */
+export function followAdvice(stage: Stage, status: Status): Remedy[] {
+  const since = Math.max(
+    ...(status.conditions ?? []).map(({ lastTransitionTime }) => Date.parse(lastTransitionTime)),
+  );
+  if (offered(status).length > 0 || stage.now - since < wakesAfterMs) return [];
+  return urgent(status).filter((remedy) => runOnNode(stage, remedy));
+}
+
+/** Where the controller stops and asks, the operator runs the first command that is offered for a running node. */
 export function answerQuestions(stage: Stage, store: SimStore, judge: Judge): string | undefined {
   const { status } = store;
-  const choice = offered(status);
-  const servers = [...stage.servers.values()].filter(
-    ({ name, process }) => process === 'running' && choice.includes(name),
-  );
-  const current = servers.find(({ name, role }) => name === status.currentPrimary && role === 'primary');
-  const [first, ...rest] = servers;
-  if (first === undefined) return undefined;
-  const richest = rest.reduce(
-    (best, server) =>
-      missingFrom(best.data, server.data) > missingFrom(server.data, best.data) ? server : best,
-    first,
-  );
-  const available = status.conditions?.some(
-    ({ type, status: is }) => type === 'PrimaryAvailable' && is === 'True',
-  );
-  const keep = available === true && current !== undefined ? current : richest;
+  const keep = offered(status)
+    .map((name) => stage.server(name))
+    .find(({ process }) => process === 'running');
+  if (keep === undefined) return undefined;
   const answer = `${keep.name}@${status.epoch ?? 0}`;
   if (store.annotations['understudy.dev/accept-data-of'] === answer) {
     // It answered an earlier question: removed now, it is set again when the question still stands.

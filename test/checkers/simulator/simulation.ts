@@ -10,7 +10,7 @@ import { FaultSchedule } from './fault-schedule.ts';
 import { Judge } from './judge.ts';
 import { Network } from './network.ts';
 import { NodeControllers } from './node-controllers.ts';
-import { answerQuestions, isAsking } from './operator.ts';
+import { answerQuestions, followAdvice, isAsking } from './operator.ts';
 import { conditionOf, movesBack, unrest, waitsAfterRollback } from './rest.ts';
 import type { Scenario } from './scenario.ts';
 import type { Placement, Setting } from './setting.ts';
@@ -293,6 +293,10 @@ export class Simulation {
     this.#isAnswering = true;
     this.#time.after(operatorMs, () => {
       this.#isAnswering = false;
+      for (const { on, args } of followAdvice(this.#stage, this.#store.status)) {
+        this.#trace.note(this.#time.now, `* the operator runs on ${on}: ${args.join(' ')}`);
+        this.#stirs();
+      }
       const answer = answerQuestions(this.#stage, this.#store, this.#judge);
       if (answer !== undefined)
         this.#trace.note(this.#time.now, `* the operator accepts the data of ${answer}`);

@@ -1,0 +1,22 @@
+/** The commands that findings advise, as a simulated node runs them. */
+import type { Remedy } from '../../../crd/finding-status.ts';
+import { type Server, startProcess } from './server.ts';
+import type { Stage } from './stage.ts';
+
+/** Each returns whether it has changed anything. */
+const commands: Readonly<Record<string, (server: Server, now: number) => boolean>> = {
+  'systemctl start redis-server.service': (server, now) => {
+    const isDown = server.process === 'crashed' || server.process === 'stopped';
+    if (isDown) startProcess(server, now);
+    return isDown;
+  },
+  'redis-cli CLIENT UNPAUSE': (server) => {
+    if (server.process === 'running') server.pausedUntil = 0;
+    return server.process === 'running';
+  },
+};
+
+export const isNodeCommand = ({ args }: Remedy): boolean => Object.hasOwn(commands, args.join(' '));
+
+export const runOnNode = (stage: Stage, { on, args }: Remedy): boolean =>
+  stage.machine(on).powered && commands[args.join(' ')]?.(stage.server(on), stage.now) === true;
