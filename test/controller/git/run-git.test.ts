@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { renameSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import type { GroupChoice } from '../../../controller/ports/group-access.ts';
 import type { Status } from '../../../crd/status.ts';
+import { advising, followAdviceOf } from '../../checkers/advice/shell.ts';
 import { ControllerProcess, runCommand } from '../../support/controller/controller-process.ts';
 import { PostgresServer } from '../../support/postgres/postgres-server.ts';
 import { isReady, RedisStage } from '../../support/redis/redis-stage.ts';
@@ -130,4 +132,37 @@ test('a new store is refused where commands would still use the old file', async
     interruptAt: /started/,
   };
   assert.match((await runCommand(['run', '--git', origin.url], options)).err, /add: --file \./);
+});
+
+test('the advice of the findings about Git ends them', async (t) => {
+  const { origin, push, run, until } = await staged(t);
+  const state = ['--state-dir', join(origin.root, 'state')];
+  const choice = { file: join(origin.root, 'state/git-groups') };
+  const reported = async (reason: string, isThere = true) =>
+    (await until(choice, reason, (status) => (advising(reason, status) !== undefined) === isThere)).status;
+  run(...state, '--git-interval', '3600');
+  await until(choice, 'a ready group', isReady);
+
+  push('Typo', { primary: 'x' });
+  await runCommand(['sync', ...state]);
+  const rejected = await reported('SourceInvalid');
+  push('Corrected');
+  await followAdviceOf('SourceInvalid', rejected);
+  await reported('SourceInvalid', false);
+
+  await jsonOf(['switchover', 'b', ...state]);
+  await followAdviceOf('DiffersFromGit', await reported('DiffersFromGit'));
+  await reported('DiffersFromGit', false);
+
+  origin.git('commit', '--amend', '-m', 'Reworded');
+  await runCommand(['sync', ...state]);
+  await followAdviceOf('SourceRewritten', await reported('SourceRewritten'));
+  await reported('SourceRewritten', false);
+
+  renameSync(origin.url, `${origin.url}.away`);
+  for (let attempt = 0; attempt < 3; attempt += 1) await runCommand(['sync', ...state]);
+  const stale = await reported('SourceStale');
+  renameSync(`${origin.url}.away`, origin.url);
+  await followAdviceOf('SourceStale', stale);
+  await reported('SourceStale', false);
 });

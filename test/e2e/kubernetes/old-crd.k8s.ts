@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { parse } from 'yaml';
 import { deployedCrdFile } from '../../../crd/generate.ts';
+import { followAdviceOf } from '../../checkers/advice/shell.ts';
 import { acted } from '../../support/controller/controller-log.ts';
 import { ApiServer } from './api-server.ts';
 import { FailoverStage } from './failover-stage.ts';
@@ -22,11 +23,11 @@ test('a controller that is newer than the CRD says so with the command that help
   const stage = await FailoverStage.raise({ kubeconfig: server.kubeconfig });
   try {
     const controller = stage.controller('new');
-    const { conditions = [] } = await stage.untilStatus('the old CRD to be told', (status) =>
+    const told = await stage.untilStatus('the old CRD to be told', (status) =>
       (status.conditions ?? []).some(({ reason }) => reason === 'CrdTooOld'),
     );
     assert.match(
-      conditions[0]?.message ?? '',
+      told.conditions?.[0]?.message ?? '',
       /drops status\.replicaLagBytes\. To update it, .*kubectl apply -f/,
     );
     await stage.untilCalm(controller);
@@ -34,6 +35,12 @@ test('a controller that is newer than the CRD says so with the command that help
     // Every look finds the field missing.
     await stage.looked(controller, 5, 'a');
     assert.deepEqual(controller.since(mark).filter(acted('record')), []);
+    await followAdviceOf('CrdTooOld', told, ({ args }) => server.kubectl(args.slice(1)));
+    await stage.untilStatus(
+      'the finding to end',
+      ({ findings = [] }) => findings.every(({ reason }) => reason !== 'CrdTooOld'),
+      { timeoutMs: 90_000 },
+    );
   } finally {
     await stage.dispose();
   }

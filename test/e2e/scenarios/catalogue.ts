@@ -8,6 +8,7 @@ import * as drills from './cases/drills.ts';
 import { followedRepository } from './cases/git.ts';
 import * as heartbeats from './cases/heartbeats.ts';
 import * as hosts from './cases/hosts.ts';
+import { incidents, slowLoad } from './cases/incidents.ts';
 import * as installer from './cases/interrupted-install.ts';
 import * as lifeCycle from './cases/life-cycle.ts';
 import * as network from './cases/network.ts';
@@ -83,6 +84,8 @@ export const catalogue: readonly Row[] = [
   ...eitherLeader(store.databaseAndLeaderDown, { primary: ['gate two-machines'] }),
   ...eitherLeader(store.leaderFrozen, { standby: ['gate two-machines'] }),
   [reboots.reboot],
+  ...incidents.map((one): Row => [one]),
+  [slowLoad],
   [slowLogin, 'variant'],
   [drills.scheduledDrill],
   [heartbeats.hungProgram, 'long'],

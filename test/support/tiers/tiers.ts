@@ -69,7 +69,7 @@ type Pace = (typeof paces)[number];
 const slow: readonly string[] = [
   'checkers/{fields/fields,model/model,simulator/{node-scenarios,requests,simulator}}',
   'properties/{failover-ready,killed-anywhere,notices,ordinary-days,skipped-passes,views}',
-  'checkers/crash-points/crash-points',
+  'checkers/{advice/on-redis,crash-points/crash-points}',
   'controller/{access/postgres-commands,git/run-git,serve/page/page,tasks/other-user,traffic/traffic}',
   'controller/cli/{doctor-backups,drain,hung-program,rehearse,rollout}',
   'controller/restore/{killed,private-store}',

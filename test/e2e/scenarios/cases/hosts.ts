@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import type { FencingProof, Status } from '../../../../crd/status.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
+import { followAdviceOf } from '../../../checkers/advice/shell.ts';
 import { nodeNames, redisUnit, units } from '../group-document.ts';
 import type { Installation } from '../installation.ts';
 import type { Scenario, Start, Way } from '../scenario.ts';
@@ -24,7 +25,12 @@ export async function losesPower(
     // Only there is the lease off. Elsewhere it may expire before the hypervisor answers.
     if (stage instanceof Stage) provenBy(status, primary, 'PoweredOff');
     await check({ primary: standby, notReady: Reason.NoReplica, mayLose: true });
-    await stage.lab.boot(primary);
+    if (stage instanceof Stage)
+      await followAdviceOf('NodeSwitchedOff', stage.status, ({ args: [, login, ...command] }) => {
+        assert.equal(login, `root@${stage.lab.address('hypervisor')}`);
+        return stage.on('hypervisor', command.join(' '));
+      });
+    else await stage.lab.boot(primary);
     await stage.settled(standby);
   });
   return { primary: standby, mayLose: true };

@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { describe, type TestContext, test } from 'node:test';
+import { Redis } from 'ioredis';
+import { printed } from '../../../reconcilers/facts/advice.ts';
+import { traitsOf } from '../../../reconcilers/reasons.ts';
+import { RedisStage } from '../../support/redis/redis-stage.ts';
+import { overflowResyncs, type RedisCase, redisCases } from './redis-cases.ts';
+import { advising, paste } from './shell.ts';
+
+const patience = { timeoutMs: 90_000, everyMs: 100 };
+
+async function staged(t: TestContext, { config = [], spec, hasUnits }: Partial<RedisCase>) {
+  const stage = new RedisStage({
+    server: { password: '', save: '3600 1', config },
+    hosts: true,
+    probeMs: 200,
+    ...(hasUnits && { redisUnit: { name: 'redis-server.service', settings: [] } }),
+  });
+  t.after(() => stage.stop());
+  await stage.startServers({ inSync: true });
+  await stage.a.fill(100);
+  stage.writeGroup(spec?.(stage));
+  stage.startController();
+  await stage.untilReady();
+  await stage.untilStatus(
+    'the settings',
+    ({ conditions, configNotSaved }) =>
+      !configNotSaved && conditions?.some(({ type }) => type === 'ResyncGuarded'),
+  );
+  return stage;
+}
+
+/** Writes to every server that accepts it. Returns the list of acknowledged keys, which grows. */
+function keepWriting(t: TestContext, { nodes }: RedisStage): string[] {
+  const acknowledged = ['key:0', 'key:1', 'key:99'];
+  for (const { name, endpoint } of nodes) {
+    const options = {
+      enableOfflineQueue: false,
+      autoResendUnfulfilledCommands: false,
+      retryStrategy: () => 50,
+    };
+    const client = new Redis({ ...endpoint, ...options }).on('error', () => undefined);
+    const timer = setInterval(() => {
+      const key = `${name}:${performance.now()}`;
+      client.set(key, 1, 'EX', 600).then(
+        () => acknowledged.push(key),
+        () => undefined,
+      );
+    }, 50);
+    t.after(() => {
+      clearInterval(timer);
+      client.disconnect();
+    });
+  }
+  return acknowledged;
+}
+
+async function follow(t: TestContext, one: RedisCase) {
+  const { reason, choice, shows, givesUp } = one;
+  const stage = await staged(t, one);
+  const acknowledged = keepWriting(t, stage);
+  const planted = await one.plant(stage, t);
+  const {
+    subject,
+    message,
+    remedies = [],
+  } = await stage.until(reason, (status) => advising(reason, status), patience);
+  await one.first?.(stage, t);
+  let output = '';
+  for (const remedy of remedies.filter((_, at) => choice?.includes(at) ?? true)) {
+    let line = printed(remedy);
+    assert.ok(message.includes(line));
+    for (const [placeholder, value] of planted instanceof Map ? planted : [])
+      line = line.replace(placeholder, value);
+    const asks = ['restore', 'dismiss', 'drill'].includes(remedy.args[1] ?? '');
+    output += await paste(asks ? `${line} --yes` : line, {}, stage.folder);
+  }
+  if (shows !== undefined || givesUp !== undefined) assert.equal(traitsOf(reason).advice, 'judgement');
+  if (shows !== undefined) return assert.match(output, shows);
+  const { currentPrimary = '' } = await stage.untilStatus(
+    `the end of ${reason}`,
+    ({ findings = [], transition }) =>
+      transition === undefined &&
+      // The mode stays an obstacle to the next failover.
+      (reason === 'FailoverIsManual'
+        ? !advising(reason, { findings })
+        : !findings.some((found) => found.reason === reason && found.subject === subject)),
+    patience,
+  );
+  const keys = [...acknowledged];
+  await stage.until('another write', () => acknowledged.length > keys.length);
+  if (givesUp !== undefined) assert.match(message, givesUp);
+  else assert.equal(await stage.node(currentPrimary).call('EXISTS', ...keys), keys.length);
+}
+
+describe('advice on real Redis', { concurrency: 3 }, () => {
+  for (const one of redisCases)
+    test(`the advice of ${one.reason} ${one.shows ? 'shows the cause' : 'ends it'} when ${one.when}`, (t) =>
+      follow(t, one));
+
+  test('an output buffer that ends every full resync is raised until the standby is in sync, across controllers', async (t) => {
+    const stage = await staged(t, { spec: () => ({ redis: { config: { 'repl-diskless-sync-delay': 0 } } }) });
+    const limit = async () => String(await stage.a.call('CONFIG', 'GET', 'client-output-buffer-limit'));
+    const stopWriting = await overflowResyncs(stage, t);
+    await stage.until('the higher limit', async () => (await limit()).includes(' 268435456 0 0 '), patience);
+    await stage.killController();
+    await stage.b.untilLinked();
+    stopWriting();
+    stage.startController();
+    await stage.untilStatus('the end of the repair', ({ raisedBuffer }) => raisedBuffer === undefined);
+    assert.match(await limit(), / 2097152 0 0 /);
+    await stage.untilReady();
+  });
+});

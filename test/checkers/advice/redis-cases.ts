@@ -1,0 +1,438 @@
+/** Situations on real Redis, with a real controller. a is the primary, and a client writes all the time. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import type { Status } from '../../../crd/status.ts';
+import { recordFile } from '../../../reconcilers/facts/programs/unit-folders.ts';
+import type { Reason } from '../../../reconcilers/reasons.ts';
+import { freePort } from '../../support/redis/free-port.ts';
+import { RedisServer } from '../../support/redis/redis-server.ts';
+import type { RedisStage } from '../../support/redis/redis-stage.ts';
+
+type Step = (stage: RedisStage, t: TestContext) => unknown;
+
+export interface RedisCase {
+  readonly reason: Reason;
+  readonly when: string;
+  readonly config?: readonly string[];
+  readonly spec?: (stage: RedisStage) => object;
+  /** The servers are units of their hosts. */
+  readonly hasUnits?: true;
+  /** It may return a map of what the operator types in, such as the value of a placeholder. */
+  readonly plant: Step;
+  /** What the message asks for before its command. */
+  readonly first?: Step;
+  /** The commands to run, by position. Default: all. */
+  readonly choice?: readonly number[];
+  /** The commands only find the cause, and print this. */
+  readonly shows?: RegExp;
+  /** Writes may be lost, and the message says so in these words. */
+  readonly givesUp?: RegExp;
+}
+
+const set = (server: RedisServer, name: string, value: string | number) =>
+  server.call('CONFIG', 'SET', name, value);
+const kill = async (server: RedisServer) => process.kill(Number(await server.info('process_id')), 'SIGKILL');
+const stop = async (server: RedisServer) => process.kill(Number(await server.info('process_id')), 'SIGTERM');
+const marker = ({ folder }: RedisStage, node: string) => join(folder, `broken-on-${node}`);
+const breakOn = (stage: RedisStage, node: string) => writeFileSync(marker(stage, node), '');
+const mendB = (stage: RedisStage) => rmSync(marker(stage, 'b'));
+
+/** A program and its check. Both fail on a node that has the marker. */
+const withBot =
+  (unit: object = {}, spec: object = {}) =>
+  (stage: RedisStage) => {
+    stage.writeFile(
+      'bot.sh',
+      'until [ -e "$1" ]; do [ -z "$2" ] || exit 0; sleep 0.2; done; echo no such module; exit 1',
+    );
+    const command = (node: string) => `/bin/sh ${stage.folder}/bot.sh ${marker(stage, node)}`;
+    stage.addUnit('bot.service', command);
+    stage.addUnit('check.service', (node) => `${command(node)} once`, ['Type=oneshot']);
+    return { units: [{ name: 'bot.service', ...unit }], switchover: { trialSeconds: 2 }, ...spec };
+  };
+
+const yearly = '0 0 1 1 *';
+const withBackups = ({ folder }: RedisStage) => ({
+  backup: { schedule: yearly, to: { directory: join(folder, 'backups') } },
+});
+
+/** For what takes a schedule's period to come about. */
+const recorded = (change: (status: Status) => unknown) => async (stage: RedisStage) => {
+  await stage.killController('SIGTERM');
+  const document = JSON.parse(readFileSync(join(stage.folder, 'group.status.json'), 'utf8'));
+  change(document.status);
+  stage.writeFile('group.status.json', JSON.stringify(document));
+  stage.startController();
+};
+const withoutStatus = recorded((status) =>
+  Object.keys(status).map((field) => Reflect.deleteProperty(status, field)),
+);
+const longAgo = '2020-01-01T00:00:00.000Z';
+
+/** A folder in the place of the RDB makes every save fail. */
+async function failSaves(server: RedisServer) {
+  await server.untilNothingIsSaved();
+  rmSync(join(server.directory, 'dump.rdb'), { force: true });
+  mkdirSync(join(server.directory, 'dump.rdb'));
+  await server.call('BGSAVE');
+}
+const allowSaves = ({ directory }: RedisServer) => rmSync(join(directory, 'dump.rdb'), { recursive: true });
+const noSaveRepairs = () => ({ repair: { failedSaves: false, refusedWrites: false } });
+
+/** The standby gets a key of its own while no controller runs. */
+async function diverge(stage: RedisStage) {
+  await stage.killController('SIGTERM');
+  await stage.b.call('REPLICAOF', 'NO', 'ONE');
+  await stage.b.call('SET', 'only-b', 1);
+  await stage.a.fill(10, { prefix: 'only-a', replicas: 0 });
+}
+
+async function powerLoss({ a, b }: RedisStage) {
+  await b.kill();
+  await a.kill();
+  rmSync(join(a.directory, 'dump.rdb'), { force: true });
+}
+
+export const redisCases: readonly RedisCase[] = [
+  {
+    reason: 'ResyncFailing',
+    when: 'the output buffer ends every full resync',
+    spec: () => ({ repair: { failedResyncs: false }, redis: { config: { 'repl-diskless-sync-delay': 0 } } }),
+    hasUnits: true,
+    plant: overflowResyncs,
+    shows: /overcoming of output buffer limits/,
+  },
+  {
+    reason: 'RedisCrashLooping',
+    when: 'a Redis with a logfile cannot load its data',
+    config: ['logfile redis.log'],
+    hasUnits: true,
+    plant: async ({ b }) => {
+      writeFileSync(join(b.directory, 'dump.rdb'), 'not a snapshot');
+      await kill(b);
+    },
+    shows: /Wrong signature/,
+  },
+  {
+    reason: 'CandidateUnreachable',
+    when: 'the standby was stopped',
+    hasUnits: true,
+    plant: ({ b }) => stop(b),
+  },
+  {
+    reason: 'NoEligibleCandidate',
+    when: 'the primary was stopped, and its standby may not take over',
+    hasUnits: true,
+    plant: async (stage) => {
+      await stage.command('drain', 'b');
+      await stop(stage.a);
+    },
+  },
+  {
+    reason: 'FailoverIsManual',
+    when: 'the primary is down',
+    spec: () => ({ failover: { mode: 'Manual' } }),
+    plant: ({ a }) => a.kill('SIGTERM'),
+  },
+  {
+    reason: 'FailedOver',
+    when: 'the old primary is back',
+    plant: async (stage) => {
+      await stage.a.kill('SIGTERM');
+      await stage.untilPrimary(stage.b);
+      await stage.a.start(['--min-replicas-to-write', '1']);
+      await stage.untilReady();
+    },
+  },
+  {
+    reason: 'PrimaryUnverified',
+    when: 'the standby with the newer data stays away',
+    plant: async (stage) => {
+      await powerLoss(stage);
+      await stage.a.start(['--min-replicas-to-write', '1']);
+    },
+    givesUp: /To give that up/,
+  },
+  {
+    reason: 'WritesPaused',
+    when: 'a pause was left behind',
+    spec: () => ({ repair: { pausedWrites: false } }),
+    plant: ({ a }) => a.call('CLIENT', 'PAUSE', 600_000, 'WRITE'),
+  },
+  {
+    reason: 'AofRewriteFailing',
+    when: 'the rewrite was killed',
+    config: ['appendonly yes'],
+    plant: async (stage) => {
+      const { b } = stage;
+      await stage.until('the first rewrite', async () => (await b.info('aof_rewrite_in_progress')) === '0');
+      await set(b, 'rdb-key-save-delay', 500_000);
+      await b.call('BGREWRITEAOF');
+      process.kill(
+        Number(readFileSync(`/proc/${b.pid}/task/${b.pid}/children`, 'utf8').trim() || Number.NaN),
+        'SIGKILL',
+      );
+    },
+    first: ({ b }) => set(b, 'rdb-key-save-delay', 0),
+  },
+  {
+    reason: 'CandidateDiskFailing',
+    when: 'a save failed',
+    spec: noSaveRepairs,
+    plant: ({ b }) => failSaves(b),
+    first: ({ b }) => allowSaves(b),
+  },
+  {
+    reason: 'PrimaryDiskFailing',
+    when: 'a save failed',
+    spec: noSaveRepairs,
+    plant: ({ a }) => failSaves(a),
+    first: ({ a }) => allowSaves(a),
+  },
+  {
+    reason: 'CandidateLinkDown',
+    when: 'a primary that cannot save refuses its replica',
+    spec: noSaveRepairs,
+    plant: async (stage) => {
+      const { a, b } = stage;
+      await b.kill('SIGTERM');
+      await a.fill(10, { prefix: 'later', replicas: 0 });
+      await failSaves(a);
+      await a.untilNothingIsSaved();
+      await b.start();
+    },
+    choice: [1],
+  },
+  {
+    reason: 'CandidatePriorityZero',
+    when: 'it was set by hand',
+    plant: ({ b }) => set(b, 'replica-priority', 0),
+  },
+  {
+    reason: 'CandidateTooSmall',
+    when: 'only the standby has a limit',
+    plant: ({ b }) => set(b, 'maxmemory', 1),
+  },
+  {
+    reason: 'CandidateDataIncomplete',
+    when: 'the standby lacks a key',
+    plant: ({ b }) =>
+      b.withClient((client) =>
+        client
+          .pipeline()
+          .config('SET', 'replica-read-only', 'no')
+          .del('key:1')
+          .config('SET', 'replica-read-only', 'yes')
+          .exec(),
+      ),
+  },
+  { reason: 'NoPersistence', when: 'snapshots are off', plant: ({ b }) => set(b, 'save', '') },
+  {
+    reason: 'SettingsDiffer',
+    when: 'each node sends other keyspace events',
+    plant: ({ a, b }) =>
+      Promise.all([set(a, 'notify-keyspace-events', 'Ex'), set(b, 'notify-keyspace-events', 'Kl')]),
+  },
+  {
+    reason: 'SettingLeftOver',
+    when: 'a setting has left the spec',
+    spec: () => ({ redis: { config: { hz: 20 } } }),
+    plant: (stage) => stage.writeGroup(),
+  },
+  {
+    reason: 'ResyncGuardUnavailable',
+    when: "the controller's user may not manage users",
+    config: ['user ops on >secret ~* &* +@all -acl|setuser'],
+    spec: (stage) => {
+      stage.writeFile('password', 'secret');
+      return { redis: { auth: { username: 'ops', passwordFrom: { file: stage.passwordFile } } } };
+    },
+    plant: () => new Map([[' --askpass', '']]),
+  },
+  {
+    reason: 'ResyncHeldBack',
+    when: 'the primary of a paused group is back without its data',
+    plant: async (stage) => {
+      await stage.command('pause');
+      await stage.a.kill('SIGTERM');
+      rmSync(join(stage.a.directory, 'dump.rdb'));
+      await stage.a.start(['--min-replicas-to-write', '1']);
+    },
+    choice: [0],
+    givesUp: /the other moves to a snapshot/,
+  },
+  {
+    reason: 'DataPreserved',
+    when: 'the standby had writes of its own',
+    plant: async (stage) => {
+      await diverge(stage);
+      stage.startController();
+      return new Map([['PATTERN', "'*'"]]);
+    },
+  },
+  {
+    reason: 'SplitBrainUndecided',
+    when: 'status is lost beside two primaries',
+    plant: async (stage) => {
+      await diverge(stage);
+      await withoutStatus(stage);
+    },
+    choice: [0],
+    givesUp: /the data of the others is copied aside/,
+  },
+  {
+    reason: 'OtherFailoverAgent',
+    when: 'a Sentinel watches',
+    plant: async ({ a }, t) => {
+      const config = [`sentinel monitor main ${a.host} ${a.port} 1`];
+      const sentinel = await RedisServer.start({ password: '', mode: 'sentinel', config });
+      t.after(() => sentinel.stop());
+      return new Map([
+        ['26379', String(sentinel.port)],
+        ['NAME', 'main'],
+      ]);
+    },
+  },
+  {
+    reason: 'OutOfMemory',
+    when: 'the primary is full',
+    spec: noSaveRepairs,
+    plant: ({ a }) => set(a, 'maxmemory', 1),
+    shows: /Biggest string/,
+  },
+  {
+    reason: 'MaxClientsNear',
+    when: 'a client leaks connections',
+    plant: async ({ a }) => {
+      await set(a, 'maxclients', 200);
+      for (let count = 0; count < 182; count += 1) await (await a.admin()).client('SETNAME', 'leak');
+    },
+    shows: /name=leak/,
+  },
+  {
+    reason: 'ReplicaNotInSpec',
+    when: 'another server replicates',
+    plant: async ({ a }, t) => {
+      const stranger = await RedisServer.start({ password: '', replicaOf: a.endpoint });
+      t.after(() => stranger.stop());
+    },
+    shows: /flags=S.*flags=S/s,
+  },
+  {
+    reason: 'FollowsUnknownServer',
+    when: 'both nodes follow a server that is gone',
+    plant: async (stage) => {
+      await stage.killController('SIGTERM');
+      const port = await freePort();
+      for (const node of stage.nodes) await node.call('REPLICAOF', '127.0.0.1', port);
+      await withoutStatus(stage);
+    },
+    givesUp: /give up what only it had/,
+  },
+  {
+    reason: 'PreserveImpossible',
+    when: 'a file is in the place of the snapshot folder',
+    plant: async (stage) => {
+      stage.writeFile('b/preserved', '');
+      await diverge(stage);
+      await stage.a.fill(500, { prefix: 'more', replicas: 0 });
+      stage.startController();
+    },
+    givesUp: /To give that data up/,
+  },
+  {
+    reason: 'RedisOutsideUnit',
+    when: 'the record of its start is gone',
+    hasUnits: true,
+    plant: (stage) => rmSync(recordFile(stage.hostDirectory('b'), 'redis-server.service')),
+  },
+  {
+    reason: 'ManualChangeUndone',
+    when: 'somebody promoted the standby',
+    plant: ({ b }) =>
+      b.withClient((client) =>
+        client.multi().config('SET', 'min-replicas-to-write', '1').replicaof('NO', 'ONE').exec(),
+      ),
+    first: async (stage) => {
+      await stage.until('its link', async () => (await stage.b.info('master_link_status')) === 'up');
+      await stage.untilReady();
+    },
+  },
+  {
+    reason: 'ProgramFailed',
+    when: 'the program keeps exiting',
+    spec: withBot({}, { repair: { failedPrograms: false } }),
+    plant: (stage) => breakOn(stage, 'a'),
+    shows: /no such module/,
+  },
+  {
+    reason: 'CheckFailed',
+    when: 'the standby lacks a module',
+    spec: withBot({ check: 'check.service' }),
+    plant: async (stage) => {
+      breakOn(stage, 'b');
+      await stage.command('rehearse');
+    },
+    first: mendB,
+  },
+  {
+    reason: 'SwitchoverFailed',
+    when: 'the program did not stay up',
+    spec: withBot(),
+    plant: async (stage) => {
+      breakOn(stage, 'b');
+      await stage.command('switchover', 'b');
+    },
+    first: mendB,
+  },
+  {
+    reason: 'UnitsNotRunning',
+    when: 'the program keeps exiting',
+    spec: withBot({}, { repair: { failedPrograms: false } }),
+    plant: (stage) => breakOn(stage, 'a'),
+    shows: /no such module/,
+  },
+  {
+    reason: 'DrillFailed',
+    when: 'the program did not stay up',
+    spec: withBot({}, { drill: { schedule: yearly } }),
+    plant: async (stage) => {
+      breakOn(stage, 'b');
+      await stage.command('drill', 'switchover', '--yes');
+      await stage.untilReady();
+    },
+    first: mendB,
+  },
+  {
+    reason: 'DrillOverdue',
+    when: 'none has run for years',
+    spec: withBot({}, { drill: { schedule: yearly } }),
+    plant: recorded(({ drills = {} }) => Object.assign(drills, { lastPassTime: longAgo })),
+  },
+  {
+    reason: 'BackupOverdue',
+    when: 'none has run for years',
+    spec: withBackups,
+    plant: recorded(({ backups = {} }) => Object.assign(backups, { lastGoodTime: longAgo })),
+  },
+  {
+    reason: 'BackupFailed',
+    when: 'the store was away',
+    spec: (stage) => ({ ...withBackups(stage), repair: { failedBackups: false } }),
+    plant: recorded(({ backups = {} }) =>
+      Object.assign(backups, { last: { time: new Date().toISOString(), problem: 'The store was away.' } }),
+    ),
+  },
+];
+
+/** The standby needs a full resync, during which clients write more than the primary may buffer. */
+export async function overflowResyncs({ a }: RedisStage, t: TestContext) {
+  await set(a, 'client-output-buffer-limit', 'replica 2mb 0 0');
+  await set(a, 'rdb-key-save-delay', 10_000);
+  const client = await a.admin();
+  const writing = setInterval(() => client.set('large', 'x'.repeat(3_000_000)).catch(() => undefined), 500);
+  const stopWriting = () => clearInterval(writing);
+  t.after(stopWriting);
+  return stopWriting;
+}
