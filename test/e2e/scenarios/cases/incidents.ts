@@ -90,7 +90,7 @@ export const incidents: readonly Scenario<'deb'>[] = [
     cause: async (site, { primary, standby }) => {
       const { lab } = site;
       for (const node of [primary, standby]) {
-        await site.written();
+        await delay(3_000);
         await lab.redis(node, 'SAVE');
       }
       await Promise.all(nodeNames.map((node) => lab.kill(node)));
