@@ -32,7 +32,14 @@ const isOf =
     ailment.message.includes(/ on (ct\d+)$/.exec(what)?.[1] ?? '');
 
 /** Once the controller has recorded one of these, it stays until its next reading (docs/design/status.md). */
-const readRarely = ['CommandDenied', 'SettingsDiffer', 'AddressNotServed', 'UnitNotSetUp', 'GateMissing'];
+const readRarely = [
+  'CommandDenied',
+  'SettingsDiffer',
+  'AddressNotServed',
+  'UnitNotSetUp',
+  'GateMissing',
+  'CandidateUnitMissing',
+];
 const untilCleared = (stage: Stage, fault: Fault): Promise<unknown> =>
   until(`${fault.what} to be cleared`, async () => !(await examined(stage)).some(isOf(fault)), {
     timeoutMs: 40_000,

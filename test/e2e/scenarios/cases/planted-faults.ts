@@ -1,7 +1,7 @@
 /** The faults whose advice the case R9-doctor follows. */
 import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
-import { address, nodeNames, redisUnit, units } from '../group-document.ts';
+import { nodeNames, redisUnit, units } from '../group-document.ts';
 import type { Stage } from '../stage.ts';
 
 export interface Fault {
@@ -111,6 +111,14 @@ export const faults: readonly Fault[] = [
   ),
   differs('notify-keyspace-events', 'KEA'),
   {
+    what: 'Redis does not listen on the virtual IP on ct101',
+    subject: 'AddressNotServed',
+    plant: async (stage) => {
+      await stage.lab.redis('ct101', 'CONFIG', 'SET', 'bind', `127.0.0.1 ${stage.lab.address('ct101')}`);
+      await stage.said('FailoverReady', 'AddressNotServed');
+    },
+  },
+  {
     what: 'a program is masked on ct101',
     subject: 'CandidateUnitMissing',
     plant: async (stage) => {
@@ -144,16 +152,6 @@ export const faults: readonly Fault[] = [
     plant: async (stage) => {
       await editOnPrimary(stage, ['units', '0', 'standby'], 'Warm');
       await stage.said('FailoverReady', 'GateMissing');
-    },
-  },
-  {
-    what: 'a virtual IP was added',
-    subject: 'AddressNotServed',
-    plant: async (stage) => {
-      stage.edit(['spec', 'address'], { ip: address.ip, interface: address.interface });
-      await stage.until('the edit is reported', ({ findings = [] }) =>
-        findings.some(({ reason }) => reason === 'AddressNotServed'),
-      );
     },
   },
   byCommand('held', 'hold', 'quantshift-crypto'),
