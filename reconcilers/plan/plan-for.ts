@@ -85,8 +85,9 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | unde
   }
   if (remedy !== undefined) return { actions: [...others, remedy] };
   // The choice of a first primary waits for every node. A silent one may follow the crashed one, and would copy its old data.
-  if (current !== undefined || nodes.filter(({ data }) => data === undefined).length > 1)
-    return { actions: others };
+  const isFirstChoice = current === undefined && nodes.filter(({ data }) => data === undefined).length <= 1;
+  // A primary that has restarted waits for its standby.
+  if (!isFirstChoice && analysis?.reason !== Reason.PrimaryUnverified) return { actions: others };
   const { actions, repairs } = crashedRedisStarts(group);
   return { actions: [...others, ...actions], ...(repairs.length === 0 ? {} : { repairs }) };
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
-import { endProcess } from '../../support/node/server.ts';
+import { endProcess, startProcess } from '../../support/node/server.ts';
 import type { SimGroup } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
@@ -108,4 +108,17 @@ test('a Redis that crashes 25 s after each start backs off, and has a warning un
     return recordedFindings(group.status, group.world.now).map(({ reason }) => reason);
   };
   assert.deepEqual([await findingsAfter(500), await findingsAfter(100)], [['RedisCrashLooping'], []]);
+});
+
+test('a crashed standby is started while a restarted primary waits for its newer data', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  const { world } = group;
+  world.write();
+  await watch(group, 3);
+  world.get('b').snapshot = world.get('b').data;
+  crash(group, 'b');
+  crash(group, 'a');
+  startProcess(world.get('a'), world.now);
+  await watch(group, 10);
+  assert.deepEqual([group.status.currentPrimary, world.writesOn('b')], ['b', [...world.acknowledged]]);
 });
