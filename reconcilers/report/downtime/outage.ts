@@ -1,5 +1,6 @@
 import type { Outage } from '../../../crd/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
+import { isTrue } from '../../facts/condition-of.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { isoTime } from '../../facts/iso-time.ts';
@@ -69,7 +70,8 @@ function outageAfter(pass: Pass): Outage | undefined {
   const fault = programFault(pass, primary, open);
   if (open === undefined) return fault === undefined ? before.outage : begunOrContinued(pass, fault);
   // Only the controller was cut off: the same Redis process and its programs have carried on.
-  const isSameRun = primary.primary.replicationId === before.primaryReplicationId;
+  const isSameRun =
+    primary.primary.replicationId === before.primaryReplicationId && !isTrue(before, 'PrimaryAvailable');
   if (open.cause === Reason.PrimaryUnreachable && lacksWrites(open) && isSameRun && !fault) return undefined;
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
@@ -107,10 +109,8 @@ function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const { analysis } = pass.verdict;
   const restore = activeRestore(pass.status);
   if (restore !== undefined) return { cause: Reason.RestoreInProgress, since: Date.parse(restore.stepTime) };
-  if (analysis !== undefined && analysis.verdict !== 'alive')
-    return unproven.includes(analysis.reason)
-      ? undefined
-      : { cause: analysis.reason, since: lastAliveAt(pass, primary) };
+  if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
+    return { cause: analysis.reason, since: lastAliveAt(pass, primary) };
   const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);
   if (block === undefined) return undefined;
   const cause = block === 'pause' || block === 'failover' ? Reason.WritesPaused : Reason.PrimaryRefusesWrites;

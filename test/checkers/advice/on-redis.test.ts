@@ -98,6 +98,24 @@ describe('advice on real Redis', { concurrency: 3 }, () => {
     test(`the advice of ${one.reason} ${one.shows ? 'shows the cause' : 'ends it'} when ${one.when}`, (t) =>
       follow(t, one));
 
+  test('the wait for a standby counts as downtime', async (t) => {
+    const stage = await staged(t, {});
+    await stage.b.kill();
+    await stage.a.kill();
+    await stage.untilCondition('PrimaryAvailable', 'PrimaryUnreachable');
+    await stage.a.start(['--min-replicas-to-write', '1']);
+    await stage.untilStatus('the refusal', ({ findings }) =>
+      findings?.some(({ cause }) => cause === 'PrimaryUnverified/a'),
+    );
+    await stage.command('accept-data-of', 'a');
+    const { outage, lastTransition } = await stage.untilStatus(
+      'the end',
+      (status) => status.outage?.endTime !== undefined,
+    );
+    assert.equal(outage?.cause, 'PrimaryUnreachable');
+    assert.deepEqual(lastTransition?.outage, outage);
+  });
+
   test('an output buffer that ends every full resync is raised until the standby is in sync, across controllers', async (t) => {
     const stage = await staged(t, { spec: () => ({ redis: { config: { 'repl-diskless-sync-delay': 0 } } }) });
     const limit = async () => String(await stage.a.call('CONFIG', 'GET', 'client-output-buffer-limit'));
