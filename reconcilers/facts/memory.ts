@@ -109,7 +109,8 @@ export interface Setbacks {
   readonly resyncs: Episode | undefined;
   /** The rest is what the previous probe showed. */
   readonly restarts: number | undefined;
-  readonly repairTime: string | undefined;
+  readonly hasFailed: boolean;
+  readonly startedAt: number | undefined;
   readonly isLeaving: boolean;
   readonly isSyncing: boolean;
   /** `sync_full` of its primary, if that has served no other full resync since. */

@@ -44,7 +44,7 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
     return say`The newest snapshot of ${node} has nothing to restore. ${stays} To delete it, run: ${dismiss}`;
   const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
   if (!isLargerDataSet(snapshot))
-    return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy keys back, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
+    return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
   const [own, present] = [String(comparison?.keys), String(comparison?.primaryKeys)];
   const restore =
     group.spec.backup === undefined

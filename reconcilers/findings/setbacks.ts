@@ -18,7 +18,7 @@ function crashLoop({ spec }: GroupFacts, node: NodeFacts): Found[] {
     crashes.wasLoading === true
       ? `It ends while it loads its data: check its files, its memory, and TimeoutStartSec of ${spec.redis.unit}.`
       : 'A lack of memory is a common cause.';
-  const advice = say`Redis on ${node.name} does not stay up: it was started again at least three times in a row. ${cause} ${redisLog(spec, node)}`;
+  const advice = say`Redis on ${node.name} does not stay up: it was started again at least three times in a row. This warning ends after 10 minutes without a crash. ${cause} ${redisLog(spec, node)}`;
   return [{ reason: Reason.RedisCrashLooping, subject: node.name, ...expiryOf(crashes), ...advice }];
 }
 

@@ -10,12 +10,18 @@ import { isAftermath, isAlarming } from './troubles.ts';
 /** The last notification of an incident: what happened, the downtime, the loss, and what is left to do. */
 export function summaryOf(incident: Incident, context: Context): Pick<Notice, 'title' | 'text' | 'severity'> {
   const { status } = context;
-  const { findings = [], history = [] } = status;
+  const { findings = [], history = [], preserved = [] } = status;
   const changes = history.filter(({ completionTime }) => completionTime >= incident.since).reverse();
   const isLost = changes.some(({ lostBytes = 0 }) => lostBytes > 0);
-  const left = findings.filter(
-    (one) => one.acknowledged !== true && (isAftermath(one) || one.reason === Reason.FailedOver),
-  );
+  const hasNewSnapshot = (name: string): boolean =>
+    preserved.some(
+      ({ node, comparison }) => node === name && (comparison?.time ?? incident.since) >= incident.since,
+    );
+  const left = findings
+    .filter(({ acknowledged }) => acknowledged !== true)
+    .filter((one) =>
+      isAftermath(one) ? isAlarming(one) || hasNewSnapshot(one.subject) : one.reason === Reason.FailedOver,
+    );
   const others = otherProblems(
     findings.filter((one) => !left.includes(one)),
     context,

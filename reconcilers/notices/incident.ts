@@ -57,11 +57,14 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
 
 const hasOutage = ({ outage }: Status): boolean => outage !== undefined && outage.endTime === undefined;
 
-const isUnderWay = (status: Status): boolean =>
+/** A node that works but is still on probation must not delay the report of an outage. */
+const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boolean =>
   status.transition !== undefined ||
   hasOutage(status) ||
   (status.preserved ?? []).some(isPending) ||
-  (status.findings ?? []).some(isDisruption);
+  (status.findings ?? []).some(
+    (one) => isDisruption(one) && (one.until === undefined || outages.length === 0),
+  );
 
 /** Its alerts get a while to end too, as when the standby is back but its programs still load. */
 function isOver({ wellSince }: Incident, { status, now }: Context): boolean {
@@ -92,7 +95,7 @@ function isSent({ part, title }: News, name: string, incident: Incident, status:
   if (part === 'loss') return sent < 2;
   if (part !== 'recovery') return sent === 0;
   // A node may stay away for days, and an outage meanwhile must not wait for its return.
-  return isUnderWay(status) && (sent === 0 || (status.outage?.startTime ?? '') > incident.lastTime);
+  return isUnderWay(status, incident) && (sent === 0 || (status.outage?.startTime ?? '') > incident.lastTime);
 }
 
 /** Every recipient of the draft gets the summary. Those in `sentTo` get the draft too. */
@@ -118,7 +121,11 @@ function followed({ wellSince, ...incident }: Incident, { status, now }: Context
   const earlier = incident.outages.filter((one) => one.startTime !== startTime);
   const ended = endTime >= incident.since ? [{ startTime, downtime: sentences(outageDowntime(status)) }] : [];
   const outages = [...earlier, ...ended].slice(-mostListed);
-  return { ...incident, outages, ...(isUnderWay(status) ? {} : { wellSince: wellSince ?? isoTime(now) }) };
+  return {
+    ...incident,
+    outages,
+    ...(isUnderWay(status, { outages }) ? {} : { wellSince: wellSince ?? isoTime(now) }),
+  };
 }
 
 /** The summary resolves a sink's alert, if it has one. */

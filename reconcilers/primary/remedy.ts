@@ -125,7 +125,8 @@ export function wayBack(
 ): Advice {
   const isOurs = whyIdle === undefined;
   const isRisky = mayWipe(status, primary, othersThan(nodes, primary));
-  if (isOurs && !isRisky && hasFailed(primary) && (primary.memory.redisStarts?.count ?? 0) >= 2)
+  const { redisStarts, redisHeardAt = 0 } = primary.memory;
+  if (isOurs && !isRisky && hasFailed(primary) && (redisStarts?.at ?? 0) > redisHeardAt)
     return say`\nRedis on ${primary.name} does not stay up, and the controller keeps starting it. ${redisLog(spec, primary)}`;
   if (isOurs && remedy !== undefined) return say`\nThe controller starts Redis on ${remedy.node} again.`;
   const start = howToStart(primary);

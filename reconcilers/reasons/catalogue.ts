@@ -108,7 +108,7 @@ export const catalogue = {
   "SettingsNotCompared": {},
   "DrillFailed": {"advice":"safe"},
   "DrillOverdue": {"advice":"safe"},
-  "BackupFailed": {"advice":"safe"},
+  "BackupFailed": {"title":"The last backup failed","advice":"safe"},
   "BackupOverdue": {"advice":"safe"},
   "SinkFailing": {"advice":"judgement"},
   "ResyncGuardUnavailable": {"title":"The resync guard is off","advice":"safe"},

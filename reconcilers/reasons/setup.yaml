@@ -157,6 +157,7 @@ reasons:
       ground: choice
       detail: a drill outside its schedule interrupts the programs
   BackupFailed:
+    title: The last backup failed
     meaning: A backup could not be made, read or verified.
     remedy: Fix the cause in the message, then run `understudy backup`.
     advice: safe

@@ -344,7 +344,7 @@ function repair(record: RepairRecord): Occurrence {
   const event = decided('warning', Reason.RepairStarted, `${title}. ${text}`);
   const part = ['crashedRedis', 'failedResyncs', 'pausedWrites'].includes(record.kind)
     ? 'consequence'
-    : undefined;
+    : 'aftermath';
   return { event, notice: { kind, subject, severity: 'info', title, text, part } };
 }
 

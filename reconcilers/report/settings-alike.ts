@@ -143,11 +143,11 @@ const flagsOf = (value: string): string[] => [...value.replace('A', 'Ag$lshzxetd
  */
 function saferValue(name: string, one: string, other: string): string | undefined {
   const both = [one, other];
-  if (name === 'maxmemory-policy') return undefined;
+  // Without a limit, a cache grows until the kernel kills it.
+  if (name === 'maxmemory-policy' || (name === 'maxmemory' && both.includes('0'))) return undefined;
   if (name === 'appendonly') return 'yes';
   if (name === 'save') return both.includes('') ? one + other : undefined;
-  if (name !== 'notify-keyspace-events')
-    return both.includes('0') ? '0' : String(Math.max(...both.map(Number)));
+  if (name !== 'notify-keyspace-events') return String(Math.max(...both.map(Number)));
   const all = [...new Set(one + other)];
   return both.find((value) => all.every((flag) => flagsOf(value).includes(flag))) ?? all.join('');
 }

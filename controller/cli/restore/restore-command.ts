@@ -63,7 +63,9 @@ async function restoreKeysCommand(
     ...(expired === 0 ? [] : [`${expired} have expired.`]),
     ...(kept === 0
       ? []
-      : [`${kept} were left alone, since ${name} has them. To overwrite them, add --replace.`]),
+      : [
+          `${kept} were left alone, since ${name} has them. To overwrite them, and give up their newer values, add --replace.`,
+        ]),
   ].join(' ');
   return printOutcome(terminal, options, done(text, { id, ...result }));
 }

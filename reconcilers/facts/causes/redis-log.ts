@@ -20,5 +20,5 @@ export function redisLog({ redis }: Pick<FailoverGroupSpec, 'redis'>, node: Node
   const output =
     node.host.state === 'none' ? say`Read the output of its unit or container.` : unitLog(node, redis.unit);
   if (file === undefined) return say`If redis.conf names a logfile, the cause is there. ${output}`;
-  return say`To read its log, run on ${node.name}: ${runOn(node.name, 'tail', '-n', '50', file)}\nA kill or a mistake in redis.conf shows only in its unit. ${output}`;
+  return say`To read its log, run on ${node.name}: ${runOn(node.name, 'tail', '-n', '50', file)}\nIts unit may say more. ${output}`;
 }

@@ -13,11 +13,12 @@ export const isRepeated = (episode: Episode | undefined): episode is Episode =>
   episode !== undefined && episode.count >= reportedFrom;
 
 export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
-  const { name, host, data, replica, memory } = node;
+  const { host, data, replica, memory } = node;
   const before = memory.setbacks;
   const probed = {
     restarts: host.state === 'answers' ? host.redisUnit?.restarts : before?.restarts,
-    repairTime: group.status.repairs?.find((one) => one.kind === 'crashedRedis' && one.node === name)?.time,
+    hasFailed: host.state === 'answers' && host.redisUnit?.result !== 'success',
+    startedAt: memory.redisStarts?.at,
     isLeaving: node.isLeaving || (data === undefined && before?.isLeaving === true),
     isSyncing: data === undefined ? before?.isSyncing === true : replica?.link === 'syncing',
     fullResyncs: servedFor(group, node),
@@ -60,12 +61,12 @@ function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes
 }
 
 /** Starts by its supervisor and by the controller. Without a unit, only an announced stop is known to be no crash. */
-function newCrashes({ data, memory }: NodeFacts, before: Probed, { restarts, repairTime }: Probed): number {
+function newCrashes({ data, memory }: NodeFacts, before: Probed, { restarts, startedAt }: Probed): number {
   if (restarts === undefined)
     return Number(
       !before.isLeaving && data !== undefined && data.runId !== (memory.run?.runId ?? data.runId),
     );
-  const isRepaired = repairTime !== undefined && repairTime !== before.repairTime;
+  const isRepaired = before.hasFailed && startedAt !== before.startedAt;
   return Math.max(0, restarts - (before.restarts ?? restarts)) + Number(isRepaired);
 }
 

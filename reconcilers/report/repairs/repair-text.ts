@@ -24,7 +24,7 @@ const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairTex
     text: 'Its disk has room, so the controller runs BGSAVE there until one succeeds.',
   }),
   failedResyncs: ({ node }) => ({
-    title: `A full resync from ${node} keeps failing`,
+    title: `A full resync from ${node} failed repeatedly`,
     text: 'The controller raises client-output-buffer-limit there until the replica is in sync.',
   }),
   failedChecks: ({ node, name }) => ({

@@ -53,14 +53,17 @@ test('repairs are listed for a day', () => {
   assert.match(String(lines[0]), /crashed Redis on ct100 is started again \(2 attempts\)/);
 });
 
-test('the newest snapshot of a node is left to its finding', () => {
+test('a snapshot that a finding names is not listed again', () => {
   const preserved = ['new', 'old'].map((name) => ({
     node: 'ct100',
     path: `/${name}.rdb`,
     bytes: 1,
     epoch: 2,
   }));
-  const findings = [{ reason: 'DataPreserved', severity: 'info', subject: 'ct100', message: '' } as const];
+  const remedies = [{ on: 'the controller', args: ['understudy', 'dismiss', 'ct100/new'] }];
+  const findings = [
+    { reason: 'DataPreserved', severity: 'info', subject: 'ct100', message: '', remedies } as const,
+  ];
   assert.deepEqual(linesOf('Preserved snapshots', { preserved, findings }), [
     'ct100/old (1 B), from epoch 2',
   ]);

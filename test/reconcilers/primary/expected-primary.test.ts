@@ -134,7 +134,10 @@ test('who gives up a server that still runs is told to stop its programs first',
     messageWith('up'),
     /first stop the programs and Redis there, then run: understudy accept-data-of/,
   );
-  assert.match(messageWith('down'), /If it is gone for good, run: understudy accept-data-of/);
+  assert.match(
+    messageWith('down'),
+    /If it is gone for good, give up what only it had, and run: understudy accept-data-of/,
+  );
 });
 
 /** b was promoted by a newer controller than the record knows, or returned as a second primary. */

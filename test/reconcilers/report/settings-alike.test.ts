@@ -83,7 +83,8 @@ for (const [name, one, other, advised] of [
   ['notify-keyspace-events', 'AKE', 'xE', ['AKE']],
   ['appendonly', 'yes', 'no', ['yes']],
   ['save', '900 1', '', ['900 1']],
-  ['maxmemory', '0', '100', ['0']],
+  ['maxmemory', '200', '100', ['200']],
+  ['maxmemory', '0', '100', []],
   ['maxclients', '20000', '500', ['20000']],
   ['maxmemory-policy', 'noeviction', 'allkeys-lru', []],
 ] as const)

@@ -45,7 +45,7 @@ const incident = ({ name, about, cause, counts, story, mayLose }: Incident): Sce
     assert.match(title, isLost ? /^Protected again, but writes were lost$/ : /^Protected again/, all);
     for (const part of [story, /The programs were down for \d/, /No writes for \d/, /^.*\blost\b/m])
       assert.match(text, part, all);
-    const left = findings.filter(({ reason }) => reason === 'DataPreserved' || reason === 'FailedOver');
+    const left = findings.filter(({ reason, severity }) => severity !== 'info' || reason === 'FailedOver');
     for (const remedy of left.flatMap(({ remedies = [] }) => remedies))
       assert.ok(text.includes(printed(remedy)), all);
     if (left.length > 0 || isLost) assert.doesNotMatch(text, /need not do anything/);
