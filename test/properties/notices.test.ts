@@ -5,6 +5,7 @@ import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Notice } from '../../crd/notice-status.ts';
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
+import { isAftermath, isDisruption } from '../../reconcilers/notices/troubles.ts';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
 import { answerQuestions } from '../support/world/operator.ts';
@@ -123,7 +124,7 @@ const episodes = fc.array(
   fc.record({
     faults: fc.array(anything, { minLength: 1, maxLength: 4 }),
     healsFirst: fc.boolean(),
-    seconds: fc.constantFrom(12, 80),
+    seconds: fc.constantFrom(12, 12, 80, 200),
   }),
   { minLength: 2, maxLength: 4, size: 'max' },
 );
@@ -207,9 +208,10 @@ test('every warning or critical finding that lasts is notified', async () => {
       // A finding is notified once, though its message may change.
       const messages = new Map<string, Set<string>>();
       let seen = new Map<string, { since: number; isNotified: boolean }>();
-      await watch(all, ({ findings = [] }, now, _fresh, sent) => {
+      await watch(all, ({ findings = [], notices }, now, _fresh, sent) => {
         const latest = [...new Map(sent.map((notice) => [notice.subject, notice])).values()];
-        const entries = findings.filter(isProblem).map(({ reason, subject, message }) => {
+        const entries = findings.filter(isProblem).map((finding) => {
+          const { reason, subject, message } = finding;
           const key = `${reason}/${subject} ${message}`;
           const { since, isNotified } = seen.get(key) ?? { since: now, isNotified: false };
           const wordings = [...(messages.get(`${reason}/${subject}`) ?? []), message];
@@ -218,9 +220,14 @@ test('every warning or critical finding that lasts is notified', async () => {
             isNotified ||
             asNews.includes(reason) ||
             latest.some(
-              ({ state, text }) => state === 'firing' && wordings.some((one) => text.includes(one)),
+              // The summary of an incident names its snapshot.
+              ({ state, text }) =>
+                (state === 'firing' || reason === 'DataPreserved') &&
+                wordings.some((one) => text.includes(one)),
             );
-          if (now - since > 70_000) {
+          // An incident may hold its later stages back for three minutes (docs/monitoring.md#incidents).
+          const isStage = isDisruption(finding) || isAftermath(finding) || finding.cause !== undefined;
+          if (now - since > (isStage && notices?.incident ? 190_000 : 70_000)) {
             lasting += 1;
             assert.ok(isSent, `nobody was notified of ${key}`);
           }
