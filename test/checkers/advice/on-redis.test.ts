@@ -4,7 +4,8 @@ import { Redis } from 'ioredis';
 import { printed } from '../../../reconcilers/facts/advice.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
-import { overflowResyncs, type RedisCase, redisCases } from './redis-cases.ts';
+import { type RedisCase, redisCases } from './redis-cases.ts';
+import { overflowResyncs } from './redis-faults.ts';
 import { advising, paste } from './shell.ts';
 
 const patience = { timeoutMs: 90_000, everyMs: 100 };
@@ -81,8 +82,7 @@ async function follow(t: TestContext, one: RedisCase) {
     `the end of ${reason}`,
     ({ findings = [], transition }) =>
       transition === undefined &&
-      // The mode stays an obstacle to the next failover.
-      (reason === 'FailoverIsManual'
+      (one.keepsReport
         ? !advising(reason, { findings })
         : !findings.some((found) => found.reason === reason && found.subject === subject)),
     patience,

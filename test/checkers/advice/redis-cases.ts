@@ -1,13 +1,31 @@
 /** Situations on real Redis, with a real controller. a is the primary, and a client writes all the time. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { Status } from '../../../crd/status.ts';
 import { recordFile } from '../../../reconcilers/facts/programs/unit-folders.ts';
 import type { Reason } from '../../../reconcilers/reasons.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import type { RedisStage } from '../../support/redis/redis-stage.ts';
+import {
+  allowSaves,
+  breakOn,
+  diverge,
+  failSaves,
+  kill,
+  longAgo,
+  mendB,
+  noSaveRepairs,
+  overflowResyncs,
+  powerLoss,
+  recorded,
+  set,
+  stop,
+  withBackups,
+  withBot,
+  withoutStatus,
+  yearly,
+} from './redis-faults.ts';
 
 type Step = (stage: RedisStage, t: TestContext) => unknown;
 
@@ -26,72 +44,10 @@ export interface RedisCase {
   readonly choice?: readonly number[];
   /** The commands only find the cause, and print this. */
   readonly shows?: RegExp;
+  /** The finding stays, but no longer advises anything. */
+  readonly keepsReport?: true;
   /** Writes may be lost, and the message says so in these words. */
   readonly givesUp?: RegExp;
-}
-
-const set = (server: RedisServer, name: string, value: string | number) =>
-  server.call('CONFIG', 'SET', name, value);
-const kill = async (server: RedisServer) => process.kill(Number(await server.info('process_id')), 'SIGKILL');
-const stop = async (server: RedisServer) => process.kill(Number(await server.info('process_id')), 'SIGTERM');
-const marker = ({ folder }: RedisStage, node: string) => join(folder, `broken-on-${node}`);
-const breakOn = (stage: RedisStage, node: string) => writeFileSync(marker(stage, node), '');
-const mendB = (stage: RedisStage) => rmSync(marker(stage, 'b'));
-
-/** A program and its check. Both fail on a node that has the marker. */
-const withBot =
-  (unit: object = {}, spec: object = {}) =>
-  (stage: RedisStage) => {
-    stage.writeFile(
-      'bot.sh',
-      'until [ -e "$1" ]; do [ -z "$2" ] || exit 0; sleep 0.2; done; echo no such module; exit 1',
-    );
-    const command = (node: string) => `/bin/sh ${stage.folder}/bot.sh ${marker(stage, node)}`;
-    stage.addUnit('bot.service', command);
-    stage.addUnit('check.service', (node) => `${command(node)} once`, ['Type=oneshot']);
-    return { units: [{ name: 'bot.service', ...unit }], switchover: { trialSeconds: 2 }, ...spec };
-  };
-
-const yearly = '0 0 1 1 *';
-const withBackups = ({ folder }: RedisStage) => ({
-  backup: { schedule: yearly, to: { directory: join(folder, 'backups') } },
-});
-
-/** For what takes a schedule's period to come about. */
-const recorded = (change: (status: Status) => unknown) => async (stage: RedisStage) => {
-  await stage.killController('SIGTERM');
-  const document = JSON.parse(readFileSync(join(stage.folder, 'group.status.json'), 'utf8'));
-  change(document.status);
-  stage.writeFile('group.status.json', JSON.stringify(document));
-  stage.startController();
-};
-const withoutStatus = recorded((status) =>
-  Object.keys(status).map((field) => Reflect.deleteProperty(status, field)),
-);
-const longAgo = '2020-01-01T00:00:00.000Z';
-
-/** A folder in the place of the RDB makes every save fail. */
-async function failSaves(server: RedisServer) {
-  await server.untilNothingIsSaved();
-  rmSync(join(server.directory, 'dump.rdb'), { force: true });
-  mkdirSync(join(server.directory, 'dump.rdb'));
-  await server.call('BGSAVE');
-}
-const allowSaves = ({ directory }: RedisServer) => rmSync(join(directory, 'dump.rdb'), { recursive: true });
-const noSaveRepairs = () => ({ repair: { failedSaves: false, refusedWrites: false } });
-
-/** The standby gets a key of its own while no controller runs. */
-async function diverge(stage: RedisStage) {
-  await stage.killController('SIGTERM');
-  await stage.b.call('REPLICAOF', 'NO', 'ONE');
-  await stage.b.call('SET', 'only-b', 1);
-  await stage.a.fill(10, { prefix: 'only-a', replicas: 0 });
-}
-
-async function powerLoss({ a, b }: RedisStage) {
-  await b.kill();
-  await a.kill();
-  rmSync(join(a.directory, 'dump.rdb'), { force: true });
 }
 
 export const redisCases: readonly RedisCase[] = [
@@ -134,6 +90,7 @@ export const redisCases: readonly RedisCase[] = [
     when: 'the primary is down',
     spec: () => ({ failover: { mode: 'Manual' } }),
     plant: ({ a }) => a.kill('SIGTERM'),
+    keepsReport: true,
   },
   {
     reason: 'FailedOver',
@@ -367,6 +324,57 @@ export const redisCases: readonly RedisCase[] = [
     shows: /no such module/,
   },
   {
+    reason: 'KeysCollapsed',
+    when: 'a client has flushed a database since a backup',
+    spec: withBackups,
+    plant: async (stage) => {
+      const client = await stage.a.admin();
+      await client.select(1);
+      await client.mset(Array.from({ length: 5_000 }, (_, at) => [`order:${at}`, 1]).flat());
+      await stage.command('backup');
+      await client.flushdb();
+    },
+    keepsReport: true,
+  },
+  {
+    reason: 'CandidateTooFarBehind',
+    when: 'the primary died far ahead of its standby',
+    spec: () => ({ failover: { maxLagBytes: 10_000 } }),
+    plant: async (stage) => {
+      await stage.b.kill('SIGTERM');
+      await stage.a.fill(1_000, { prefix: 'later', replicas: 0 });
+      await stage.untilStatus('a probe', ({ primaryLastSeen }) => (primaryLastSeen?.keys ?? 0) > 1_000);
+      await stage.a.kill();
+      await stage.b.start();
+    },
+    givesUp: /To give that data up/,
+  },
+  {
+    reason: 'CandidateHistoryUnknown',
+    when: 'the primary is down, and the standby is back without its data',
+    plant: async ({ a, b }) => {
+      await b.kill();
+      await a.kill();
+      rmSync(join(b.directory, 'dump.rdb'));
+      await b.start();
+    },
+    givesUp: /To give that data up/,
+  },
+  {
+    reason: 'ActionIneffective',
+    when: 'a script undoes a setting',
+    plant: async ({ b }, t) => {
+      const script = await b.admin();
+      await script.client('SETNAME', 'script');
+      const timer = setInterval(
+        () => script.config('SET', 'min-replicas-to-write', '3').catch(() => undefined),
+        1,
+      );
+      t.after(() => clearInterval(timer));
+    },
+    shows: /name=script/,
+  },
+  {
     reason: 'CheckFailed',
     when: 'the standby lacks a module',
     spec: withBot({ check: 'check.service' }),
@@ -425,14 +433,3 @@ export const redisCases: readonly RedisCase[] = [
     ),
   },
 ];
-
-/** The standby needs a full resync, during which clients write more than the primary may buffer. */
-export async function overflowResyncs({ a }: RedisStage, t: TestContext) {
-  await set(a, 'client-output-buffer-limit', 'replica 2mb 0 0');
-  await set(a, 'rdb-key-save-delay', 10_000);
-  const client = await a.admin();
-  const writing = setInterval(() => client.set('large', 'x'.repeat(3_000_000)).catch(() => undefined), 500);
-  const stopWriting = () => clearInterval(writing);
-  t.after(stopWriting);
-  return stopWriting;
-}

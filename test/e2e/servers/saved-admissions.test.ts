@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
+import { followAdviceOf } from '../../checkers/advice/shell.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
 
@@ -83,15 +84,16 @@ describe('admissions on disk', { concurrency: 3 }, () => {
   });
 
   test('an ACL file that Redis has not loaded is reported, and keeps its edits', async (t) => {
-    const { group, file, exported, load } = await withAclFile(t, { hosts: true });
+    const { group, file, exported } = await withAclFile(t, { hosts: true });
     await group.killController();
     await writeFile(file, exported);
     group.startController();
     const { message } = await group.untilCondition('ResyncGuarded', 'ResyncGuardBypassed');
     assert.match(message, /users\.acl on a enables.*ACL LOAD/);
     assert.equal(await readFile(file, 'utf8'), exported);
+    const reported = await group.status();
     await writeFile(file, ownUsers);
-    await load();
+    await followAdviceOf('ResyncGuardBypassed', reported);
     await group.untilCondition('ResyncGuarded', 'ResyncGuardAvailable');
   });
 
