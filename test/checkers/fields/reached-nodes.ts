@@ -97,8 +97,15 @@ function asNode(user: string, inner: RedisNodePort, server: Server): RedisNodePo
 
 /** A host tells of the units that it is asked for, in that order; a lease of another length is told to it anew. */
 function hostAt(machine: string, inner: HostPort, machines: Machines, units: readonly string[]): HostPort {
-  const { world, leases } = machines;
+  const { world, leases, told } = machines;
   return overriding<HostPort>(inner, {
+    // Redis saves its primary under the name that it was given.
+    roleAtStart: async (file) => {
+      const [start, primary] = [await inner.roleAtStart?.(file), told.get(machine)];
+      const isSaved =
+        primary !== undefined && start?.replicaOf === `${machineAt(world, primary.host)} ${primary.port}`;
+      return start && isSaved ? { ...start, replicaOf: `${primary.host} ${primary.port}` } : start;
+    },
     observe: async (lease) => {
       const host = world.host(machine);
       const isHeard = host.powered && world.reaches('@host', machine);
