@@ -1,7 +1,7 @@
 import type { LastSeen } from '../../crd/status.ts';
-import { compare } from './compare.ts';
+import { compare, extraBytesOf } from './compare.ts';
 import { missingBytes, restartsBehind } from './estimate.ts';
-import { branchOf, type History, hasNoPosition, type Ledger, type Server } from './history.ts';
+import { branchOf, entryOf, type History, hasNoPosition, type Ledger, type Server } from './history.ts';
 import { allBytesOf, hasLostMostKeys } from './restart.ts';
 import type { Run } from './run.ts';
 
@@ -60,8 +60,17 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
     return { bytes: Math.max(lacks(lastSeen), lacks(returned)), isExact };
   }
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
+  // A replica continues the history of its RDB, which the ledger may know although no probe saw it.
+  const asReplica =
+    returned.role === 'replica' &&
+    !hasNoPosition(returned) &&
+    entryOf(ledger, replicationId)?.parent?.replicationId === lastSeen.replicationId
+      ? extraBytesOf(compare(ledger, returned, successor))
+      : 0;
   const inRdb =
-    returned.previousReplicationId === undefined ? 0 : lacks({ replicationId, offset, keys: returned.keys });
+    returned.previousReplicationId === undefined
+      ? asReplica
+      : lacks({ replicationId, offset, keys: returned.keys });
   const ofBothProcesses = Math.max(lacks(lastSeen), inRdb) + writtenSinceStart(returned, run);
   return { bytes: Math.max(ofBothProcesses, lacks(inAof(lastSeen, returned))), isExact: false };
 }

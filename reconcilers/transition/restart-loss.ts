@@ -6,7 +6,7 @@ import { endedHistories, heldByReplicas, sightOnRecord } from '../facts/last-see
 import type { PrimaryView } from '../facts/observation.ts';
 import { replicatedOffset } from '../facts/replication/probed-ledger.ts';
 import { epochOf } from '../facts/situation.ts';
-import { historyOf } from '../lineage/history.ts';
+import { entryOf, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import { Reason } from '../reasons.ts';
@@ -30,7 +30,7 @@ export function lossFound(
   if (view === undefined) return {};
   const recorded = sightsOfRecorded(group);
   const isItself = group.status.currentPrimary === name;
-  const own = [...heldByReplicas(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
+  const own = [...uncounted(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
   const losses = [
     ...recorded.map((seen) => missingOf(group, seen, view, isItself ? seen.offset : replicatedOffset(seen))),
     ...own.map((seen) => missingOf(group, seen, view, seen.offset)),
@@ -39,6 +39,22 @@ export function lossFound(
   const [greatest] = losses.sort((one, other) => other.lostBytes - one.lostBytes);
   if (greatest === undefined || greatest.lostBytes === 0) return {};
   return { ...greatest, lostBytesExact: false, ...keysLost(greatest.lastSeen, view) };
+}
+
+/** What the node's replicas hold, apart from the old primary's own history, which the failover to this node counts. */
+function uncounted(group: GroupFacts, name: string): LastSeen[] {
+  const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
+  const held = heldByReplicas(group, name);
+  if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return held;
+  // Its own history began there too, and a restart may have cost part of that.
+  if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return held;
+  const { data, recorded } = nodeOf(group, from);
+  return held.filter(
+    ({ replicationId: id }) =>
+      id !== data?.replicationId ||
+      recorded?.inSync !== undefined ||
+      entryOf(ledgerOf(group), id)?.parent?.replicationId !== lastSeen.replicationId,
+  );
 }
 
 function sightsOfRecorded(group: GroupFacts): LastSeen[] {
@@ -112,7 +128,7 @@ export function lossByRestart(
 function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean {
   const { status } = group;
   if (status.transition !== undefined || primary === undefined) return false;
-  return heldByReplicas(group, name).some((held) => {
+  return uncounted(group, name).some((held) => {
     const { kind, by } = verdictOn(ledgerOf(group), primary, held);
     return kind === 'lacksWrites' && by !== 'keys' && !isReported(status, held, primary);
   });

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LastSeen, Transition, TransitionRecord } from '../../../crd/status.ts';
+import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { PrimaryView } from '../../../reconcilers/facts/observation.ts';
 import type { Reason } from '../../../reconcilers/reasons.ts';
 import { unreplicatedSeconds } from '../../../reconcilers/transition/loss-bound.ts';
 import { countedLosses, recountLosses } from '../../../reconcilers/transition/lost-writes.ts';
+import { lossByRestart } from '../../../reconcilers/transition/restart-loss.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupTerms } from '../group-of.ts';
 import {
@@ -236,4 +238,19 @@ test('a snapshot that the old primary leaves after it has rejoined does not belo
   const status = isOver({ preserved: 'ct100:/copies/4' });
   const { lastTransition } = recountLosses(groupOf({ status, nodes: { ct100, ct101: promoted } }));
   assert.equal(lastTransition?.preserved, 'ct100:/copies/4');
+});
+
+test('an old primary that no probe saw, and that restarts as a replica, has its loss counted once (seed 57)', () => {
+  const onDisk = { replicationId: 'id-3', offset: 5_600 };
+  const parent = { replicationId: 'id-1', offset: 5_000 };
+  const ledger = [{ replicationId: 'id-3', node: 'ct101', parent, lastOnReplica: seenAt(5_600, onDisk) }];
+  const nodes = { ct100: { redis: replicaOf('ct101', { ...onDisk, link: 'down' }) }, ct101: promoted };
+  const lastSeen = seenAt(5_000);
+  const open = { ...failover({ lastSeen }), currentPrimary: 'ct101' };
+  for (const status of [open, { ...isOver({ lastSeen, lostBytes: 0 }), primaryReplicationId: 'id-2' }]) {
+    const group = groupOf({ nodes, ledger, status });
+    const { lastTransition, transition } = recountLosses(group);
+    assert.equal((transition ?? lastTransition)?.lostBytes, 600);
+    assert.equal(lossByRestart(group, nodeOf(group, 'ct101')), undefined);
+  }
 });
