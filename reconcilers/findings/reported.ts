@@ -79,11 +79,10 @@ export const inOrder = (findings: readonly ReportedFinding[]): ReportedFinding[]
     .filter((one, at) => findings.findIndex((other) => isSameFinding(one, other)) === at)
     .sort((one, other) => rankOf(one) - rankOf(other));
 
-export const causeIn = (
-  findings: readonly ReportedFinding[],
-  { cause }: ReportedFinding,
-): ReportedFinding | undefined =>
-  cause === undefined ? undefined : findings.find((one) => findingId(one) === cause);
+export const causeIn = <T extends Identity>(
+  findings: readonly T[],
+  { cause }: Pick<ReportedFinding, 'cause'>,
+): T | undefined => (cause === undefined ? undefined : findings.find((one) => findingId(one) === cause));
 
 /** The order for people: each cause, then its consequences. It takes the place of the first of them. */
 export const underCauses = (findings: readonly ReportedFinding[]): ReportedFinding[] =>

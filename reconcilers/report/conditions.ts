@@ -7,8 +7,8 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { pausedFinding } from '../findings/group-state.ts';
 import {
+  causeIn,
   type Found,
-  findingId,
   isAcknowledged,
   isSameFinding,
   listed,
@@ -142,7 +142,7 @@ const ownOf = (found: readonly Found[], type: ConditionType): Found[] =>
     .filter(({ condition }) => condition === type)
     .map((one) => {
       const { message, cause } = found.find((first) => isSameFinding(first, one)) ?? one;
-      const why = cause === undefined ? undefined : found.find((other) => findingId(other) === cause);
+      const why = causeIn(found, { cause });
       return { ...one, message: why === undefined ? message : `${message} ${why.message}` };
     });
 

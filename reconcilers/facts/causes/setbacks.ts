@@ -60,12 +60,12 @@ function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes
   return continued(episode, (primary ?? inSyncWith) !== undefined, group.now, episodeMs);
 }
 
+const hasRestarted = ({ data, memory }: NodeFacts): boolean =>
+  data !== undefined && data.runId !== (memory.run?.runId ?? data.runId);
+
 /** Starts by its supervisor and by the controller. Without a unit, only an announced stop is known to be no crash. */
-function newCrashes({ data, memory }: NodeFacts, before: Probed, { restarts, startedAt }: Probed): number {
-  if (restarts === undefined)
-    return Number(
-      !before.isLeaving && data !== undefined && data.runId !== (memory.run?.runId ?? data.runId),
-    );
+function newCrashes(node: NodeFacts, before: Probed, { restarts, startedAt }: Probed): number {
+  if (restarts === undefined) return Number(!before.isLeaving && hasRestarted(node));
   const isRepaired = before.hasFailed && startedAt !== before.startedAt;
   return Math.max(0, restarts - (before.restarts ?? restarts)) + Number(isRepaired);
 }
@@ -82,10 +82,9 @@ function servedFor({ nodes }: GroupFacts, { follows, replica, memory }: NodeFact
 function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode | undefined {
   const { name, data, inSyncWith, memory } = node;
   const before = memory.setbacks;
-  const hasRestarted = data !== undefined && data.runId !== (memory.run?.runId ?? data.runId);
   if (data?.role === 'primary' || group.status.transition !== undefined) return undefined;
   const known = before ? before.resyncs : onRecord(group, name, Reason.ResyncFailing);
-  const { count = 0, until } = hasRestarted ? {} : (known ?? {});
+  const { count = 0, until } = hasRestarted(node) ? {} : (known ?? {});
   const hasBegun = probed.isSyncing && before?.isSyncing !== true;
   // A replica may begin anew between two probes.
   const unseen = (probed.fullResyncs ?? 0) - (before?.fullResyncs ?? Number.POSITIVE_INFINITY);
