@@ -32,7 +32,7 @@ export async function benchCrash(options: BenchOptions<CrashContender>): Promise
   return { bench: 'crash', runs: options.runs, contenders: Object.fromEntries(contenders) };
 }
 
-async function measureCrash(run: BenchedRun<CrashContender>): Promise<CrashMeasure> {
+export async function measureCrash(run: BenchedRun<CrashContender>): Promise<CrashMeasure> {
   const { pair, contender } = run;
   const watch = await RoleWatch.start(pair.replica);
   const times = { detectMs: Number.NaN, promotedMs: Number.NaN };

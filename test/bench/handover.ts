@@ -1,4 +1,6 @@
-import { startPair } from '../support/redis/redis-pair.ts';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { type RedisPair, startPair } from '../support/redis/redis-pair.ts';
 import { type BenchOptions, runInTurn } from './bench-run.ts';
 import type { HandoverContender } from './contender.ts';
 import { measureSwitch } from './switch-run.ts';
@@ -11,11 +13,26 @@ export interface HandoverResult {
 }
 
 /** A planned move of the primary between two healthy nodes, under writers. */
-export async function benchHandover(options: BenchOptions<HandoverContender>): Promise<HandoverResult> {
+export async function benchHandover(
+  options: BenchOptions<HandoverContender>,
+  idleClients = 0,
+): Promise<HandoverResult> {
   const measures = await runInTurn(options, {
-    startPair: () => startPair(),
+    startPair: () => startPairWith(idleClients),
     measure: (run) => measureSwitch(run, () => run.contender.handOver()),
   });
   const contenders = Object.entries(measures).map(([name, runs]) => [name, summarizeSwitches(runs)] as const);
   return { bench: 'handover', runs: options.runs, contenders: Object.fromEntries(contenders) };
+}
+
+/** These clients do not reconnect, and end with their server. */
+async function startPairWith(idleClients: number): Promise<RedisPair> {
+  const pair = await startPair();
+  for (let count = 0; count < idleClients; count += 1) {
+    const socket = connect(pair.primary.endpoint).on('error', () => undefined);
+    socket.write(`AUTH ${pair.primary.password}\r\n`);
+    await once(socket, 'data');
+    socket.pause().unref();
+  }
+  return pair;
 }

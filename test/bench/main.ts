@@ -11,6 +11,7 @@ import { RedisFailover } from './contenders/redis-failover.ts';
 import { SentinelContender } from './contenders/sentinel.ts';
 import { Understudy } from './contenders/understudy.ts';
 import { benchCrash } from './crash.ts';
+import { benchDistance } from './distance.ts';
 import { benchEmptyRestart } from './empty-restart.ts';
 import { benchHandover } from './handover.ts';
 import { benchPatches } from './kubernetes/patches.ts';
@@ -26,6 +27,8 @@ import { benchPacemaker, causes } from './pacemaker/downtime.ts';
 import { benchIdle } from './pacemaker/idle.ts';
 import { resultTable } from './result-table.ts';
 import { benchScale } from './scale/scale.ts';
+import { type DataSet, shapes } from './sizes/data-set.ts';
+import { benchSizes } from './sizes/sizes.ts';
 import { benchStartup } from './startup.ts';
 import { benchSteady } from './steady.ts';
 
@@ -80,6 +83,10 @@ function program(): Command {
     },
     run: benchHandover,
   });
+  addBench<HandoverContender>(bench, 'many-clients', {
+    contenders: { understudy: () => new Understudy(), 'redis-failover': () => new RedisFailover() },
+    run: (options) => benchHandover(options, 9_000),
+  });
   addBench<CrashContender>(bench, 'crash', {
     contenders: {
       understudy: () => new Understudy(),
@@ -98,6 +105,29 @@ function program(): Command {
       sentinelDownAfterMs: RESTART_DOWN_AFTER_MS,
     }),
   });
+  bench
+    .command('sizes')
+    .description('a crash, a restore and a backup by the size of the data, each beside Redis alone')
+    .option('--megabytes <number...>', 'how much data', ['10', '100', '1000'])
+    .addOption(
+      new Option('--shape <name...>', 'values of 1 kB, or small keys')
+        .choices(Object.keys(shapes))
+        .default(Object.keys(shapes)),
+    )
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { megabytes: string[]; shape: DataSet['shape'][]; json?: boolean }) =>
+      print(await benchSizes({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, tell), flags),
+    );
+  bench
+    .command('distance')
+    .description('switchovers beside FAILOVER, and crashes, by the round trip between the machines')
+    .option('--round-trip-ms <number...>', 'the round trips beside 0', ['2', '30', '150'])
+    .option('--runs <number>', 'runs of each', positiveInteger, 3)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: Flags & { roundTripMs: string[] }) => {
+      const roundTripsMs = [0, ...flags.roundTripMs.map(positiveInteger)];
+      print(await benchDistance({ runs: flags.runs, roundTripsMs, progress: tell }), flags);
+    });
   bench
     .command('steady')
     .description('what one converged group costs while nothing happens')

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import { isReady, RedisStage } from '../../support/redis/redis-stage.ts';
+import { peakMb } from '../process-cost.ts';
 import { RoleWatch } from '../role-watch.ts';
 
 interface Row {
@@ -134,6 +134,3 @@ async function untilSettled(stage: RedisStage, replica: RedisServer): Promise<vo
     patiently,
   );
 }
-
-const peakMb = (pid: number): number =>
-  Math.round(Number(/^VmHWM:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024);

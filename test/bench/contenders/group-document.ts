@@ -21,9 +21,9 @@ export interface GroupGround {
  * crash (stoppedGraceSeconds 0).
  */
 export function groupDocument(pair: RedisPair, { folder, passwordFile, units, notify }: GroupGround): object {
-  const node = (name: NodeName, { host, port }: { host: string; port: number }) => ({
+  const node = (name: NodeName, server: RedisPair['primary']) => ({
     name,
-    redis: { host, port },
+    redis: pair.routeTo?.(server) ?? { host: server.host, port: server.port },
     local: { directory: join(folder, name) },
   });
   return groupManifest('group', {

@@ -14,7 +14,8 @@ export class RedisFailover implements HandoverContender {
     if (this.#pair === undefined) throw new Error('handOver before setUp');
     const { primary, replica } = this.#pair;
     const [old, next] = await Promise.all([primary.admin(), replica.admin()]);
-    await old.call('FAILOVER', 'TO', replica.host, String(replica.port));
+    const { host, port } = this.#pair.routeTo?.(replica) ?? replica;
+    await old.call('FAILOVER', 'TO', host, String(port));
     await until('FAILOVER to swap the roles', async () => {
       const [oldRole, nextRole] = await Promise.all([old.role(), next.role()]);
       return oldRole[0] === 'slave' && nextRole[0] === 'master';

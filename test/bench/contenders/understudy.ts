@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { parseDocument, stringify } from 'yaml';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import { ControllerProcess, shippedCommand } from '../../support/controller/controller-process.ts';
@@ -12,6 +13,7 @@ import { readStatus, type SeenStatus, untilStatus } from './status-file.ts';
 
 const nodes: readonly NodeName[] = ['a', 'b'];
 const TIMEOUT_MS = 30_000;
+const QUIET_MS = 2_000;
 const STOP_TIMEOUT_MS = 5_000;
 
 /** What else the controller does for people. */
@@ -53,6 +55,13 @@ export class Understudy implements HandoverContender, CrashContender {
     );
     this.#launch();
     await this.#until('a', () => true);
+    if (pair.routeTo !== undefined) await this.#untilQuiet();
+  }
+
+  /** From afar, the controller still applies its settings for seconds after the group is Ready. */
+  async #untilQuiet(): Promise<void> {
+    for (let seen: string | undefined; seen !== this.#controller?.logTail(); await delay(QUIET_MS))
+      seen = this.#controller?.logTail();
   }
 
   /** The folder of the group's file, its status and its hosts. */

@@ -5,6 +5,8 @@ import { RedisStage } from './redis-stage.ts';
 export interface RedisPair {
   readonly primary: RedisServer;
   readonly replica: RedisServer;
+  /** Where its peer and its manager reach a server. Absent: at its own address. */
+  routeTo?(server: RedisServer): RedisServer['endpoint'];
   stop(): Promise<void>;
 }
 

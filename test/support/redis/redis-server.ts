@@ -45,6 +45,8 @@ export class RedisServer {
   log = '';
   /** Put before the path of the config file, as the start hook's unit does. */
   configRoot = '';
+  /** Called before `kill` sends its signal. */
+  onKill: (() => void) | undefined;
   readonly #mode: RedisServerOptions['mode'];
   readonly #binary: string | undefined;
   readonly #connections = new Set<Redis>();
@@ -147,6 +149,7 @@ export class RedisServer {
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;
+    this.onKill?.();
     child.kill(signal);
     if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') await once(child, 'exit');
   }

@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isGood } from '../../../controller/backup/manifest.ts';
+import { monotonicMs } from '../../../controller/demo/traffic/monotonic.ts';
+import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
+import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
+import { RedisStage } from '../../support/redis/redis-stage.ts';
+import { hundredths } from '../percentile.ts';
+import { peakMb } from '../process-cost.ts';
+import { type DataSet, writeDataSet } from './data-set.ts';
+import { copyAndLoad, patiently, plainResync, secondsOf } from './references.ts';
+
+type Ratios = Record<'protectedTimesResync' | 'restoreTimesLoad' | 'backupTimesRdb', number>;
+type Work = 'protected' | 'resync' | 'restore' | 'load' | 'backup' | 'rdb';
+
+interface Row extends DataSet, Ratios, Record<`${Work}Seconds`, number> {
+  readonly controllerPeakMb: number;
+}
+
+interface Options {
+  readonly megabytes: readonly number[];
+  readonly shape: readonly DataSet['shape'][];
+}
+
+type Tell = (line: string) => void;
+
+const unit = 'redis-server.service';
+
+/** Small keys are measured at the largest size only. The ratios are those of that size, for the shape that does worse. */
+export async function benchSizes(
+  options: Options,
+  tell: Tell,
+): Promise<Ratios & { bench: 'sizes'; rows: Row[] }> {
+  putRedisOnPath();
+  const largest = Math.max(...options.megabytes);
+  const rows: Row[] = [];
+  for (const shape of options.shape)
+    for (const megabytes of shape === 'values' ? options.megabytes : [largest]) {
+      const stage = new RedisStage({ redisUnit: { name: unit, settings: [] } });
+      const step: Tell = (line) => tell(`${megabytes} MB of ${shape}: ${line}`);
+      rows.push(await measure(stage, { shape, megabytes }, step).finally(() => stage.stop()));
+      tell(JSON.stringify(rows.at(-1)));
+    }
+  const worst = (ratio: keyof Ratios): number =>
+    Math.max(...rows.filter(({ megabytes }) => megabytes === largest).map((row) => row[ratio]));
+  return {
+    bench: 'sizes',
+    protectedTimesResync: worst('protectedTimesResync'),
+    restoreTimesLoad: worst('restoreTimesLoad'),
+    backupTimesRdb: worst('backupTimesRdb'),
+    rows,
+  };
+}
+
+async function measure(stage: RedisStage, data: DataSet, tell: Tell): Promise<Row> {
+  await stage.startServers({ inSync: true });
+  const { a, b } = stage;
+  tell('writing the data');
+  await writeDataSet(a, data);
+  await a.fill(1);
+  const writer = { writers: 1, restMs: 2, client: { backoffMs: [25] } };
+  const traffic = await Traffic.start({ ...writer, endpoints: [a, b], password: a.password });
+  try {
+    tell('Redis alone');
+    const resyncSeconds = await plainResync(stage);
+    const { rdbSeconds, loadSeconds } = await copyAndLoad(b);
+    const pid = await manage(stage);
+    tell('a backup');
+    const backupSeconds = await secondsOf(() => backUp(stage));
+    tell('a restore');
+    const restoreSeconds = await restore(stage, traffic);
+    tell('a crash');
+    const protectedSeconds = await crash(stage);
+    return {
+      ...data,
+      ...{ protectedSeconds, resyncSeconds, restoreSeconds, loadSeconds, backupSeconds, rdbSeconds },
+      protectedTimesResync: hundredths(protectedSeconds / resyncSeconds),
+      restoreTimesLoad: hundredths(restoreSeconds / loadSeconds),
+      backupTimesRdb: hundredths(backupSeconds / rdbSeconds),
+      controllerPeakMb: peakMb(pid),
+    };
+  } finally {
+    await traffic.close();
+  }
+}
+
+/** Returns the controller's pid. */
+async function manage(stage: RedisStage): Promise<number> {
+  stage.writeGroup({
+    redis: { unit, auth: { passwordFrom: { file: stage.passwordFile } } },
+    failover: { cooldownSeconds: 0, leaseSeconds: 0 },
+    backup: { to: { directory: join(stage.folder, 'backups') } },
+  });
+  const { pid } = stage.startController();
+  await untilProtected(stage, 'a');
+  return pid;
+}
+
+async function backUp(stage: RedisStage): Promise<void> {
+  const { out } = await stage.command('backup', '--json');
+  const { backup } = JSON.parse(out);
+  assert.ok(isGood(backup) && backup.notLoaded === undefined, out);
+}
+
+/** Returns the writer's longest gap. */
+async function restore(stage: RedisStage, traffic: Traffic): Promise<number> {
+  const from = monotonicMs();
+  const { code, out } = await stage.command('restore', 'latest', '--yes', '--json');
+  assert.equal(code, 0, out);
+  await untilProtected(stage, 'b');
+  await delay(1_000);
+  const { gap } = await traffic.report({ from });
+  assert.ok(!gap.open, 'the writer is not back');
+  return hundredths(gap.gapMs / 1000);
+}
+
+/** The primary has a snapshot on disk, and more writes since than a backlog holds. */
+async function crash(stage: RedisStage): Promise<number> {
+  const { b } = stage;
+  await b.call('BGSAVE');
+  await stage.until('the snapshot', async () => (await b.info('rdb_bgsave_in_progress')) === '0', patiently);
+  await writeDataSet(b, { shape: 'values', megabytes: 3 });
+  await b.fill(1);
+  await delay(2_000);
+  process.kill(Number(await b.info('process_id')), 'SIGKILL');
+  return secondsOf(() => untilProtected(stage, 'a'));
+}
+
+async function untilProtected(stage: RedisStage, primary: string): Promise<void> {
+  await stage.untilStatus(
+    `a standby that can take over from ${primary}`,
+    (status) =>
+      status.currentPrimary === primary &&
+      status.transition === undefined &&
+      conditionOf(status, 'ReplicaInSync')?.status === 'True',
+    patiently,
+  );
+}
