@@ -1,7 +1,9 @@
 /** Redis's CRC-64 (Jones, reflected), in 32-bit halves because BigInt is too slow for whole files. */
-const table = Array.from({ length: 256 }, (_, byte) => {
-  let value = BigInt(byte);
-  for (let bit = 0; bit < 8; bit += 1) value = (value >> 1n) ^ ((value & 1n) * 0x95ac9329ac4bc9b5n);
+const table = Array.from({ length: 4 * 256 }, (_, index) => {
+  // Row N is for a byte that N more follow, so that four bytes take one step.
+  let value = BigInt(index & 0xff);
+  for (let bit = 0; bit < 8 * (1 + (index >> 8)); bit += 1)
+    value = (value >> 1n) ^ ((value & 1n) * 0x95ac9329ac4bc9b5n);
   return value;
 });
 const lows = Int32Array.from(table, (value) => Number(value & 0xffffffffn));
@@ -14,7 +16,16 @@ export class Crc64 {
   update(bytes: Buffer, end: number): this {
     let low = this.#low;
     let high = this.#high;
-    for (let at = 0; at < end; at += 1) {
+    let at = 0;
+    for (; at + 4 <= end; at += 4) {
+      const a = 768 + ((low ^ (bytes[at] as number)) & 0xff);
+      const b = 512 + (((low >>> 8) ^ (bytes[at + 1] as number)) & 0xff);
+      const c = 256 + (((low >>> 16) ^ (bytes[at + 2] as number)) & 0xff);
+      const d = (low >>> 24) ^ (bytes[at + 3] as number);
+      low = high ^ (lows[a] as number) ^ (lows[b] as number) ^ (lows[c] as number) ^ (lows[d] as number);
+      high = (highs[a] as number) ^ (highs[b] as number) ^ (highs[c] as number) ^ (highs[d] as number);
+    }
+    for (; at < end; at += 1) {
       const index = (low ^ (bytes[at] as number)) & 0xff;
       low = ((low >>> 8) | (high << 24)) ^ (lows[index] as number);
       high = (high >>> 8) ^ (highs[index] as number);

@@ -61,7 +61,7 @@ export class RdbReader {
   /** A module has stored data outside any key. */
   hasModuleState = false;
   readonly #scanner = new Scanner((input) => this.#file(input));
-  readonly #wants: (key: Buffer) => boolean;
+  readonly #wants: ((key: Buffer) => boolean) | undefined;
   readonly #modules = new Set<string>();
   readonly #crc = new Crc64();
   readonly #entries: Entry[] = [];
@@ -75,7 +75,7 @@ export class RdbReader {
   #databases = 1;
   #isKnownFormat = true;
 
-  constructor(wants: (key: Buffer) => boolean = () => false) {
+  constructor(wants?: (key: Buffer) => boolean) {
     this.#wants = wants;
   }
 
@@ -125,7 +125,7 @@ export class RdbReader {
     let expiresAt: bigint | undefined;
     let metadata: Buffer | undefined;
     for (let type = yield Token.byte; type !== Opcode.end; type = yield Token.byte) {
-      const tokens = skipped[type];
+      const tokens = type < Opcode.lowest ? undefined : skipped[type];
       if (tokens !== undefined) for (const token of tokens) yield token;
       else if (type === Opcode.aux) yield* this.#aux(input);
       else if (type === Opcode.moduleAux) {
@@ -148,9 +148,9 @@ export class RdbReader {
         if (type > ValueType.array) throw new RangeError(`unknown type ${type}`);
         // Keys and strings are read here, because a generator for each costs more than reading them.
         input.memoryBytes = 0;
-        yield Token.string;
+        yield this.#wants === undefined ? Token.skippedString : Token.string;
         const key = input.bytes;
-        const isWanted = this.#wants(key);
+        const isWanted = this.#wants?.(key) === true;
         if (isWanted) input.record();
         if (type === ValueType.string) yield Token.skippedString;
         else if (type === ValueType.module) this.#modules.add(yield* moduleData(input));
