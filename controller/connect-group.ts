@@ -181,12 +181,11 @@ async function connectNode(
       const { compareSnapshot } = await import('./backup/keys/compare-snapshot.ts');
       return compareSnapshot({ name, ...keys }, order);
     },
-    snapshot: () =>
-      redis
-        .checkedOptions()
-        .then(openRdbStream, (cause) =>
-          Promise.reject(failureAt(`${name} gives no copy of its data`, cause)),
-        ),
+    snapshot: (range) =>
+      redis.checkedOptions().then(
+        (checked) => openRdbStream(checked, range),
+        (cause) => Promise.reject(failureAt(`${name} gives no copy of its data`, cause)),
+      ),
     ...(machine === undefined ? {} : { host: machine }),
     ...(pulled === undefined ? {} : { pulled }),
     ...(fence === undefined ? {} : { fence }),

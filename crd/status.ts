@@ -368,6 +368,18 @@ export const statusSchema = z.strictObject({
     })
     .optional()
     .describe('The client-output-buffer-limit for replicas, while it is raised for a full resync'),
+  raisedBacklogs: z
+    .array(
+      z
+        .strictObject({
+          node: nodeName,
+          previous: z.int().min(0).describe('The size to restore, in bytes'),
+          raised: z.int().min(0).describe('The size until then'),
+        })
+        .describe('One node'),
+    )
+    .optional()
+    .describe('The repl-backlog-size of nodes, while it is raised for a switchover or a restore'),
   stoppedRedis: z
     .array(nodeName)
     .optional()

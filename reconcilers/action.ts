@@ -58,6 +58,10 @@ export type Effect =
       readonly knownEvictedKeys?: number;
       /** Its `maxmemory` at the last probe, if it had one. */
       readonly knownMaxMemoryBytes?: number;
+      /** The new primary's `repl-backlog-size` until the old one has connected to it. */
+      readonly backlogBytes?: number;
+      /** Its backlog is too small for that, so its writes stay paused until then. */
+      readonly holdsWrites?: boolean;
       /** How long writes may be paused, which also limits the whole handover: catchUpTimeoutSeconds. */
       readonly budgetMs: number;
     }

@@ -14,6 +14,7 @@ import type { Plan } from './plan/plan.ts';
 import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
 import { withNewPassword } from './plan/settings/password-rotation.ts';
+import { withRaisedBacklogs } from './plan/settings/raised-backlog.ts';
 import { withRaisedBuffer } from './plan/settings/resync-buffer.ts';
 import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
@@ -57,6 +58,7 @@ const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withBackup,
   withRestore,
   withRequestedRestore,
+  withRaisedBacklogs,
   withNewPassword,
   withDrill,
   withRollout,

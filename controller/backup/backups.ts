@@ -6,7 +6,16 @@ import { codeOf } from '../ports/error-code.ts';
 import type { BackupStore } from './backup-store.ts';
 import { oneChunk, watched } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
-import { type Backup, dataName, manifestName, readManifest, stampOf, undoName } from './manifest.ts';
+import {
+  type Backup,
+  dataName,
+  hasTwoParts,
+  manifestName,
+  readManifest,
+  stampOf,
+  undoName,
+  writesName,
+} from './manifest.ts';
 import { expired } from './retention.ts';
 
 const concurrentReads = 16;
@@ -14,7 +23,12 @@ const concurrentReads = 16;
 const abandonedMs = 86_400_000;
 
 /** The backups that are complete, the newest first. */
-export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> {
+export const backupsIn = (store: BackupStore): Promise<readonly Backup[]> => listed(store, true);
+
+/** Those that lack their second part. */
+export const unfinishedIn = (store: BackupStore): Promise<readonly Backup[]> => listed(store, false);
+
+async function listed(store: BackupStore, isComplete: boolean): Promise<readonly Backup[]> {
   const names = await store.names();
   const ids = names.flatMap((name) => (name.endsWith('.json') ? [name.slice(0, -'.json'.length)] : []));
   const read = async (id: string): Promise<Backup[]> => {
@@ -32,7 +46,7 @@ export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> 
   ids.sort().reverse();
   while (ids.length > 0)
     backups.push(...(await Promise.all(ids.splice(0, concurrentReads).map(read))).flat());
-  return backups;
+  return backups.filter((one) => isComplete === (!hasTwoParts(one) || names.includes(writesName(one.id))));
 }
 
 /** The restore before which this backup was made has come to its end, so it can be undone. */
@@ -43,32 +57,49 @@ export async function noteRestored(
   await store.write(undoName(id), oneChunk(before));
 }
 
+export async function removeBackup(store: BackupStore, backup: Backup): Promise<void> {
+  const { id, canUndo } = backup;
+  if (canUndo === true) await store.remove(undoName(id));
+  await store.remove(manifestName(id));
+  await store.remove(dataName(id));
+  if (hasTwoParts(backup) && (await store.names()).includes(writesName(id)))
+    await store.remove(writesName(id));
+}
+
 /** Deletes expired backups, and the partial files of killed ones. */
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
-  for (const { id, canUndo } of expired(backups, keep)) {
-    if (canUndo === true) await store.remove(undoName(id));
-    await store.remove(manifestName(id));
-    await store.remove(dataName(id));
-  }
+  for (const backup of expired(backups, keep)) await removeBackup(store, backup);
   const cutoff = stampOf(Date.now() - abandonedMs);
+  for (const backup of await unfinishedIn(store)) if (backup.id < cutoff) await removeBackup(store, backup);
   for (const name of await store.names())
     if (/^\d{8}T\d{6}Z-.+\.part$/.test(name) && name < cutoff) await store.remove(name);
 }
 
 /** Streams a backup's RDB. Throws UnderstudyError; a wrong checksum shows only at the end. */
-export async function* readBackup(
+export const readBackup = (
   store: BackupStore,
   { id, sha256 }: Pick<Backup, 'id' | 'sha256'>,
-): AsyncGenerator<Buffer> {
-  const file = `${store.place.replace(/\/$/, '')}/${dataName(id)}`;
+): AsyncGenerator<Buffer> => unpacked(store, dataName(id), sha256);
+
+/** The same for its second part, which has only gzip's own checksum. */
+export const readLaterWrites = (store: BackupStore, { id }: Backup): AsyncGenerator<Buffer> =>
+  unpacked(store, writesName(id));
+
+async function* unpacked(store: BackupStore, name: string, sha256?: string): AsyncGenerator<Buffer> {
+  const file = `${store.place.replace(/\/$/, '')}/${name}`;
+  let isEmpty = true;
   const hash = createHash('sha256');
   try {
-    const hashed = watched(await store.read(dataName(id)), (chunk) => void hash.update(chunk));
-    yield* pipeline(hashed, createGunzip({ chunkSize: 65_536 }), () => undefined);
+    const hashed = watched(await store.read(name), (chunk) => {
+      hash.update(chunk);
+      isEmpty = false;
+    });
+    yield* pipeline(hashed, createGunzip({ chunkSize: 262_144 }), () => undefined);
   } catch (cause) {
     const failure = failureAt(`${file} cannot be read`, cause);
     throw String(codeOf(cause)).startsWith('Z_') ? new Damaged(failure.message) : failure;
   }
-  if (hash.digest('hex') !== sha256)
+  if (isEmpty) throw new Damaged(`${file} is damaged: it is empty.`);
+  if (sha256 !== undefined && hash.digest('hex') !== sha256)
     throw new Damaged(`${file} is damaged: its checksum differs from the one in its manifest.`);
 }

@@ -33,3 +33,10 @@ export async function* inBlocks(
     }
   if (filled > 0) yield block.subarray(0, filled);
 }
+
+/** Reads the stream to its end. */
+export async function byteCount(content: AsyncIterable<Buffer>): Promise<number> {
+  let bytes = 0;
+  for await (const chunk of content) bytes += chunk.length;
+  return bytes;
+}

@@ -47,7 +47,7 @@ export class DirectoryStore implements BackupStore {
   }
 
   async read(name: string): Promise<AsyncIterable<Buffer>> {
-    return createReadStream(join(this.place, name));
+    return createReadStream(join(this.place, name), { highWaterMark: 262_144 });
   }
 
   async remove(name: string): Promise<void> {

@@ -5,10 +5,10 @@ import { keptId, placeOf } from '../../reconcilers/facts/replication/kept-copies
 import { formatAge, formatBytes } from '../../reconcilers/report/quantities.ts';
 import { type GroupNode, holderOf } from '../ports/group-nodes.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { backupsIn, readBackup } from './backups.ts';
+import { backupsIn, readBackup, readLaterWrites } from './backups.ts';
 import { failureAt } from './failures.ts';
 import { inStore, type StoreTerms, storeOf } from './in-store.ts';
-import { type Backup, isGood, isRestorable } from './manifest.ts';
+import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
 import type { Dataset } from './temporary-server.ts';
 
 /** A backup or a preserved snapshot. */
@@ -70,20 +70,22 @@ export async function findCopy(
 
 function storedCopy(terms: StoreTerms, backup: Backup): Copy {
   const { id, time, keys = 'unknown', memoryBytes, rdbBytes } = backup;
+  async function* streamed(read: typeof readLaterWrites): AsyncGenerator<Buffer> {
+    const store = await storeOf(terms);
+    try {
+      yield* read(store, backup);
+    } finally {
+      store.close();
+    }
+  }
   return {
     id,
     about: `${formatAge(time, Date.now())} old, ${keys} keys${isGood(backup) ? '' : ', not verified'}`,
     memoryBytes,
     rdbBytes,
     offset: backup.offset,
-    async *open() {
-      const store = await storeOf(terms);
-      try {
-        yield* readBackup(store, backup);
-      } finally {
-        store.close();
-      }
-    },
+    open: () => streamed(readBackup),
+    ...(hasTwoParts(backup) && { laterWrites: () => streamed(readLaterWrites) }),
   };
 }
 

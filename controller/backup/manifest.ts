@@ -5,7 +5,8 @@ const count = z.int().min(0);
 
 /** What is known of a backup. It is written last: without it, a backup is a half one. */
 const manifestSchema = z.object({
-  format: z.literal(1),
+  /** 2: a second file has the writes after `offset`. Releases that would miss those do not list the backup. */
+  format: z.literal([1, 2]),
   group: z.string(),
   /** The node that it was taken from. */
   node: z.string(),
@@ -40,6 +41,8 @@ export interface Backup extends Manifest {
 }
 
 export const dataName = (id: string): string => `${id}.rdb.gz`;
+export const writesName = (id: string): string => `${id}.aof.gz`;
+export const hasTwoParts = ({ format }: Manifest): boolean => format === 2;
 /** A file beside it, as the manifest cannot be changed. */
 export const undoName = (id: string): string => `${id}.undo`;
 export const manifestName = (id: string): string => `${id}.json`;

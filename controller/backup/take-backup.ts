@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
-import { pipeline } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { constants, createGzip } from 'node:zlib';
 import { wholeSecond } from '../../reconcilers/facts/iso-time.ts';
 import type { ServerView } from '../../reconcilers/facts/observation.ts';
 import { formatBytes } from '../../reconcilers/report/quantities.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
+import type { RdbStream } from '../ports/rdb-stream.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
 import { backupsIn, readBackup, removeOld } from './backups.ts';
-import { oneChunk, watched } from './chunks.ts';
+import { byteCount, oneChunk, watched } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
+import { gzipped } from './gzip.ts';
 import {
   type Backup,
   dataName,
@@ -33,6 +33,8 @@ export interface BackupTerms {
   readonly from?: string | undefined;
   /** It is made before that backup is restored. */
   readonly before?: string;
+  /** It is complete only once the later writes are stored beside it. */
+  readonly isFirstPart?: boolean;
   /** So many good backups are kept; absent: all. */
   readonly keep?: number | undefined;
   readonly say?: (step: string) => void;
@@ -45,21 +47,22 @@ export interface BackupTerms {
 
 /** Copies a standby's data to the store, verifies it and applies retention. Throws UnderstudyError. */
 export async function takeBackup(terms: BackupTerms): Promise<Backup> {
-  const { group, store, before, signal, say } = terms;
+  const { group, store, before, signal, say, isFirstPart = false } = terms;
   const { node, view } = await sourceOf(terms);
   if (node.snapshot === undefined)
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
   const at = await unusedSecond(store);
   const id = `${stampOf(at)}-${node.name}`;
   say?.(`copying the data of ${node.name} to ${store.place}`);
-  const { content, replicationId, offset } = await node.snapshot();
-  const { summary, bytes, sha256 } = await upload(terms, id, content);
+  const stream = await node.snapshot();
+  const { replicationId, offset } = stream;
+  const { summary, bytes, sha256 } = await upload(terms, id, stream);
   say?.('reading it back to verify it');
   const memoryBytes = view.usedMemoryBytes;
   const open = (): AsyncIterable<Buffer> =>
     watched(readBackup(store, { id, sha256 }), () => signal?.throwIfAborted());
   const manifest: Manifest = {
-    format: 1,
+    format: isFirstPart ? 2 : 1,
     group,
     node: node.name,
     time: wholeSecond(at),
@@ -71,7 +74,10 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     bytes,
     sha256,
     ...(before === undefined ? {} : { before }),
-    ...(await verify({ memoryBytes, open }, summary, { isUrgent: before !== undefined, signal })),
+    ...(await verify({ memoryBytes, open }, summary, {
+      isUrgent: before !== undefined && !isFirstPart,
+      signal,
+    })),
   };
   await store.write(manifestName(id), oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };
@@ -93,7 +99,7 @@ async function unusedSecond(store: BackupStore): Promise<number> {
 async function upload(
   { store, signal }: BackupTerms,
   id: string,
-  content: AsyncIterable<Buffer>,
+  { content, close }: RdbStream,
 ): Promise<Pick<Manifest, 'bytes' | 'sha256'> & { readonly summary: RdbSummary }> {
   const reader = new RdbReader();
   const hash = createHash('sha256');
@@ -102,13 +108,11 @@ async function upload(
     signal?.throwIfAborted();
     reader.feed(chunk);
   });
-  // Snapshots are packed already: more than this costs time, and saves little.
-  const packed = pipeline(parsed, createGzip({ level: constants.Z_BEST_SPEED }), () => undefined);
-  const hashed = watched(packed as AsyncIterable<Buffer>, (chunk) => {
+  const hashed = watched(gzipped(parsed), (chunk) => {
     hash.update(chunk);
     bytes += chunk.length;
   });
-  await store.write(dataName(id), hashed).finally(() => packed.destroy());
+  await store.write(dataName(id), hashed).finally(close);
   try {
     return { summary: reader.end(), bytes, sha256: hash.digest('hex') };
   } catch (cause) {
@@ -195,7 +199,7 @@ async function verify(
         );
     if (typeof loaded !== 'string')
       return { keys: keys ?? [...loaded.values()].reduce((sum, count) => sum + count, 0) };
-    if (!isReadBack) for await (const _chunk of open());
+    if (!isReadBack) await byteCount(open());
     if (keys !== undefined) return { keys, notLoaded: loaded };
     return {
       damaged: false,

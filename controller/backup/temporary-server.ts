@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
+import { attempt } from '../ports/error-code.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { Damaged, failureAt } from './failures.ts';
 import { serverProgram } from './server-program.ts';
@@ -14,6 +15,8 @@ export interface Dataset {
   readonly memoryBytes: number;
   /** Streams the RDB. Throws UnderstudyError; a wrong checksum shows only at the end. */
   open(): AsyncIterable<Buffer>;
+  /** The commands that follow the RDB, if the data has any. Together they are an AOF. */
+  laterWrites?(): AsyncIterable<Buffer>;
 }
 
 interface LoadOptions {
@@ -27,16 +30,18 @@ const leastDatabases = 256;
 
 /**
  * Runs the server until stdin closes, as it does when this process dies. The data is an unlinked file on descriptor 3, so no
- * signal can leave it behind. $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases.
+ * signal can leave it behind. $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases,
+ * $4: whether the file is an AOF.
  */
 const supervisor = `
 trap '' PIPE TERM HUP
 mkdir -m 700 -- "$1" || exit
 ln -s /dev/fd/3 "$1/dump.rdb"
+ln -s /dev/fd/3 "$1/appendonly.aof"
 ulimit -c 0
 ulimit -v "$2" 2>/dev/null
 exec 4<&0
-"$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" </dev/null 2>&1 &
+"$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" --appendonly "$4" </dev/null 2>&1 &
 server=$!
 (read -r _ <&4; kill -9 "$server") >/dev/null &
 watch=$!
@@ -50,15 +55,18 @@ export async function withTemporaryServer<T>(
   work: (redis: Redis) => Promise<T>,
   { databases = 0, signal }: LoadOptions = {},
 ): Promise<T> {
-  const program = serverProgram();
-  checkMemory(data.memoryBytes);
+  const program = programFor(data.memoryBytes);
   const folder = join(tmpdir(), `understudy-scratch-${randomUUID().slice(0, 8)}`);
   const file = await unlinkedFile(`${folder}.rdb`, data);
   const limits = [Math.ceil((data.memoryBytes * 3) / 1024) + 1_048_576, Math.max(databases, leastDatabases)];
-  const child = spawn('sh', ['-c', supervisor, program, folder, ...limits.map(String)], {
-    stdio: ['pipe', 'pipe', 'ignore', file.fd],
-    detached: true,
-  });
+  const child = spawn(
+    'sh',
+    ['-c', supervisor, program, folder, ...limits.map(String), data.laterWrites ? 'yes' : 'no'],
+    {
+      stdio: ['pipe', 'pipe', 'ignore', file.fd],
+      detached: true,
+    },
+  );
   let log = '';
   let hasExited = false;
   const exited = new Promise((resolve) => child.once('close', resolve).once('error', resolve)).then(() => {
@@ -91,8 +99,11 @@ export async function withTemporaryServer<T>(
   }
 }
 
+export const canLoad = (memoryBytes: number): boolean => attempt(() => programFor(memoryBytes)) !== undefined;
+
 /** Counts a container's limit too: exceeding it would kill the controller. */
-function checkMemory(bytes: number): void {
+function programFor(bytes: number): string {
+  const program = serverProgram();
   const free = process.availableMemory();
   const megabytes = (count: number): string => `${Math.ceil(count / 1_048_576)} MB`;
   if (bytes * 1.5 > free)
@@ -100,6 +111,7 @@ function checkMemory(bytes: number): void {
       'BackupFailed',
       `Loading it takes up to ${megabytes(bytes * 1.5)} of memory, and ${megabytes(free)} are free on this machine.`,
     );
+  return program;
 }
 
 async function unlinkedFile(path: string, data: Dataset): Promise<FileHandle> {
@@ -110,6 +122,7 @@ async function unlinkedFile(path: string, data: Dataset): Promise<FileHandle> {
     reader = await open(path);
     await rm(path);
     for await (const chunk of data.open()) await writer.writeFile(chunk);
+    for await (const chunk of data.laterWrites?.() ?? []) await writer.writeFile(chunk);
     return reader;
   } catch (cause) {
     await reader?.close();

@@ -1,4 +1,5 @@
 import { type Effect, type Outcome, refused } from '../../reconcilers/action.ts';
+import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import { handOver } from './hand-over.ts';
 import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
@@ -10,17 +11,19 @@ import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } f
 import { fence, moveAddress, noFence, noHost, startUnits, stopUnits } from './units.ts';
 
 /** The plan that an action is part of. */
-interface Course {
+export interface Course {
   readonly epoch: number;
   /** The earlier actions of the same plan. */
   readonly done?: readonly Effect[];
+  /** From `recheckAhead`. */
+  readonly recheck?: Promise<RedisView> | undefined;
 }
 
 /** Carries out one action on the world. Never rejects: a fault is an outcome. */
 export async function executeAction(
   reach: Reach,
   action: Effect,
-  { epoch, done = [] }: Course,
+  { epoch, done = [], recheck }: Course,
 ): Promise<Outcome> {
   const named = action.kind === 'handOver' ? action.from : action.node;
   const node = reach.nodes.get(named);
@@ -29,7 +32,7 @@ export async function executeAction(
     case 'handOver':
       return withNode(reach, action.to, (to) => handOver(reach, node, to, { ...action, epoch }));
     case 'promote':
-      return promote(node, action, epoch);
+      return promote(node, action, epoch, recheck);
     case 'repoint':
       return withNode(reach, action.to, (to) => repoint(node, to, { ...action, epoch }));
     case 'reconnectReplica':

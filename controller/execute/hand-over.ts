@@ -2,6 +2,7 @@ import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.t
 import type { History } from '../../reconcilers/lineage/history.ts';
 import type { HandOverCommand, HandOverReply } from '../../reconcilers/plan/hand-over.ts';
 import { advanceHandOver, beginHandOver, isEnd } from '../../reconcilers/plan/hand-over.ts';
+import { backlogSize } from '../../reconcilers/plan/settings/raised-backlog.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../ports/group-nodes.ts';
 import type { ReplicationPosition, Reply } from '../ports/redis-node.ts';
@@ -10,25 +11,33 @@ import { openToWrites } from './roles.ts';
 
 /** After this many polls the replica is more than a round trip behind, so it is polled only once a millisecond. */
 const busyPolls = 50;
+/** The longest time (ms) that the new primary's writes wait for the old one to connect. */
+const holdMs = 3_000;
+
+type Terms = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
 
 /**
  * Swaps the roles of two healthy nodes without losing a write. Both connections claim the epoch first: if one node
  * refuses, no writes have been paused yet.
  */
-export async function handOver(
-  reach: Reach,
-  from: GroupNode,
-  to: GroupNode,
-  terms: Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { epoch: number },
-): Promise<Outcome> {
+export async function handOver(reach: Reach, from: GroupNode, to: GroupNode, terms: Terms): Promise<Outcome> {
   const claimed = await inOrder([
     () => from.redis.claim(terms.epoch),
     () => to.redis.claim(terms.epoch),
-    () => prepare(to, terms.knownMaxMemoryBytes),
+    () => prepare(to, terms),
     // A replaced controller may have paused the new primary's writes earlier: they are resumed first.
     () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
   if (claimed.kind !== 'done') return claimed;
+  const outcome = await swapRoles(reach, from, to, terms);
+  if (terms.holdsWrites !== true) return outcome;
+  if (outcome.kind === 'done') await untilContinued(reach, from, outcome.promoted);
+  // If this fails, the pause expires.
+  await to.redis.resumeWrites();
+  return outcome;
+}
+
+async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Terms): Promise<Outcome> {
   // The pause is longer by the round trips of the handover's own commands, so the replica keeps its whole budget.
   const linkMs = Math.floor(allowanceOf(from) + Math.max(allowanceOf(from), allowanceOf(to)));
   // The demotion takes effect at most one command timeout after the last look at the clock. That timeout may grow meanwhile.
@@ -38,10 +47,15 @@ export async function handOver(
   step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
   let promoted: History | undefined;
   while (!isEnd(step.next)) {
-    if (step.state.stage === 'poll' && step.state.polls > busyPolls) await reach.clock.sleep(1);
+    const { stage, polls } = step.state;
+    if (stage === 'drain' || (stage === 'poll' && polls > busyPolls)) await reach.clock.sleep(1);
+    if (stage === 'poll' && polls === 0) to.redis.expectRoleChange?.();
     if (step.next.run === 'follow') reach.demoting?.(from.name);
     if (step.next.run === 'dropClients') reach.promoted?.(to.name);
-    const reply = await run(step.next, from, to, linkMs);
+    const reply = await run(step.next, from, to, {
+      linkMs,
+      pauseMs: terms.holdsWrites === true ? holdMs : undefined,
+    });
     promoted ??= reply.promoted;
     step = advanceHandOver({ ...step.state, reserveMs: reserveMs() }, reply, reach.clock.now());
   }
@@ -53,9 +67,24 @@ export async function handOver(
   };
 }
 
+/** A replica takes its primary's replication ID when it continues the stream. */
+async function untilContinued(
+  { clock }: Reach,
+  { redis }: GroupNode,
+  promoted: History | undefined,
+): Promise<void> {
+  for (const end = clock.now() + holdMs; clock.now() < end; await clock.sleep(1)) {
+    const position = await redis.position();
+    if (position.kind !== 'done' || position.value.replicationId === promoted?.replicationId) return;
+  }
+}
+
 /** The programs may have taken minutes to stop since the probe, and a new primary evicts down to its limit at once. */
-async function prepare(to: GroupNode, knownLimit = Number.POSITIVE_INFINITY): Promise<Outcome> {
-  const view = await to.redis.observe();
+async function prepare(to: GroupNode, terms: Terms): Promise<Outcome> {
+  const { backlogBytes, knownMaxMemoryBytes: knownLimit = Number.POSITIVE_INFINITY } = terms;
+  // A refusal costs at most a full resync.
+  const raise = backlogBytes && to.redis.setConfig({ [backlogSize]: String(backlogBytes) });
+  const [view] = await Promise.all([to.redis.observe(), raise]);
   if (view.state === 'answers' && (view.maxMemoryBytes ?? knownLimit) < knownLimit)
     return refused(Reason.CandidateTooSmall, `maxmemory was lowered on ${to.name} during the switchover.`);
   return openToWrites(to, view);
@@ -67,7 +96,7 @@ async function run(
   command: HandOverCommand,
   from: GroupNode,
   to: GroupNode,
-  linkMs: number,
+  { linkMs, pauseMs }: { readonly linkMs: number; readonly pauseMs: number | undefined },
 ): Promise<HandOverReply & { readonly promoted?: History }> {
   const node = command.node === 'from' ? from : to;
   switch (command.run) {
@@ -75,15 +104,34 @@ async function run(
       return located(await node.redis.pauseWrites(command.milliseconds + linkMs));
     case 'position':
       return located(await node.redis.position());
+    case 'positions':
+      return positions(from, to);
     case 'follow':
-      return node.redis.follow(to.endpoint);
+      return demote(node, to);
     case 'promote':
-      return node.redis.promote();
+      return node.redis.promote(pauseMs);
     case 'resumeWrites':
       return node.redis.resumeWrites();
     case 'dropClients':
       return node.redis.dropClients();
   }
+}
+
+async function positions(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
+  const [replica, primary] = await Promise.all([to.redis.position(), from.redis.position()]);
+  if (replica.kind !== 'done') return replica;
+  return primary.kind === 'done' ? { kind: 'done', position: replica.value, source: primary.value } : primary;
+}
+
+async function demote(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
+  const [demoted, replica] = await Promise.all([from.redis.follow(to.endpoint), to.redis.position()]);
+  if (demoted.kind !== 'done') return demoted;
+  const finalOffset = demoted.detail?.offset;
+  return {
+    kind: 'done',
+    ...(replica.kind === 'done' && { position: replica.value }),
+    ...(typeof finalOffset === 'number' && { finalOffset }),
+  };
 }
 
 function located(reply: Reply<ReplicationPosition>): HandOverReply {

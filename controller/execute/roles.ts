@@ -1,4 +1,4 @@
-import { type EffectOf, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
+import { type Action, type EffectOf, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import { isClosedSinceStart } from '../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import { historyOf, isMovedByPings, noOffset } from '../../reconcilers/lineage/history.ts';
@@ -19,10 +19,11 @@ export async function promote(
   node: GroupNode,
   terms: Omit<EffectOf<'promote'>, 'kind' | 'node'>,
   epoch: number,
+  recheck?: Promise<RedisView>,
 ): Promise<Outcome> {
   const claimed = await node.redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
-  const view = await node.redis.observe();
+  const view = await (recheck ?? node.redis.observe());
   if (view.state !== 'answers') return unknown(`${node.name} does not answer: ${view.state}.`);
   // safeguard: syncing-recheck
   if (view.role === 'replica' && view.link === 'syncing' && !terms.evenWhileSyncing)
@@ -37,14 +38,24 @@ export async function promote(
   const open = await openToWrites(node, view);
   if (open.kind !== 'done') return open;
   // A controller may have paused the node's writes to copy its data, and not resumed them.
+  if (view.role === 'primary') {
+    const resumed = await node.redis.resumeWrites();
+    return resumed.kind === 'done' ? { kind: 'done', promoted: historyOf(view) } : resumed;
+  }
   // safeguard: resume-before-promote
-  const resumed = await node.redis.resumeWrites();
-  if (resumed.kind !== 'done') return resumed;
-  if (view.role === 'primary') return { kind: 'done', promoted: historyOf(view) };
-  const promoted = await node.redis.promote();
+  const promoted = await node.redis.promote(0);
   if (promoted.kind !== 'done' || !terms.evenWhileSyncing) return promoted;
   const rescued = await isRescued(node, terms.expectedData);
   return rescued.kind === 'done' ? promoted : rescued;
+}
+
+/** Begins the probe that a promotion rechecks with, if it can share its round trip with the admission just before. */
+export function recheckAhead(
+  { nodes }: Reach,
+  [action, next]: readonly Action[],
+): Promise<RedisView> | undefined {
+  const isShared = action?.kind === 'admitReplicas' && next?.kind === 'promote' && action.node === next.node;
+  return isShared ? nodes.get(next.node)?.redis.observe() : undefined;
 }
 
 /** Checks that the new primary still has the data that it was chosen for: just before, it may have copied a worse data set. */

@@ -4,7 +4,8 @@ import { epochOf } from '../../reconcilers/facts/situation.ts';
 import { noteOutcome, noteSent } from '../../reconcilers/note-outcome.ts';
 import { withoutDependents } from '../../reconcilers/plan/action-order.ts';
 import type { Decision } from '../../reconcilers/reconcile.ts';
-import { executeAction } from '../execute/execute-action.ts';
+import { type Course, executeAction } from '../execute/execute-action.ts';
+import { recheckAhead } from '../execute/roles.ts';
 import type { Reach } from '../ports/group-nodes.ts';
 import type { StoredGroup, StorePort } from '../ports/store.ts';
 import type { FailingActions } from './failing-actions.ts';
@@ -64,13 +65,16 @@ export async function carryOut(
   let remembered = decision.memory;
   const failed: Action[] = [];
   const done: Effect[] = [];
+  let recheck: Course['recheck'];
   for (let rest: readonly Action[] = decision.actions; rest.length > 0; ) {
     const [action, ...later] = rest;
     if (action === undefined) break;
     const begun = { action, epoch, begunAt: clock.now() };
     const leftMs = lookedAt + longestRestMs - begun.begunAt;
     if (action !== decision.actions[0] && leftMs < 0) break;
-    const work = (): Promise<Outcome> => act(reach, stored, { action, epoch, done });
+    const course = { epoch, done, recheck };
+    recheck = recheckAhead(reach, rest);
+    const work = (): Promise<Outcome> => act(reach, stored, action, course);
     // The failover needs its fence first, and a probe meanwhile could find the dying Redis alive for a moment.
     const isFailoverFence = action.kind === 'fence' && !decision.verdict.settled;
     const outcome = await (slow === undefined || isFailoverFence ? work() : slow.run(begun, leftMs, work));
@@ -102,11 +106,13 @@ export function concluded(
 async function act(
   dependencies: Acting,
   stored: StoredGroup,
-  { action, epoch, done }: { action: Action; epoch: number; done: readonly Effect[] },
+  action: Action,
+  course: Course,
 ): Promise<Outcome> {
+  const { epoch } = course;
   if (action.kind !== 'record') {
     const promoted = (node: string) => dependencies.tell({ kind: 'promoted', node, epoch });
-    return executeAction({ ...dependencies, promoted }, action, { epoch, done });
+    return executeAction({ ...dependencies, promoted }, action, course);
   }
   const write = dependencies.store.writeStatus(stored.key, action.status, stored.version);
   const outcome = await (dependencies.slow?.wait(write) ?? write);

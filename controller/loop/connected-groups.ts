@@ -210,6 +210,9 @@ export class ConnectedGroups {
       node.redis.onLost(() => {
         this.#options.onLost(key, node.name);
         held.slow.interrupt();
+        // A brief probe that finds a link down would be repeated in full.
+        held.observer.forget();
+        for (const { redis } of nodes) redis.expectRoleChange?.();
         this.#options.onNews(key);
       });
       node.host?.onChange(() => this.#options.onNews(key));

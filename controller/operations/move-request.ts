@@ -4,6 +4,7 @@ import { joined, say } from '../../reconcilers/facts/advice.ts';
 import { understudy } from '../../reconcilers/facts/operator-command.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { redisTrouble } from '../../reconcilers/facts/why-silent.ts';
+import { switchoverWaits } from '../../reconcilers/primary/guards.ts';
 import { type Finding, Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
@@ -90,7 +91,7 @@ export function withRequest(situation: Situation, { to, failbackEpoch }: MoveReq
 function plannersRefusal(situation: Situation, to: string): Finding | undefined {
   const { verdict, plan } = reconcile(situation);
   if (verdict.change?.to === to) return plan.blocked;
-  if (verdict.blocked?.reason === Reason.WaitingForSnapshot) return undefined;
+  if (switchoverWaits.includes(verdict.blocked?.reason)) return undefined;
   if (verdict.current === to && verdict.analysis?.verdict === 'alive') return undefined;
   return (
     verdict.blocked ??

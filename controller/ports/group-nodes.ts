@@ -8,7 +8,7 @@ import type { BulkClient, DirectClient, OtherLogin } from './direct-client.ts';
 import type { FencePort } from './fence.ts';
 import type { HostPort, PulledSnapshotsPort, StartRecord } from './host.ts';
 import type { PresencePort } from './presence.ts';
-import type { RdbStream } from './rdb-stream.ts';
+import type { RdbStream, StreamRange } from './rdb-stream.ts';
 import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
 
 export interface ComparisonOrder {
@@ -53,8 +53,8 @@ export interface GroupNode {
   readonly direct?: (login?: OtherLogin) => DirectClient;
   /** Connects a pipeline for reading or writing many keys. */
   readonly bulk?: (login?: OtherLogin) => Promise<BulkClient>;
-  /** A copy of all of its data, as a new replica gets it. */
-  readonly snapshot?: () => Promise<RdbStream>;
+  /** A copy of all of its data, as a new replica gets it. With `range`: those commands of its backlog instead. */
+  readonly snapshot?: (range?: StreamRange) => Promise<RdbStream>;
   /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
   readonly compareWith?: (primary: GroupNode, order: ComparisonOrder) => Promise<ContentResult>;
   /** Whether their AOFs prove that a restarted primary has every write of this replica. Absent: its files are out of reach. */

@@ -5,4 +5,11 @@ export interface RdbStream {
   readonly offset: number;
   /** Must be read to its end, or left: either closes the connection. */
   readonly content: AsyncIterable<Buffer>;
+  /** For a reader that may fail before it has begun. */
+  readonly close?: () => void;
+}
+
+/** So many bytes of a replication stream, after this position. */
+export interface StreamRange extends Pick<RdbStream, 'replicationId' | 'offset'> {
+  readonly bytes: number;
 }

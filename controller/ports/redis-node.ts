@@ -31,11 +31,14 @@ export interface RedisNodePort {
   resumeWrites(heldBy?: 'pause' | 'failover'): Promise<Outcome>;
   /**
    * REPLICAOF host port. Refused when the connection is not the one of the last look, as for `promote`. Unless `verbatim`, a
-   * node's name may be replaced with its IP address.
+   * node's name may be replaced with its IP address. `detail.offset`: where its data ends.
    */
   follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome>;
-  /** REPLICAOF NO ONE. Refused when the connection is not the one of the last look: the server may have restarted since. */
-  promote(): Promise<Outcome>;
+  /**
+   * REPLICAOF NO ONE. Refused when the connection is not the one of the last look: the server may have restarted since.
+   * `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
+   */
+  promote(pauseMs?: number): Promise<Outcome>;
   /** CLIENT KILL TYPE normal, then TYPE pubsub; the calling connection stays. */
   dropClients(): Promise<Outcome>;
   /** Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one. */
@@ -67,6 +70,8 @@ export interface RedisNodePort {
    * When a program last wrote this key: by the time in its value, or just now, if it has another value and exists.
    */
   signOfLife?(key: string): Promise<Reply<SignOfLife>>;
+  /** A hint that a role change may follow in two round trips, so that the connection is ready for it. */
+  expectRoleChange?(): void;
   /** What a call that begins now gets on top of the command timeout (ms) for the round trip. Absent: nothing. */
   allowanceMs?(): number;
   /** Called when the held connection ends: the fastest sign of a death. */
@@ -80,6 +85,7 @@ export const redisReads = [
   'position',
   'savedFile',
   'signOfLife',
+  'expectRoleChange',
   'allowanceMs',
   'onLost',
   'close',

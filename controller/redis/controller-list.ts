@@ -80,7 +80,10 @@ export class ControllerList {
       .filter(isTripwire)
       .every((wire) => present.some(({ id, address }) => id === wire.id && address === wire.address));
     if (!isCurrent && this.#scan === scan) this.#scan = undefined;
-    if (clientCountIn(count) <= fewClients) return this.#foreign(await readAll(connection, [], deadline));
+    // A claim, which announces itself first, needs only the controllers that have claimed.
+    const isEnough = isCurrent && first.length > 0;
+    if (!isEnough && clientCountIn(count) <= fewClients)
+      return this.#foreign(await readAll(connection, [], deadline));
     if (isCurrent) return this.#foreign({ kind: 'done', value: present });
     if (this.#listsInline) return readAll(connection, [], new Deadline(patienceMs));
     this.prepare();

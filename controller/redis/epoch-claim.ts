@@ -85,8 +85,7 @@ export class EpochClaim {
     if (epoch < this.#highestMet) return this.#tooOld(epoch);
     let commands: Command[] = [['client', 'SETNAME', claimName(this.#connectionName, epoch)]];
     // The claim holds while its connection lives: a lower epoch yields to it, and a higher one kills it.
-    if (this.#claimed?.connection === connection && this.#claimed.epoch === epoch)
-      return failureOf(await connection.run(commands, deadline.left));
+    if (this.#claimed?.connection === connection && this.#claimed.epoch === epoch) return undefined;
     for (;;) {
       const listed = await this.#read(connection, commands, deadline);
       if (listed.kind !== 'done') return listed;

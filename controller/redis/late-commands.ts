@@ -1,5 +1,6 @@
 import type { Answers, Command } from './answers.ts';
 import type { Wire } from './transport/connection.ts';
+import type { HeldConnection } from './transport/held-connection.ts';
 
 /**
  * These go before a command that a server must not run once its sender has given up or died. Examples: Redis hangs for a
@@ -16,6 +17,14 @@ const readFirst: readonly Command[] = [
   ['info', '-'.repeat(40_000)],
 ];
 
+/** Below this round trip (ms), one more costs too little to matter. */
+const distantMs = 10;
+
+/** After a quiet time TCP sends only 14 kB in the first round trip. The same bytes, sent in advance, open its window. */
+export function openWindow(held: HeldConnection): void {
+  if (held.roundTrip.allowanceMs(1) >= distantMs) held.sendBehindNext(readFirst);
+}
+
 /** Commands that decide who accepts writes, or who may resync. */
 export const isHarmfulLate = ([name, verb, setting]: Command): boolean =>
   name === 'replicaof' ||
@@ -30,6 +39,10 @@ export async function runWhileOpen(
   timeoutMs: number,
 ): Promise<Answers> {
   if (!commands.some(isHarmfulLate)) return connection.run(commands, timeoutMs);
-  const reply = await connection.run([...readFirst, ...commands], timeoutMs);
-  return reply.kind === 'answered' ? { ...reply, answers: reply.answers.slice(readFirst.length) } : reply;
+  // An UNPAUSE goes before them, so that a replica applies the writes that it has held back before its role changes.
+  const at = commands[0]?.[1] === 'UNPAUSE' ? 1 : 0;
+  const reply = await connection.run(commands.toSpliced(at, 0, ...readFirst), timeoutMs);
+  return reply.kind === 'answered'
+    ? { ...reply, answers: reply.answers.toSpliced(at, readFirst.length) }
+    : reply;
 }

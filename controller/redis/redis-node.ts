@@ -1,6 +1,7 @@
 import { type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import type { RedisData, RedisView } from '../../reconcilers/facts/observation.ts';
 import { redisTrouble } from '../../reconcilers/facts/why-silent.ts';
+import type { History } from '../../reconcilers/lineage/history.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
 import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
@@ -11,7 +12,7 @@ import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/guard-users.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { signInKey } from './key-sign.ts';
-import { runWhileOpen } from './late-commands.ts';
+import { openWindow, runWhileOpen } from './late-commands.ts';
 import { LinkAddress } from './membership/link-address.ts';
 import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
@@ -22,7 +23,7 @@ import { Look } from './probe/look.ts';
 import { WriteTrial } from './probe/write-trial.ts';
 import { RedisReason } from './refusals.ts';
 import { dropLink, killReplica } from './replication-link.ts';
-import { Demotion, killClients, LastLook } from './role-change.ts';
+import { Demotion, killClients, LastLook, pauseCommands } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import { type Connection, foreignView, garbledView } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';
@@ -192,8 +193,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
-    const pause: Command = ['client', 'PAUSE', Math.ceil(milliseconds), 'WRITE'];
-    const reply = await this.#send([pause, ...positionQuestions], 'looksAtIt');
+    const reply = await this.#send([...pauseCommands(milliseconds), ...positionQuestions], 'looksAtIt');
     return reply.kind === 'done' ? positionIn(reply.value.slice(1)) : reply;
   }
 
@@ -206,15 +206,20 @@ export class RedisNode implements Required<RedisNodePort> {
   async follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome> {
     const membership = this.#isGuarded && how === undefined ? this.#options.membership : undefined;
     const { host, port } = membership?.resolved(this.#options, primary) ?? primary;
-    const reply = await this.#send([...this.#demotion.begin(), ['replicaof', host, port]], 'onlyAsLookedAt');
-    return reply.kind === 'done' ? { kind: 'done' } : reply;
+    const reply = await this.#changeRole([...this.#demotion.begin(), ['replicaof', host, port]]);
+    if (reply.kind !== 'done') return reply;
+    return { kind: 'done', ...(reply.value && { detail: { offset: reply.value.offset } }) };
   }
 
-  async promote(): Promise<Outcome> {
-    const reply = await this.#send(promotion, 'onlyAsLookedAt');
+  async promote(pauseMs?: number): Promise<Outcome> {
+    const reply = await this.#changeRole([...pauseCommands(pauseMs), ['replicaof', 'NO', 'ONE']]);
+    return reply.kind === 'done' ? { kind: 'done', ...(reply.value && { promoted: reply.value }) } : reply;
+  }
+
+  async #changeRole(commands: readonly Command[]): Promise<Reply<History | undefined>> {
+    const reply = await this.#send([...commands, ['info', 'replication']], 'onlyAsLookedAt');
     if (reply.kind !== 'done') return reply;
-    const promoted = historyOfInfo(parseInfo(textOf(reply.value[1])));
-    return { kind: 'done', ...(promoted && { promoted }) };
+    return { kind: 'done', value: historyOfInfo(parseInfo(textOf(reply.value.at(-1)))) };
   }
 
   async dropClients(): Promise<Outcome> {
@@ -310,6 +315,10 @@ export class RedisNode implements Required<RedisNodePort> {
     return reply.kind === 'done' ? signInKey(reply.value) : reply;
   }
 
+  expectRoleChange(): void {
+    openWindow(this.#held);
+  }
+
   allowanceMs(): number {
     return this.#held.roundTrip.allowanceMs(commandTrips);
   }
@@ -340,11 +349,11 @@ export class RedisNode implements Required<RedisNodePort> {
     const deadline = this.#deadline();
     const ready = await this.#claim.ready(deadline);
     if (ready.kind !== 'ready') return ready;
-    const run: Pipeline = async (commands) => {
+    const run = async (commands: readonly Command[]): ReturnType<Pipeline> => {
       this.#look.changing();
       return replyOf(await runWhileOpen(ready.connection, commands, deadline.left));
     };
-    return { kind: 'done', value: run };
+    return { kind: 'done', value: Object.assign(run, { connection: ready.connection }) };
   }
 
   async #change(...commands: readonly Command[]): Promise<Outcome> {
@@ -371,11 +380,6 @@ export class RedisNode implements Required<RedisNodePort> {
 }
 
 const checkTimeoutMs = 10_000;
-
-const promotion: readonly Command[] = [
-  ['replicaof', 'NO', 'ONE'],
-  ['info', 'replication'],
-];
 
 const noPassword = refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no password to set.');
 

@@ -7,6 +7,12 @@ import type { Wire } from './transport/connection.ts';
 
 export const killClients: Command = ['client', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'];
 
+/** Pauses writes for this long. 0 resumes them, and undefined leaves them as they are. */
+export function pauseCommands(milliseconds: number | undefined): Command[] {
+  if (milliseconds === undefined) return [];
+  return [milliseconds === 0 ? ['client', 'UNPAUSE'] : ['client', 'PAUSE', Math.ceil(milliseconds), 'WRITE']];
+}
+
 /**
  * Decides when a demoted primary's clients are disconnected.
  *

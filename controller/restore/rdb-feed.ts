@@ -20,6 +20,8 @@ export interface FeedOptions {
   readonly offset: number;
   /** Throws at its end if the data is damaged. */
   readonly rdb: () => AsyncIterable<Buffer>;
+  /** The commands that the replica gets once it has loaded the RDB. */
+  readonly laterWrites?: (() => AsyncIterable<Buffer>) | undefined;
   readonly signal: AbortSignal;
   readonly onFailure: (cause: 'notConnected' | 'notLoaded' | Error) => void;
 }
@@ -35,6 +37,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
   let isSent = false;
   const converse = async (socket: Socket): Promise<void> => {
     let isAuthenticated = passwords.length === 0;
+    let owed: FeedOptions['laterWrites'];
     for await (const [name = '', ...args] of requests(socket)) {
       const command = name.toUpperCase();
       if (command === 'AUTH') {
@@ -45,12 +48,18 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
       if (command === 'PING') socket.write('+PONG\r\n');
       else if (!isAuthenticated) return;
       else if (command === 'PSYNC') {
-        if (args[0] === replicationId) return;
+        if (args[0] === replicationId && options.laterWrites === undefined) return;
         if (isSent) return onFailure('notLoaded');
         isSent = true;
         socket.setTimeout(0);
         await pipeline(fullResync(options), socket, { end: false });
+        owed = options.laterWrites;
       } else if (args[0]?.toUpperCase() !== 'ACK') socket.write('+OK\r\n');
+      else if (owed !== undefined) {
+        // Before its first ACK, a replica would take these for a part of the RDB.
+        await pipeline(owed(), socket, { end: false });
+        owed = undefined;
+      }
     }
   };
   const sockets = new Set<Socket>();

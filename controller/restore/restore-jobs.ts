@@ -1,16 +1,14 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { keptId } from '../../reconcilers/facts/replication/kept-copies.ts';
-import { jobKey } from '../../reconcilers/facts/replication/restoring.ts';
+import { isLarge, jobKey } from '../../reconcilers/facts/replication/restoring.ts';
 import { formatBytes } from '../../reconcilers/report/quantities.ts';
 import { noteRestored } from '../backup/backups.ts';
-import { oneChunk, watched } from '../backup/chunks.ts';
+import { byteCount, oneChunk, watched } from '../backup/chunks.ts';
 import { findCopy } from '../backup/find-copy.ts';
 import { inStore } from '../backup/in-store.ts';
 import { whyNotLoadable } from '../backup/loadable.ts';
-import { isRestorable } from '../backup/manifest.ts';
 import { inspectRdb } from '../backup/rdb/read-rdb.ts';
-import { takeBackup } from '../backup/take-backup.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import type { RedisNodePort } from '../ports/redis-node.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
@@ -18,6 +16,7 @@ import { UnderstudyError } from '../ports/understudy-error.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
 import { feedAddress, serveRdb } from './rdb-feed.ts';
 import type { RestoreContext } from './restore-work.ts';
+import { saveAhead, saveCurrent } from './undo-backup.ts';
 
 interface Job extends RestoreContext {
   readonly secrets: Pick<SecretsPort, 'read'>;
@@ -31,7 +30,7 @@ export async function runRestoreJob(context: Job): Promise<void> {
   );
   const job = { ...context, nodes };
   if (step === 'Prepare') await check(job);
-  if (step === 'SaveCurrent') await saveCurrent(job);
+  if (step === 'SaveCurrent') await backUp(job);
   if (step === 'Load') await feed(job);
   if (step === 'Replicate') await markUndo(job);
 }
@@ -43,9 +42,9 @@ const storeOf = ({ group, secrets, nodes, restore }: Job) => ({
   to: restore.directory,
 });
 
-function targetOf({ nodes, restore: { to } }: Job): GroupNode {
-  const node = nodes.find(({ name }) => name === to);
-  if (node === undefined) throw new UnderstudyError('BackupFailed', `${to} was removed from the group.`);
+function nodeOf({ nodes }: Job, wanted: string): GroupNode {
+  const node = nodes.find(({ name }) => name === wanted);
+  if (node === undefined) throw new UnderstudyError('BackupFailed', `${wanted} was removed from the group.`);
   return node;
 }
 
@@ -53,6 +52,7 @@ async function check(job: Job): Promise<void> {
   const { restore, status, nodes, signal } = job;
   const copy = await findCopy(storeOf(job), status, restore.backup);
   const summary = await inspectRdb(watched(copy.open(), () => signal.throwIfAborted()));
+  if (copy.laterWrites !== undefined) await byteCount(copy.laterWrites());
   // The memory of a preserved snapshot is only an estimate.
   const isPreserved = status.preserved?.some((kept) => keptId(kept) === copy.id);
   const bytes = isPreserved ? copy.rdbBytes : copy.memoryBytes;
@@ -61,12 +61,13 @@ async function check(job: Job): Promise<void> {
     if (why !== undefined)
       return job.report({ failure: { kind: 'Failed', message: `${copy.id} cannot be restored: ${why}` } });
   }
-  await feedAddress(targetOf(job).endpoint);
+  await feedAddress(nodeOf(job, restore.to).endpoint);
   // The backup of the current data goes to this store. Credentials that cannot delete are enough for that.
   await inStore(storeOf(job), async (store) => {
     const name = `${randomUUID()}.probe`;
     await store.write(name, oneChunk('probe'));
     await store.remove(name).catch(() => undefined);
+    if (isLarge(restore.bytes)) await saveAhead({ ...undoTerms(job), store, before: copy.id });
   });
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes } });
 }
@@ -81,18 +82,15 @@ async function whyTooSmall({ name, redis }: GroupNode, bytes: number): Promise<s
   return `it needs ${formatBytes(bytes)}, and maxmemory on ${name} is ${formatBytes(limit)}. Raise that first.`;
 }
 
-async function saveCurrent(job: Job): Promise<void> {
-  const { group, nodes, restore, signal } = job;
-  const options = {
-    group: group.metadata.name,
-    nodes,
-    from: restore.original.node,
-    before: restore.backup ?? '',
-  };
-  const say = (): void => signal.throwIfAborted();
-  const backup = await inStore(storeOf(job), (store) => takeBackup({ ...options, store, say }));
-  if (!isRestorable(backup))
-    throw new UnderstudyError('BackupFailed', `Today's data could not be backed up: ${backup.problem}`);
+const undoTerms = (job: Job) => ({
+  group: job.group.metadata.name,
+  primary: nodeOf(job, job.restore.original.node),
+  signal: job.signal,
+});
+
+async function backUp(job: Job): Promise<void> {
+  const before = job.restore.backup ?? '';
+  const backup = await inStore(storeOf(job), (store) => saveCurrent({ ...undoTerms(job), store, before }));
   job.report({ backup: { id: backup.id, memoryBytes: backup.memoryBytes } });
 }
 
@@ -101,15 +99,20 @@ async function feed(job: Job): Promise<void> {
   const { to, failure, backup, before } = restore;
   const copy = await findCopy(storeOf(job), status, failure === undefined ? backup : before);
   const { password, formerPasswords } = await readRedisSecrets(group, secrets);
-  const { host, listen } = await feedAddress(targetOf(job).endpoint);
-  // The same in every process, so that a new controller recognises a finished load.
-  const replicationId = createHash('sha256').update(jobKey(restore)).digest('hex').slice(0, 40);
+  const { host, listen } = await feedAddress(nodeOf(job, restore.to).endpoint);
+  const { laterWrites } = copy;
+  // The same in every process, so that a new controller recognises a finished load. A load in two parts starts over.
+  const seed = laterWrites === undefined ? jobKey(restore) : randomUUID();
+  const replicationId = createHash('sha256').update(seed).digest('hex').slice(0, 40);
+  // The RDB stays on the node's disk with its own offset. After a restart, that must not look newer than the replicas.
+  const offset = Math.max(copy.offset ?? 0, status.primaryLastSeen?.offset ?? 0) + 1;
+  const end = laterWrites && { offset: offset + (await byteCount(laterWrites())) };
   const port: number = await serveRdb({
     listen,
     signal,
     replicationId,
-    // The RDB stays on the node's disk with its own offset. After a restart, that must not look newer than the replicas.
-    offset: Math.max(copy.offset ?? 0, status.primaryLastSeen?.offset ?? 0) + 1,
+    offset,
+    laterWrites,
     passwords: password === undefined ? [] : [password, ...formerPasswords],
     rdb: () => copy.open(),
     onFailure: (cause) => {
@@ -122,7 +125,7 @@ async function feed(job: Job): Promise<void> {
       });
     },
   });
-  report({ feed: { host, port, replicationId } });
+  report({ feed: { host, port, replicationId, ...end } });
 }
 
 async function markUndo(job: Job): Promise<void> {

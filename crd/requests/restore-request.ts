@@ -20,8 +20,10 @@ const jobSchema = z.strictObject({
   failure: failureSchema.optional(),
   /** Prepare: the checked backup. SaveCurrent: the new one. */
   backup: z.strictObject({ id: z.string(), memoryBytes: z.int().min(0) }).optional(),
-  /** Load: where the RDB is served, and the replication ID of a server that has loaded all of it. */
-  feed: z.strictObject({ host: z.string(), port: z.int(), replicationId: z.string() }).optional(),
+  /** Load: where the RDB is served, and the position of a server that has loaded all of it. */
+  feed: z
+    .strictObject({ host: z.string(), port: z.int(), replicationId: z.string(), offset: z.int().optional() })
+    .optional(),
 });
 
 export type RestoreJob = z.infer<typeof jobSchema>;

@@ -135,5 +135,6 @@ export function measured(
   const measure = { bytesPerSecond: Math.round((grown * 1000) / elapsedMs), measuredAt: now };
   const { bytesPerSecond = 0, measuredAt = Number.NEGATIVE_INFINITY } = before;
   const stands = bytesPerSecond > measure.bytesPerSecond && now - measuredAt <= paceCountsMs;
-  return { replicationId, offset, at: now, ...(stands ? { bytesPerSecond, measuredAt } : measure) };
+  const earlier = { offset: before.offset, at: before.at };
+  return { replicationId, offset, at: now, earlier, ...(stands ? { bytesPerSecond, measuredAt } : measure) };
 }

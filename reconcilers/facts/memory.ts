@@ -69,6 +69,8 @@ export interface Pace {
   /** The fastest of the last minute, and when that was measured (ms); absent before two looks at one history. */
   readonly bytesPerSecond?: number;
   readonly measuredAt?: number;
+  /** Where the measure before this one ended. */
+  readonly earlier?: { readonly offset: number; readonly at: number };
 }
 
 /** For each other node: the last time (ms) that it may have acknowledged this node's writes, and whether that had stopped at the last look. */

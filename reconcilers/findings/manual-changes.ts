@@ -25,10 +25,16 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   if (activeRestore(status) !== undefined) return undefined;
   const changes = unitChanges(group, node);
   if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
+  const isRaised = [status.raisedBuffer, ...(status.raisedBacklogs ?? [])].some(
+    (one) => one?.node === node.name,
+  );
   // A brief probe reuses the object.
-  if (before.config !== data.config && status.raisedBuffer?.node !== node.name)
+  if (before.config !== data.config && !isRaised)
     for (const name in data.config)
-      if (name !== 'min-replicas-to-write' && data.config[name] !== before.config[name])
+      if (
+        name !== 'min-replicas-to-write' &&
+        ![before.config[name], memory.acceptedConfig?.[name]?.wanted].includes(data.config[name])
+      )
         changes.push({ kind: 'set', name });
   return changes.length === 0 ? undefined : changes;
 }

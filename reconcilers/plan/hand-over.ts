@@ -1,6 +1,7 @@
 import { refused, unknown } from '../action.ts';
 import { lacksKeys } from '../facts/replication/integrity.ts';
 import { hasReached } from '../lineage/compare.ts';
+import { pingBytes } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
 /**
@@ -11,6 +12,9 @@ import { Reason } from '../reasons.ts';
 export type HandOverCommand =
   | { readonly run: 'pauseWrites'; readonly node: 'from'; readonly milliseconds: number }
   | { readonly run: 'position'; readonly node: 'from' | 'to' }
+  /** Asks both nodes at once. */
+  | { readonly run: 'positions'; readonly node: 'to' }
+  /** Asks the new primary for its position meanwhile. */
   | { readonly run: 'follow'; readonly node: 'from' }
   | { readonly run: 'promote'; readonly node: 'to' | 'from' }
   | { readonly run: 'resumeWrites'; readonly node: 'from' }
@@ -28,7 +32,14 @@ export interface Position {
 
 /** The reply to a command; `position` is there when the command asked for one. */
 export type HandOverReply =
-  | { readonly kind: 'done'; readonly position?: Position }
+  | {
+      readonly kind: 'done';
+      readonly position?: Position;
+      /** Of the old primary, if both nodes were asked. */
+      readonly source?: Position;
+      /** The offset at which it was demoted. */
+      readonly finalOffset?: number;
+    }
   | { readonly kind: 'refused' | 'unknown'; readonly reason: string; readonly message: string };
 
 export type HandOverEnd =
@@ -42,9 +53,8 @@ export type HandOverEnd =
 type Stage =
   | 'pause'
   | 'poll'
-  | 'watch'
-  | 'confirm'
   | 'demote'
+  | 'drain'
   | 'lookDemoted'
   | 'promote'
   | 'lookPromoted'
@@ -67,6 +77,7 @@ export interface HandOverState {
   /** Likewise for evictions. */
   readonly knownEvictedKeys?: number | undefined;
   readonly target?: Position;
+  readonly demoted?: { readonly offset: number; readonly at: number };
   readonly promotedAt?: number;
   readonly polls: number;
   readonly promotions: number;
@@ -81,19 +92,14 @@ export interface HandOverStep {
 
 /** How often a promotion with an unknown outcome is repeated here. After that, the recorded transition finishes it. */
 const maxPromotions = 3;
-/**
- * After this many polls of the replica, the old primary is checked again: the replica may be slow because that primary died.
- * One that died and came back empty wipes its replica within seconds (repl-diskless-sync-delay), and nothing else looks at
- * the nodes during a handover.
- */
-const pollsPerWatch = 20;
+/** How long (ms) the promotion waits for what the old primary sent just before its demotion. */
+const drainMs = 500;
 
 const commands: Readonly<Record<Stage, HandOverCommand>> = {
   pause: { run: 'pauseWrites', node: 'from', milliseconds: 0 },
-  poll: { run: 'position', node: 'to' },
-  watch: { run: 'position', node: 'from' },
-  confirm: { run: 'position', node: 'from' },
+  poll: { run: 'positions', node: 'to' },
   demote: { run: 'follow', node: 'from' } /* safeguard: demote-first */,
+  drain: { run: 'position', node: 'to' },
   lookDemoted: { run: 'position', node: 'from' },
   promote: { run: 'promote', node: 'to' } /* safeguard: promote-second */,
   lookPromoted: { run: 'position', node: 'to' },
@@ -164,34 +170,33 @@ const afterPause: Advance = (state, reply, now) => {
   return withinPause({ ...state, target: position }, 'poll', now);
 };
 
+/** A PING to the replicas moves the offset even while writes are paused. No write is that short. */
+const hasNoWritesSince = (target: Position, offset: number): boolean =>
+  [0, pingBytes].includes(offset - target.offset);
+
+/** The old primary is asked each time too: it may have died, or somebody may have ended its pause. */
 const afterPoll: Advance = (state, reply, now) => {
-  const position = positionOf(reply);
-  const target = state.target;
-  if (position === undefined || target === undefined) return rollBack(state, endOf(reply));
+  const { position, source } = reply.kind === 'done' ? reply : {};
+  if (position === undefined || source === undefined || state.target === undefined)
+    return rollBack(state, endOf(reply));
   if (position.role !== 'replica')
     return rollBack(state, refused(Reason.RoleChanged, 'The new primary is no longer a replica.'));
+  if (source.role !== 'primary' || source.replicationId !== state.target.replicationId)
+    return rollBack(state, refused(Reason.RoleChanged, 'The old primary is no longer a primary.'));
+  const isQuiet = hasNoWritesSince(state.target, source.offset);
   // safeguard: caught-up
-  const reached = hasReached(position, target);
-  // safeguard: rejected-last-write
-  const hasRejected = (position.errorReplies ?? 0) > (state.knownErrorReplies ?? 0);
-  if ((position.evictedKeys ?? 0) > (state.knownEvictedKeys ?? Number.POSITIVE_INFINITY))
+  const reached = isQuiet && hasReached(position, state.target);
+  if (hasDroppedWrites(state, position) || (reached && lacksKeys(position, state.target)))
     return rollBack(state, incomplete);
-  if (hasRejected || (reached && lacksKeys(position, target))) return rollBack(state, incomplete);
-  const polls = state.polls + 1;
-  const waiting = polls % pollsPerWatch === 0 ? 'watch' : 'poll';
-  return withinPause({ ...state, polls }, reached ? 'confirm' : waiting, now);
+  const target = reached && !hasReached(position, source) ? state.target : source;
+  return withinPause({ ...state, target, polls: state.polls + 1 }, reached ? 'demote' : 'poll', now);
 };
 
-/** A PING to the replicas moves the offset even while writes are paused: then poll once more. */
-const afterConfirm: Advance = (state, reply, now) => {
-  const position = positionOf(reply);
-  if (position === undefined || state.target === undefined) return rollBack(state, endOf(reply));
-  if (position.role !== 'primary' || position.replicationId !== state.target.replicationId)
-    return rollBack(state, refused(Reason.RoleChanged, 'The old primary is no longer a primary.'));
-  if (position.offset !== state.target.offset || state.stage === 'watch')
-    return withinPause({ ...state, target: position }, 'poll', now);
-  return withinPause(state, 'demote', now);
-};
+function hasDroppedWrites(state: HandOverState, position: Position): boolean {
+  // safeguard: rejected-last-write
+  const hasRejected = (position.errorReplies ?? 0) > (state.knownErrorReplies ?? 0);
+  return hasRejected || (position.evictedKeys ?? 0) > (state.knownEvictedKeys ?? Number.POSITIVE_INFINITY);
+}
 
 /** Takes the next step only if the pause certainly lasts until its end. Otherwise new writes could slip in. */
 function withinPause(state: HandOverState, stage: Stage, now: number): HandOverStep {
@@ -206,12 +211,30 @@ function withinPause(state: HandOverState, stage: Stage, now: number): HandOverS
   );
 }
 
-const afterDemote: Advance = (state, reply) => {
+const afterDemote: Advance = (state, reply, now) => {
+  const offset = ('finalOffset' in reply ? reply.finalOffset : state.target?.offset) ?? 0;
   // safeguard: demotion-confirmed
-  if (reply.kind === 'done') return go(state, 'promote');
+  if (reply.kind === 'done') return afterDrain({ ...state, demoted: { offset, at: now } }, reply, now);
   return reply.kind === 'refused'
     ? rollBack(state, refused(reply.reason, reply.message))
     : go(state, 'lookDemoted');
+};
+
+/** The old primary can continue the new one's stream only if that has its very last byte, even that of a PING. */
+const afterDrain: Advance = (state, reply, now) => {
+  const { target, demoted } = state;
+  const position = positionOf(reply);
+  if (target === undefined || demoted === undefined || position?.role === 'primary')
+    return go(state, 'promote');
+  const isIntact = position === undefined || hasReached(position, target);
+  if (position !== undefined && isIntact) {
+    if (hasReached(position, { ...target, offset: demoted.offset })) return go(state, 'promote');
+    if (now - demoted.at < drainMs) return go({ ...state, polls: state.polls + 1 }, 'drain');
+  }
+  // safeguard: has-last-write
+  if (isIntact && hasNoWritesSince(target, demoted.offset)) return go(state, 'promote');
+  const end = refused(Reason.RoleChanged, "The new primary lacks the old one's last writes.");
+  return go({ ...state, end }, 'promoteAgain');
 };
 
 /** The demotion's outcome was unknown: go on only if it happened, and before any further write. */
@@ -241,7 +264,7 @@ const afterLookPromoted: Advance = (state, reply, now) => {
   return go(state, 'promote');
 };
 
-/** The new primary refused its promotion: the old one, which has every write, is promoted again. */
+/** The new primary cannot be promoted: the old one, which has every write, is promoted again. */
 const afterPromoteAgain: Advance = (state, reply) =>
   reply.kind === 'done' && state.end !== undefined
     ? go(state, 'rollBack')
@@ -288,9 +311,8 @@ function endOf(reply: HandOverReply): HandOverEnd {
 const stages: Readonly<Record<Stage, Advance>> = {
   pause: afterPause,
   poll: afterPoll,
-  watch: afterConfirm,
-  confirm: afterConfirm,
   demote: afterDemote,
+  drain: afterDrain,
   lookDemoted: afterLookDemoted,
   promote: afterPromote,
   lookPromoted: afterLookPromoted,

@@ -24,6 +24,7 @@ import { crashedRedisStarts } from './redis-starts.ts';
 import { withSafeResyncs } from './resync-gate.ts';
 import { closeRivals } from './rival-primaries.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
+import { withBacklogFor } from './settings/raised-backlog.ts';
 import { liftWriteFence, openReplicas, openToWrites } from './settings/redis-config.ts';
 import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
@@ -170,13 +171,17 @@ function hasNobody({ status, now }: Pick<GroupFacts, 'status' | 'now'>): boolean
 
 /** A change of primary, from its record to the last repointed replica. */
 function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {
-  const { status, spec, nodes } = group;
+  const { spec, nodes } = group;
   const from = nodeOf(group, change.from);
   const to = nodeOf(group, change.to);
   const kept = change.how === 'promote' ? keptBefore(group, from, to) : undefined;
   if (kept !== undefined) return kept;
+  const opensSwitchover = change.how === 'handOver' && !isUnderWay(group, change);
+  const status = opensSwitchover ? withBacklogFor(group, to) : group.status;
   const steps =
-    change.how === 'handOver' ? switchover(group, from, to) : failover(group, { from, to, analysis });
+    change.how === 'handOver'
+      ? switchover({ ...group, status }, from, to)
+      : failover(group, { from, to, analysis });
   if ('reason' in steps) return { actions: stopDuplicates(nodes, from.name), ...blockedBy(steps) };
   if (isUnderWay(group, change)) {
     const blocked = refusedRole(to);

@@ -21,8 +21,10 @@ import { assignments, redisStarts } from './redis-starts.ts';
 import { backupRetries, saveRetries } from './retries.ts';
 import { unsavedWrites } from './settings/config-files.ts';
 import { newPasswordActions, rotationActions } from './settings/password-rotation.ts';
+import { backlogChanges } from './settings/raised-backlog.ts';
 import { configActions, refusedSetting } from './settings/redis-config.ts';
 import { bufferChanges } from './settings/resync-buffer.ts';
+import { endSyncDelay } from './settings/sync-delay.ts';
 import { reconnectStalled } from './stalled-links.ts';
 import { askWhetherOff, switchOn } from './switched-off.ts';
 
@@ -95,6 +97,8 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...checks.actions,
       ...saves.actions,
       ...buffer.actions,
+      ...endSyncDelay(group, primary),
+      ...backlogChanges(group),
     ],
     notFollowing: replicas.notFollowing,
     ...(repairs.length === 0 ? {} : { repairs }),

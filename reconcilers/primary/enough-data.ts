@@ -21,6 +21,8 @@ export interface Succession {
   readonly from: NodeFacts;
   /** `from` is alive and hands over. */
   readonly planned: boolean;
+  /** The switchover waits for what the node lacks, so its lag is no obstacle. */
+  readonly catchesUp?: boolean;
 }
 
 /** The same, with the facts that several checks need. */
@@ -45,7 +47,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data, rescues } = candidacy;
   const { maxLagBytes } = group.spec.failover;
   // A node that still has what the old primary lost takes over, whatever the old one has written since its return.
-  if (accepted || rescues) return undefined;
+  if (accepted || rescues || candidacy.catchesUp === true) return undefined;
   if (node.name === from.name) return hasItsOwn(group, node, data);
   // The recorded primary came back as a replica of a node that does not answer now.
   const hasReturned = node.name === group.status.currentPrimary && hasOnlyItsDisk(data);

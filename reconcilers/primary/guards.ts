@@ -11,6 +11,7 @@ import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { longestRetryMs } from '../transition/failed-attempt.ts';
 import { whyNotTakeOver } from './candidate.ts';
+import { catchingUp, isStreaming } from './catching-up.ts';
 import { cooldownWait } from './cooldown.ts';
 import { askedInstead } from './request.ts';
 import { isStale } from './stale-primary.ts';
@@ -103,7 +104,7 @@ const attemptIsDue: Check<Switchover> = ({ group: { status, now }, to }) => {
 };
 
 const targetCanTakeOver: Check<Switchover> = ({ group, from, to }) => {
-  const finding = whyNotTakeOver({ group, node: to, from, planned: true });
+  const finding = whyNotTakeOver({ group, node: to, from, planned: true, catchesUp: isStreaming(to, from) });
   return finding && { subject: to.name, ...finding };
 };
 
@@ -141,6 +142,13 @@ const switchoverGuards: readonly Check<Switchover>[] = [
   unitsCanBeStopped,
   oldPrimaryWillRefuseWrites,
   checksPass,
+  ({ group, from, to }) => catchingUp(group, from, to),
+];
+
+/** A switchover that is held up for one of these reasons is not refused: it begins by itself. */
+export const switchoverWaits: readonly (string | undefined)[] = [
+  Reason.WaitingForSnapshot,
+  Reason.WaitingForCatchUp,
 ];
 
 /** The guards that also stop a switchover in progress. */

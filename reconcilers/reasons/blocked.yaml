@@ -57,6 +57,11 @@ reasons:
     meaning: Before 7.2, Redis cannot disconnect clients during a snapshot or an AOF rewrite, so a switchover waits for its end.
     remedy: "None: the switchover begins when it has ended, or has run for 5 minutes."
     repaired: { ground: transient }
+  WaitingForCatchUp:
+    severity: info
+    meaning: The standby receives the primary's writes but is far behind, so a switchover waits before it stops anything.
+    remedy: "None: the switchover begins when the standby lacks only the latest writes."
+    repaired: { ground: transient }
   OldPrimaryHostSilent:
     meaning: A host is unreachable, so nothing proves that its programs have stopped.
     remedy: Restore SSH access to the host named in the message.

@@ -54,6 +54,7 @@ export const catalogue = {
   "FencingMissing": {"advice":"judgement"},
   "WaitingForLease": {"advice":"judgement"},
   "WaitingForSnapshot": {"severity":"info"},
+  "WaitingForCatchUp": {"severity":"info"},
   "OldPrimaryHostSilent": {},
   "ReplicaWritable": {},
   "RetryingLater": {},

@@ -5,18 +5,20 @@ import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
+import { isLarge } from '../facts/replication/restoring.ts';
 import { admitOnly } from '../plan/admission.ts';
 import type { Plan } from '../plan/plan.ts';
 import { endUnits } from '../plan/programs/unit-stop.ts';
+import { endSyncDelay } from '../plan/settings/sync-delay.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart } from '../primary/remedy.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { holderOf, isLongGone, jobOf, membersOf } from './holders.ts';
 
-export function restoreStepText({ step, backup, before, to, failure }: Restore): string {
+export function restoreStepText({ step, backup, before, to, failure, bytes }: Restore): string {
   const isWayBack = failure !== undefined;
   return {
-    Prepare: 'checking the backup',
+    Prepare: `checking the backup${isLarge(bytes) ? ', and preparing the undo' : ''}`,
     StopPrograms: 'stopping the programs',
     SaveCurrent: "backing up today's data",
     Load: isWayBack ? `rolling back: loading ${before} into ${to}` : `copying the data of ${backup} to ${to}`,
@@ -98,6 +100,7 @@ function replicate(group: GroupFacts, restore: Restore): Effect[] {
   return [
     ...(isSaved ? [] : [{ kind: 'persistRole', node: to } as const]),
     ...admitOnly(holder, members),
+    ...endSyncDelay(group, holder),
     ...othersThan(members, holder)
       .filter(({ data, follows }) => data !== undefined && follows !== to)
       .map(

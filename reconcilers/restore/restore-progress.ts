@@ -6,6 +6,7 @@ import { type GroupFacts, highestEpoch, type NodeFacts, othersThan } from '../fa
 import { isoTime } from '../facts/iso-time.ts';
 import { epochOf } from '../facts/situation.ts';
 import { watchedMs } from '../facts/time/watched-time.ts';
+import { hasReached } from '../lineage/compare.ts';
 import { Reason } from '../reasons.ts';
 import { withRecord } from '../transition/history.ts';
 import { hasRecentTimeout, holderAt, holderOf, isLongGone, jobOf, membersOf } from './holders.ts';
@@ -113,7 +114,8 @@ const load: Step = (group, restore) => {
   const { name, replica, redis } = target;
   if (
     replica !== undefined &&
-    replica.replicationId === job?.feed?.replicationId &&
+    job?.feed !== undefined &&
+    hasReached(replica, { ...job.feed, offset: job.feed.offset ?? 0 }) &&
     replica.link !== 'syncing'
   )
     return { next: { ...restore, loaded: holderAt(name, replica), step: 'Replicate' } };

@@ -5,6 +5,8 @@ const budgetMs = 1_000;
 const position = (role: 'primary' | 'replica', replicationId: string, offset: number): HandOverReply => ({
   kind: 'done',
   position: { role, replicationId, offset },
+  source: { role: 'primary', replicationId: 'x', offset: 10 },
+  finalOffset: 11,
 });
 
 /** Every kind of answer that a command of the handover can get. */

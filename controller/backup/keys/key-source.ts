@@ -35,13 +35,14 @@ export async function withKeySource<T>(
   selection: KeySelection,
   work: (source: KeySource) => Promise<T>,
 ): Promise<T> {
+  const isOneFile = selection.copy.laterWrites === undefined;
   try {
-    return await work(() => fromFile(selection));
+    if (isOneFile) return await work(() => fromFile(selection));
   } catch (cause) {
     if (!(cause instanceof UnknownFormat)) throw cause;
   }
   selection.progress.step(
-    'its format is new to this version of Understudy: loading it into a temporary server',
+    `${isOneFile ? 'its format is new to this version of Understudy' : 'it has two parts'}: loading it into a temporary server`,
   );
   return withTemporaryServer(selection.copy, (redis) => work(() => fromServer(redis, selection)));
 }

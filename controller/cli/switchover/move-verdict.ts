@@ -1,5 +1,6 @@
 import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
+import { switchoverWaits } from '../../../reconcilers/primary/guards.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 
@@ -49,7 +50,7 @@ function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
   const asRequested = conditionOf(status, 'PrimaryAsRequested');
   const available = conditionOf(status, 'PrimaryAvailable');
   if (asRequested?.status !== 'False' || asRequested.reason.endsWith('InProgress')) return undefined;
-  if (asRequested.reason === 'WaitingForSnapshot') return undefined;
+  if (switchoverWaits.includes(asRequested.reason)) return undefined;
   // The controller has read the spec, but not yet the failback request that follows it.
   if (asRequested.reason === 'FailedOver') return undefined;
   // While the state of the primary is unclear, nothing is refused yet.

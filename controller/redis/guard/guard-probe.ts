@@ -1,10 +1,13 @@
 import type { GuardView } from '../../../reconcilers/facts/replication/resync-guard.ts';
 import { type Answer, type Command, textOf } from '../answers.ts';
+import { Deadline } from '../transport/deadline.ts';
 import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 
 /** While a permission is missing, only one full probe in this many asks again: each refusal goes to the ACL LOG. */
 const probesBetween = 6;
+/** A probe stands in for another reading for this long (ms). */
+const freshMs = 1_000;
 
 export const isDenial = (answer: Answer | undefined): boolean =>
   answer !== undefined && 'error' in answer && /^(NOPERM|ERR unknown command)/.test(answer.error);
@@ -19,6 +22,7 @@ export class GuardProbe {
   #probesLeft = 0;
   #users: Answer | undefined;
   #counts: Answer | undefined;
+  #last: { readonly state: GuardState; readonly fresh: Deadline } | undefined;
 
   constructor(options: GuardOptions) {
     this.options = options;
@@ -34,12 +38,25 @@ export class GuardProbe {
   take(connection: object, answerTo: (question: Command) => Answer | undefined): void {
     const users = answerTo(listUsers);
     if (users === undefined) return;
+    this.forget();
     if (isDenial(users) || isDenial(answerTo(permissionTrial))) this.denied();
     else if ('value' in users) {
       this.#allowedOver = connection;
       this.#users = users;
       this.#counts = answerTo(countCommands);
     }
+  }
+
+  /** The state that a probe over this connection has just read, unless we have changed something since. */
+  justRead(connection: object): GuardState | undefined {
+    const last = this.#last;
+    return this.#allowedOver === connection && last !== undefined && last.fresh.left > 0
+      ? last.state
+      : undefined;
+  }
+
+  forget(): void {
+    this.#last = undefined;
   }
 
   /** The server has refused an ACL command. */
@@ -56,8 +73,10 @@ export class GuardProbe {
     const masterauth = settings.get('masterauth');
     const replies = { info, masteruser, masterauth, isConnecting, users: this.#users, counts: this.#counts };
     const aclFile = settings.get('aclfile');
+    const state = new GuardState(this.options, replies);
+    this.#last = { state, fresh: new Deadline(freshMs) };
     return {
-      ...new GuardState(this.options, replies).view,
+      ...state.view,
       ...(aclFile ? { aclFile } : {}),
       // The probe has just run ACL LIST, which later servers count as `acl|list`.
       ...(/^cmdstat_acl:/m.test(textOf(this.#counts)) && { hidesSaves: true }),

@@ -17,7 +17,10 @@ import {
 import { guardUser, type ReplicationLogin, switchUser } from './guard-users.ts';
 
 /** Pipelines commands on one claimed connection, and so to one server process. An error reply counts as an answer. */
-export type Pipeline = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
+export interface Pipeline {
+  (commands: readonly Command[]): Promise<Reply<readonly Answer[]>>;
+  readonly connection: object;
+}
 
 const saveCommands: Readonly<Record<SaveKind, Command>> = {
   configRewrites: ['config', 'REWRITE'],
@@ -41,8 +44,8 @@ export class ResyncGuard {
     this.#open = open;
   }
 
-  admit(replicas: readonly string[], runId: string): Promise<Outcome> {
-    return this.#with(async (state, run) => {
+  async admit(replicas: readonly string[], runId: string): Promise<Outcome> {
+    const step: Step = async (state, run) => {
       if (state.current.runId !== runId)
         return refused(
           RedisReason.NotConnected,
@@ -51,7 +54,12 @@ export class ResyncGuard {
       const reply = await run(state.admit(replicas));
       if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
       return outcomeOf(reply);
-    });
+    };
+    const opened = await this.#open();
+    if (opened.kind !== 'done') return opened;
+    // A failover waits for this.
+    const known = this.#probe.justRead(opened.value.connection);
+    return known === undefined ? this.#with(step) : step(known, opened.value, false);
   }
 
   /** Switches the replication login. The caller rewrites the config file, and retries until that has worked. */

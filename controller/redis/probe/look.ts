@@ -136,6 +136,7 @@ export class Look {
   /** We are about to change something there. */
   changing(): void {
     this.#changes += 1;
+    this.#guard?.forget();
     this.#brief.forget();
   }
 
@@ -183,6 +184,7 @@ export class Look {
       ...(certificate && { certificate }),
       ...this.#trial.found,
     };
+    if (changes !== this.#changes) this.#guard?.forget();
     const fields = parseInfo(textOf(info));
     const view = this.#unappended.countedIn(viewOfInfo(fields, beside), fields);
     const over = this.#terseOver;

@@ -56,6 +56,8 @@ export class Connection implements Wire {
   standing: Standing | undefined;
   /** The server has another address than the one that was dialled. */
   isBehindProxy = false;
+  /** Sent once, right behind the next commands. Nobody waits for their answers. */
+  trailing: readonly Command[] | undefined;
   #certificate: ServerCertificate | undefined;
   #error: unknown;
   #onLost: (() => void) | undefined;
@@ -156,6 +158,8 @@ export class Connection implements Wire {
       },
       () => resolve({ kind: 'lost' }),
     );
+    if (this.trailing !== undefined) void this.#send(this.trailing);
+    this.trailing = undefined;
     return promise.finally(() => clearTimeout(timer));
   }
 

@@ -52,6 +52,11 @@ export class HeldConnection {
     return Connection.once(this.#terms, commands);
   }
 
+  /** Without a connection, they are dropped. */
+  sendBehindNext(commands: readonly Command[]): void {
+    if (this.#current !== undefined) this.#current.trailing = commands;
+  }
+
   onLost(listener: () => void): void {
     this.#lostListeners.push(listener);
   }

@@ -2318,6 +2318,30 @@ spec:
                     raised:
                       description: The limit until then
                       type: string
+                raisedBacklogs:
+                  description: The repl-backlog-size of nodes, while it is raised for a switchover or a restore
+                  type: array
+                  items:
+                    description: One node
+                    type: object
+                    required:
+                      - node
+                      - previous
+                      - raised
+                    properties:
+                      node:
+                        description: Name of a node
+                        type: string
+                      previous:
+                        description: The size to restore, in bytes
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      raised:
+                        description: The size until then
+                        type: integer
+                        format: int64
+                        minimum: 0
                 stoppedRedis:
                   description: Nodes whose Redis the controller stopped to fence it. The controller starts it again
                   type: array

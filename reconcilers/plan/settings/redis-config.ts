@@ -19,7 +19,9 @@ import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { defaultKeepalive, hasImposedKeepalive, keepalive } from './imposed-keepalive.ts';
 import { mayLogInAnew } from './password-rotation.ts';
+import { backlogSize, raisedOn } from './raised-backlog.ts';
 import { bufferLimit } from './resync-buffer.ts';
+import { syncDelay, waitsInVain } from './sync-delay.ts';
 
 /** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
 export const comparedSettings: readonly string[] = [
@@ -55,7 +57,7 @@ const ownSettings: Readonly<Record<string, string>> = {
  * and its replica is about to copy the empty data set. With a delay of 5 s, the replica still has the data for that long and
  * can be promoted. With 0 it is wiped within a second, often before the controller has looked.
  */
-const defaultSettings: Readonly<Record<string, string>> = { 'repl-diskless-sync-delay': '5' };
+const defaultSettings: Readonly<Record<string, string>> = { [syncDelay]: '5' };
 
 /** Where the spec's ports speak TLS, a replica that does not would never get a link (redis.conf: tls-replication). */
 const withTls: Readonly<Record<string, string>> = { 'tls-replication': 'yes' };
@@ -84,7 +86,16 @@ export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Stat
   const names = [...Object.keys(wantedEverywhere(spec)), ...settings.map(({ name }) => name)];
   const listens = spec.address === undefined ? [] : ['bind'];
   return [
-    ...new Set([...names, alone, ...comparedSettings, ...listens, keepalive, bufferLimit, ...logSettings]),
+    ...new Set([
+      ...names,
+      alone,
+      ...comparedSettings,
+      ...listens,
+      keepalive,
+      bufferLimit,
+      backlogSize,
+      ...logSettings,
+    ]),
   ];
 }
 
@@ -136,7 +147,7 @@ export function appliedSettings(
   });
 }
 
-type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'now' | 'drained'>;
+type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now' | 'drained'>;
 
 /** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone before that. */
 function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
@@ -173,7 +184,7 @@ export function configActions(
     if (data === undefined || moving.some((action) => 'node' in action && action.node === name)) return [];
     const fence =
       isLifted && name === primary.name ? [] : [[alone, wantedAlone(node, primary, canRefuse)] as const];
-    const wanted = [...fence, ...everywhere];
+    const wanted = [...fence, ...everywhere].filter(([key]) => !isOverridden(group, node, key));
     const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
     const isComplete = Object.keys(settings).length === 0;
     const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
@@ -199,6 +210,12 @@ export function configActions(
     return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
   });
 }
+
+/** Whether the controller keeps another value there for the moment. */
+const isOverridden = (group: Group, node: NodeFacts, setting: string): boolean =>
+  setting === backlogSize
+    ? raisedOn(group.status, node.name) !== undefined
+    : setting === syncDelay && waitsInVain(group, node);
 
 function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number): boolean {
   const shown = node.data?.config[setting];

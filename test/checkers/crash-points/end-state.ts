@@ -61,6 +61,7 @@ const defaults = {
   'replica-ignore-disk-write-errors': 'no',
   'tcp-keepalive': '300',
   'repl-backlog-ttl': '3600',
+  'repl-backlog-size': '1mb',
 };
 const settings = ['requirepass', 'masterauth', ...Object.keys(defaults)];
 

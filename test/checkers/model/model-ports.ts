@@ -163,9 +163,10 @@ export class ModelRedisPort implements RedisNodePort {
     });
   }
 
-  async promote(): Promise<Outcome> {
+  async promote(pauseMs?: number): Promise<Outcome> {
     let promoted: History | undefined;
     const outcome = await this.#mutate('promote', (redis) => {
+      if (pauseMs === 0) redis.pausedUntil = 0;
       this.#between.judge('promote', this.#name);
       this.#between.world.promote(this.#name);
       const { replicationId, offset, previousId, previousEnd } = redis.data;

@@ -20,7 +20,7 @@ export const breaks: readonly Break[] = [
   },
   {
     name: 'a handover does not wait until the replica has everything',
-    mutation: { 'caught-up': 'true' },
+    mutation: { 'caught-up': 'true', 'has-last-write': 'true' },
     foundAs: ['S2'],
   },
   {

@@ -229,9 +229,12 @@ function changing(suite: Suite): void {
 
   suite('following makes a replica that refuses writes, and only once', async (stage) => {
     const [old, next] = [await claimed(stage.primary, 1), await claimed(stage.replica, 1)];
-    await done(old.follow(stage.replica.endpoint));
+    await stage.primary.write();
+    await stage.inSync();
+    const demoted = await old.follow(stage.replica.endpoint);
+    assert.deepEqual(demoted, { kind: 'done', detail: { offset: (await position(old)).offset } });
     await promote(next);
-    await done(old.follow(stage.replica.endpoint));
+    assert.equal((await old.follow(stage.replica.endpoint)).kind, 'done');
     await stage.inSync();
     const view = await replicaView(old);
     assert.deepEqual(view.of, stage.replica.endpoint);

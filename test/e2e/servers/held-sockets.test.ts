@@ -43,7 +43,7 @@ for (const child of ['BGSAVE', 'BGREWRITEAOF'])
     const pid = Number(await until('the child', async () => /started by pid (\d+)/.exec(server.log)?.[1]));
     try {
       await node.position();
-      assert.deepEqual(await node.follow({ host: '127.0.0.1', port: 1 }), done);
+      assert.partialDeepStrictEqual(await node.follow({ host: '127.0.0.1', port: 1 }), done);
       assert.deepEqual(await node.dropClients(), done);
       await until('the worker to notice', async () => worker.hasError || worker.isClosed);
     } finally {

@@ -43,6 +43,7 @@ test('after a restart, its last probe counts until status has a later one of ano
 const at = (offset: number, replicationId = 'id-1') => primaryView({ offset, replicationId });
 const first: Pace = { replicationId: 'id-1', offset: 1_000, at: now };
 const fast: Pace = { ...first, bytesPerSecond: 900, measuredAt: now };
+const earlier = { offset: 1_000, at: now };
 
 const cases: readonly (readonly [string, Pace | undefined, ReturnType<typeof at>, number, Pace])[] = [
   ['the first look at a history measures nothing', undefined, at(1_000), 0, first],
@@ -59,21 +60,21 @@ const cases: readonly (readonly [string, Pace | undefined, ReturnType<typeof at>
     first,
     at(3_000),
     4_000,
-    { ...first, offset: 3_000, at: now + 4_000, bytesPerSecond: 500, measuredAt: now + 4_000 },
+    { ...first, earlier, offset: 3_000, at: now + 4_000, bytesPerSecond: 500, measuredAt: now + 4_000 },
   ],
   [
     'a pause does not hide how fast clients wrote in the minute before',
     fast,
     at(1_000),
     60_000,
-    { ...fast, at: now + 60_000 },
+    { ...fast, earlier, at: now + 60_000 },
   ],
   [
     'after more than a minute it does',
     fast,
     at(1_000),
     60_001,
-    { ...first, at: now + 60_001, bytesPerSecond: 0, measuredAt: now + 60_001 },
+    { ...first, earlier, at: now + 60_001, bytesPerSecond: 0, measuredAt: now + 60_001 },
   ],
 ];
 

@@ -193,6 +193,25 @@ test('handOver of a primary that restarted since it was looked at changes nothin
   assert.deepEqual([role, pausedUntil, world.get('new').role], ['primary', 0, 'replica']);
 });
 
+for (const [name, isLagging, primary] of [
+  ['handOver promotes only with a write that slipped in before the demotion', false, 'new'],
+  ['handOver goes back to the old primary if such a write does not arrive', true, 'old'],
+] as const)
+  test(name, async () => {
+    const world = pair();
+    const meddling = calm();
+    meddling.between = (command) => {
+      if (command !== 'follow') return;
+      world.get('old').pausedUntil = 0;
+      world.get('new').lagging = isLagging;
+      world.write();
+      world.advance(1);
+    };
+    const outcome = await fromOldToNew(world, meddling);
+    inspect({ world, meddling, commands: [], outcome }, name);
+    assert.equal(world.get(primary).role, 'primary');
+  });
+
 test('handOver that cannot fit into its pause is rolled back and says so', async () => {
   const trial = await attempt(new Map([[0, 'newLags' as const]]));
   assert.equal(trial.outcome.kind, 'refused');

@@ -1,6 +1,7 @@
 import type { Endpoint, Reply } from '../../../controller/ports/redis-node.ts';
 import type { Answers, Command } from '../../../controller/redis/answers.ts';
 import { failureOf } from '../../../controller/redis/epoch-claim.ts';
+import { pauseCommands } from '../../../controller/redis/role-change.ts';
 import type { Outcome } from '../../../reconcilers/action.ts';
 import { restarted, saveBusy, saveFailed } from './redis-commands.ts';
 import { snapshotFile } from './server.ts';
@@ -16,7 +17,7 @@ function withReason(outcome: Outcome): Outcome {
 
 /** The answer to a promotion has the new history, which the real adapter asks for in the same round trip. */
 export function outcomeOf(reply: Answers): Outcome {
-  const [answer] = reply.kind === 'answered' ? reply.answers : [];
+  const answer = reply.kind === 'answered' ? reply.answers.at(-1) : undefined;
   const value = answer !== undefined && 'value' in answer ? answer.value : undefined;
   return failureOf(reply) ?? { kind: 'done', ...(typeof value === 'object' && value) };
 }
@@ -34,8 +35,8 @@ export abstract class RedisCalls {
     return this.send('follow', ['replicaof', primary.host, primary.port]);
   }
 
-  promote(): Promise<Outcome> {
-    return this.send('promote', ['replicaof', 'NO', 'ONE']);
+  promote(pauseMs?: number): Promise<Outcome> {
+    return this.send('promote', ...pauseCommands(pauseMs), ['replicaof', 'NO', 'ONE']);
   }
 
   dropClients(): Promise<Outcome> {

@@ -115,8 +115,9 @@ export class RedisCommands {
       return { value: { promoted: historyOf(this.#view(server)) } };
     }
     this.#watcher?.following(server, String(host), by);
+    const offset = toldOffset(server.data);
     this.#stage.follow(server, String(host));
-    return ok;
+    return { value: { detail: { offset } } };
   }
 
   #config(server: Server, [verb, name, value]: readonly (string | number)[], by: string): Answer {

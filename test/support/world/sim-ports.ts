@@ -112,7 +112,7 @@ class DirectRedis extends RedisCalls implements RedisNodePort {
 
   protected async send(call: string, ...commands: Command[]): Promise<Outcome> {
     const server = this.#server;
-    const verb = commands[0]?.[0];
+    const verb = commands.at(-1)?.[0];
     const apply = (): Outcome => {
       const hasRestarted = this.#probed !== undefined && this.#probed !== server.incarnation;
       if (verb === 'replicaof' && hasRestarted) return unsent;

@@ -49,7 +49,7 @@ export const mutants: readonly Mutant[] = [
     name: 'hands over without waiting for the replica',
     breaks: 'S3',
     world: after(2, ['lag', 'request']),
-    mutation: { 'caught-up': 'true' },
+    mutation: { 'caught-up': 'true', 'has-last-write': 'true' },
   },
   {
     name: 'reads an unknown demotion as done',

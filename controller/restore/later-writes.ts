@@ -1,0 +1,49 @@
+import { type Grammar, Scanner, Token } from '../backup/rdb/scanner.ts';
+
+/** These change no key. A replayed message would reach its subscribers twice. */
+const withoutEffect = /^(PING|REPLCONF|S?PUBLISH)$/i;
+const [zero, carriageReturn] = [48, 13];
+const sliceBytes = 65_536;
+
+/** The commands of a replication stream that change data, in the form of an AOF. Throws unless it ends with a whole command. */
+export async function* onlyWrites(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const writes: Buffer[] = [];
+  let unparsedBytes = 0;
+  const scanner = new Scanner(function* (input): Grammar {
+    for (;;) {
+      input.record();
+      const name = yield* command(input);
+      const whole = input.recorded();
+      unparsedBytes -= whole.length;
+      if (!withoutEffect.test(name)) writes.push(whole);
+    }
+  });
+  for await (const chunk of stream) {
+    unparsedBytes += chunk.length;
+    scanner.feed(chunk);
+    yield Buffer.concat(writes.splice(0));
+  }
+  if (unparsedBytes !== 0) throw new RangeError('the replication stream ends within a command');
+}
+
+/** Returns its name. */
+function* command(input: Scanner): Grammar<string> {
+  let name: string | undefined;
+  for (let words = yield* count('*'); words > 0; words -= 1) {
+    for (let left = yield* count('$'); left > 0; left -= sliceBytes) yield Math.min(left, sliceBytes);
+    name ??= input.bytes.toString('latin1');
+    yield Token.byte;
+    yield Token.byte;
+  }
+  return name ?? '';
+}
+
+function* count(sign: string): Grammar<number> {
+  if ((yield Token.byte) !== sign.charCodeAt(0))
+    throw new RangeError('the replication stream holds no command');
+  let value = 0;
+  for (let byte = yield Token.byte; byte !== carriageReturn; byte = yield Token.byte)
+    value = value * 10 + byte - zero;
+  yield Token.byte;
+  return value;
+}

@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
+import { writeDataSet } from '../../bench/sizes/data-set.ts';
+import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
+import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
+import { RedisStage } from '../../support/redis/redis-stage.ts';
+
+const patiently = { timeoutMs: 60_000, everyMs: 20 };
+
+for (const hasRoom of [true, false])
+  test(`an undo brings back the writes during its backup, if the backlog ${hasRoom ? 'has' : 'has lost'} them`, async (t) => {
+    putRedisOnPath();
+    const stage = new RedisStage({ server: { config: hasRoom ? [] : ['maxmemory 100mb'] } });
+    t.after(() => stage.stop());
+    await stage.startServers({ inSync: true });
+    const { a, b } = stage;
+    const directory = join(stage.folder, 'backups');
+    const run = async (...args: string[]) => {
+      const { code, out, err } = await stage.command(...args);
+      assert.equal(code, 0, out + err);
+    };
+    stage.writeGroup({ backup: { to: { directory } } });
+    await run('backup');
+    await writeDataSet(a, { shape: 'values', megabytes: 70 });
+    stage.startController();
+    await stage.untilReady();
+    const traffic = await Traffic.start({ endpoints: [a], password: a.password, writers: 1, restMs: 2 });
+    t.after(() => traffic.close());
+    const isSplit = (await a.info('redis_version'))?.startsWith('6.') === false;
+
+    const restored = run('restore', 'latest', '--yes');
+    if (isSplit) {
+      const isSaving = async () =>
+        (await readdir(join(directory, 'stage'))).some((name) => name.includes('-a.rdb.gz'));
+      await stage.until('the first part', isSaving, patiently);
+      const script = "for _ = 1, ARGV[1] do redis.call('set', 'late', string.rep('x', 1000000)) end";
+      await a.call('EVAL', script, 0, hasRoom ? 3 : 12);
+    }
+    await restored;
+    await traffic.stop();
+    const names = await readdir(join(directory, 'stage'));
+    assert.equal(
+      names.some((name) => name.endsWith('.aof.gz')),
+      isSplit && hasRoom,
+    );
+    assert.equal(names.filter((name) => name.endsWith('.rdb.gz')).length, 2);
+    assert.equal(await b.keys(), 0);
+
+    await stage.untilReady();
+    await run('restore', (await stage.status()).restores?.undo?.backup ?? '', '--keys', 'late');
+    assert.equal(await b.keys(), Number(isSplit));
+    await run('restore', '--undo', '--yes');
+    const { acked } = await traffic.report();
+    for (const node of [a, b]) assert.equal((await countLostWrites(acked, node.address)).lostWrites, 0);
+    await stage.until('the usual settings', async ({ raisedBacklogs }) => {
+      const delay = String(await a.call('CONFIG', 'GET', 'repl-diskless-sync-delay'));
+      return raisedBacklogs === undefined && delay.endsWith(',5');
+    });
+    assert.equal(await a.info('repl_backlog_size'), '1048576');
+    assert.doesNotMatch(JSON.stringify(await stage.status()), /ManualChangeUndone/);
+  });
