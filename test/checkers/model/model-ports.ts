@@ -156,11 +156,14 @@ export class ModelRedisPort implements RedisNodePort {
     });
   }
 
-  follow(primary: Endpoint): Promise<Outcome> {
-    return this.#mutate('follow', () => {
+  async follow(primary: Endpoint): Promise<Outcome> {
+    let offset = 0;
+    const outcome = await this.#mutate('follow', ({ data }) => {
+      offset = data.offset;
       this.#between.judge('follow', this.#name, primary.host);
       this.#between.world.follow(this.#name, primary.host);
     });
+    return outcome.kind === 'done' ? { ...outcome, detail: { offset } } : outcome;
   }
 
   async promote(pauseMs?: number): Promise<Outcome> {
