@@ -18,8 +18,9 @@ export async function* watched(
 export async function* inBlocks(
   content: AsyncIterable<Buffer> | Iterable<Buffer>,
   size: number,
+  allocate = (): Buffer => Buffer.allocUnsafe(size),
 ): AsyncGenerator<Buffer> {
-  let block = Buffer.allocUnsafe(size);
+  let block = allocate();
   let filled = 0;
   for await (const chunk of content)
     for (let at = 0; at < chunk.length; ) {
@@ -28,7 +29,7 @@ export async function* inBlocks(
       filled += copied;
       if (filled < size) continue;
       yield block;
-      block = Buffer.allocUnsafe(size);
+      block = allocate();
       filled = 0;
     }
   if (filled > 0) yield block.subarray(0, filled);

@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 import { constants, crc32, deflateRaw, deflateRawSync, type ZlibOptions } from 'node:zlib';
 import { inBlocks } from './chunks.ts';
 
-const blockBytes = 524_288;
+const blockBytes = 1_048_576;
 const sampleBytes = 8_192;
 /** Leaves threads for status writes, even in Node's default pool of four. */
 const blocksAtOnce = 2;
@@ -25,23 +25,29 @@ function methodFor(block: Buffer): ZlibOptions {
     const bytes = deflateRawSync(sample, method).length;
     if (bytes <= best.bytes * worthwhile) best = { method, bytes };
   }
-  return best.method;
+  // One output buffer of about the right size.
+  return { ...best.method, chunkSize: Math.ceil((1.05 * block.length * best.bytes) / sample.length) + 1_024 };
 }
 
 /** One ordinary gzip stream (RFC 1952), whose blocks are compressed side by side, each with the method that suits it. */
 export async function* gzipped(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const pending: Promise<Buffer>[] = [Promise.resolve(header)];
   let [checksum, bytes] = [0, 0];
-  for await (const block of inBlocks(content, blockBytes)) {
+  // New blocks would cost as much in garbage collection as in compression.
+  const spare: Buffer[] = [];
+  for await (const block of inBlocks(
+    content,
+    blockBytes,
+    () => spare.pop() ?? Buffer.allocUnsafe(blockBytes),
+  )) {
     checksum = crc32(block, checksum);
     bytes += block.length;
     const options = {
       ...methodFor(block),
       finishFlush: constants.Z_SYNC_FLUSH,
-      chunkSize: blockBytes + 1_024,
     };
     if (pending.length === blocksAtOnce) yield* pending.splice(0, 1);
-    pending.push(promisify(deflateRaw)(block, options));
+    pending.push(promisify(deflateRaw)(block, options).finally(() => spare.push(block)));
   }
   yield* pending;
   const trailer = Buffer.alloc(8);

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { attempt } from '../ports/error-code.ts';
@@ -29,19 +30,19 @@ const logCharacters = 8_000;
 const leastDatabases = 256;
 
 /**
- * Runs the server until stdin closes, as it does when this process dies. The data is an unlinked file on descriptor 3, so no
- * signal can leave it behind. $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases,
- * $4: whether the file is an AOF.
+ * Runs the server until stdin closes, as it does when this process dies. The data is on descriptor 3, so no signal can leave
+ * it behind: an RDB as a stream, which is loaded while it is unpacked, and an AOF as an unlinked file.
+ * $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases, $4: whether it is an AOF.
  */
 const supervisor = `
 trap '' PIPE TERM HUP
-mkdir -m 700 -- "$1" || exit
-ln -s /dev/fd/3 "$1/dump.rdb"
+mkdir -m 700 -- "$1" 2>&1 || exit
+ln -s /dev/stdin "$1/dump.rdb"
 ln -s /dev/fd/3 "$1/appendonly.aof"
 ulimit -c 0
 ulimit -v "$2" 2>/dev/null
 exec 4<&0
-"$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" --appendonly "$4" </dev/null 2>&1 &
+cat <&3 | "$0" --port 0 --unixsocket "$1/redis.sock" --dir "$1" --save '' --databases "$3" --appendonly "$4" 2>&1 &
 server=$!
 (read -r _ <&4; kill -9 "$server") >/dev/null &
 watch=$!
@@ -57,13 +58,13 @@ export async function withTemporaryServer<T>(
 ): Promise<T> {
   const program = programFor(data.memoryBytes);
   const folder = join(tmpdir(), `understudy-scratch-${randomUUID().slice(0, 8)}`);
-  const file = await unlinkedFile(`${folder}.rdb`, data);
+  const file = data.laterWrites && (await unlinkedFile(`${folder}.aof`, data));
   const limits = [Math.ceil((data.memoryBytes * 3) / 1024) + 1_048_576, Math.max(databases, leastDatabases)];
   const child = spawn(
     'sh',
     ['-c', supervisor, program, folder, ...limits.map(String), data.laterWrites ? 'yes' : 'no'],
     {
-      stdio: ['pipe', 'pipe', 'ignore', file.fd],
+      stdio: ['pipe', 'pipe', 'ignore', file?.fd ?? 'pipe'],
       detached: true,
     },
   );
@@ -84,6 +85,7 @@ export async function withTemporaryServer<T>(
     retryStrategy: () => null,
   }).on('error', () => undefined);
   try {
+    if (file === undefined) await feed(child.stdio[3] as Duplex, data);
     while (!(await hasLoaded(redis))) {
       if (hasExited) throw loadFailure(program, log);
       await delay(pollMs, undefined, { signal });
@@ -95,7 +97,7 @@ export async function withTemporaryServer<T>(
     if (redis.status !== 'end') redis.disconnect();
     child.stdin?.end();
     await exited;
-    await file.close();
+    await file?.close();
   }
 }
 
@@ -112,6 +114,16 @@ function programFor(bytes: number): string {
       `Loading it takes up to ${megabytes(bytes * 1.5)} of memory, and ${megabytes(free)} are free on this machine.`,
     );
   return program;
+}
+
+/** Stops early if the server has exited, whose log then has the reason. */
+async function feed(input: Duplex, data: Dataset): Promise<void> {
+  input.on('error', () => undefined);
+  try {
+    for await (const chunk of data.open()) if (await new Promise((done) => input.write(chunk, done))) return;
+  } finally {
+    input.destroy();
+  }
 }
 
 async function unlinkedFile(path: string, data: Dataset): Promise<FileHandle> {

@@ -81,7 +81,9 @@ export class RdbReader {
 
   /** Returns the wanted keys that this chunk completes. Throws Damaged. */
   feed(chunk: Buffer): Entry[] {
-    const unsummed = Buffer.concat([this.#tail, chunk]);
+    const replacesTail = chunk.length > checksumBytes;
+    if (replacesTail) this.#crc.update(this.#tail, this.#tail.length);
+    const unsummed = replacesTail ? chunk : Buffer.concat([this.#tail, chunk]);
     this.#tail = unsummed.subarray(-checksumBytes - 1);
     this.#crc.update(unsummed, unsummed.length - this.#tail.length);
     this.#bytes += chunk.length;

@@ -46,9 +46,12 @@ export class ByteReader {
         return;
       }
       // The mark may be torn between two chunks.
-      const whole = Math.max(0, held.length - mark.length + 1);
+      const next = await this.#more();
+      const seam = Buffer.concat([held.subarray(-mark.length), next.subarray(0, mark.length)]);
+      const mayBeTorn = next.length < mark.length || seam.includes(mark);
+      const whole = mayBeTorn ? Math.max(0, held.length - mark.length) : held.length;
       if (whole > 0) yield held.subarray(0, whole);
-      held = Buffer.concat([held.subarray(whole), await this.#more()]);
+      held = mayBeTorn ? Buffer.concat([held.subarray(whole), next]) : next;
     }
   }
 
