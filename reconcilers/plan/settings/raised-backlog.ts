@@ -83,7 +83,8 @@ const isNeeded = (group: GroupFacts, node: NodeFacts): boolean =>
 export function withRaisedBacklogs(group: GroupFacts): Status {
   const saved = savedAhead(group);
   const dataBytes = group.status.restores?.open?.bytes ?? 0;
-  const status = saved === undefined ? group.status : withRaise(group, nodeOf(group, saved), Math.floor(dataBytes / 4));
+  const status =
+    saved === undefined ? group.status : withRaise(group, nodeOf(group, saved), Math.floor(dataBytes / 4));
   if (status.raisedBacklogs === undefined) return status;
   const { raisedBacklogs: known, ...rest } = status;
   const kept = known.filter(({ node: name, raised }) => {
