@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { restoreAnnotation } from '../../../crd/annotations.ts';
 import {
   type RestoreRequest,
@@ -14,6 +15,8 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 /** Longer than a request stays valid. The command also waits this long for a controller to restart. */
 const patienceSeconds = 65;
+/** How long (ms) a store that hangs can keep a second signal from ending the command. */
+const storeMs = 5_000;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
@@ -42,9 +45,11 @@ export async function followRestore(
     for (const signal of signals) process.off(signal, cancel);
   };
   const cancel = (): void => {
-    unlisten();
+    if (current.cancel === true) return;
     say('cancelling, unless the backup is already loaded');
     update({ cancel: true });
+    // `timeout` and npm deliver one signal twice, which must not end the command before this is stored.
+    void Promise.race([submitted, delay(storeMs, undefined, { ref: false })]).then(unlisten);
   };
   for (const signal of signals) process.on(signal, cancel);
   const result = await submitted

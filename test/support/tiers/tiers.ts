@@ -72,7 +72,7 @@ const slow: readonly string[] = [
   'checkers/{advice/on-redis,crash-points/crash-points}',
   'controller/{access/postgres-commands,git/run-git,serve/page/page,tasks/other-user,traffic/traffic}',
   'controller/cli/{doctor-backups,drain,hung-program,rehearse,rollout}',
-  'controller/restore/{killed,private-store}',
+  'controller/restore/{follow-restore,killed,private-store}',
   'controller/stores/{kubernetes/rotated-authority,postgres/two-controllers}',
   'deploy/{image,node-script/{address,broken-commands,install}}',
   'e2e/servers/!(documented-acl|resync-guard|returning-standby|start-hook)',
