@@ -33,7 +33,7 @@ function methodFor(block: Buffer): ZlibOptions {
 export async function* gzipped(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const pending: Promise<Buffer>[] = [Promise.resolve(header)];
   let [checksum, bytes] = [0, 0];
-  // New blocks would cost as much in garbage collection as in compression.
+  // Blocks are reused, to spare the garbage collector.
   const spare: Buffer[] = [];
   for await (const block of inBlocks(
     content,
