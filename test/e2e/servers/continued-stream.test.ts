@@ -11,7 +11,7 @@ for (const [name, config] of [
   ['without the memory for a larger backlog', ['maxmemory 9mb']],
 ] as const)
   test(`a busy primary continues the stream of a distant successor ${name}`, async (t) => {
-    const pair = await startDistantPair(120, { config });
+    const pair = await startDistantPair(120, { config, settings: { 'repl-backlog-size': '1mb' } });
     const { primary, replica } = pair;
     const understudy = new Understudy();
     t.after(() => understudy.tearDown().finally(() => pair.stop()));

@@ -13,7 +13,9 @@ const patiently = { timeoutMs: 60_000, everyMs: 20 };
 for (const hasRoom of [true, false])
   test(`an undo brings back the writes during its backup, if the backlog ${hasRoom ? 'has' : 'has lost'} them`, async (t) => {
     putRedisOnPath();
-    const stage = new RedisStage({ server: { config: hasRoom ? [] : ['maxmemory 100mb'] } });
+    const stage = new RedisStage({
+      server: { config: hasRoom ? [] : ['maxmemory 100mb'], settings: { 'repl-backlog-size': '1mb' } },
+    });
     t.after(() => stage.stop());
     await stage.startServers({ inSync: true });
     const { a, b } = stage;
