@@ -124,7 +124,7 @@ async function positions(from: GroupNode, to: GroupNode): Promise<HandOverReply>
 }
 
 async function demote(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
-  const [demoted, replica] = await Promise.all([from.redis.follow(to.endpoint), to.redis.position()]);
+  const [replica, demoted] = await Promise.all([to.redis.position(), from.redis.follow(to.endpoint)]);
   if (demoted.kind !== 'done') return demoted;
   const finalOffset = demoted.detail?.offset;
   return {

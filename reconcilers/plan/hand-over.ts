@@ -212,6 +212,7 @@ function withinPause(state: HandOverState, stage: Stage, now: number): HandOverS
 }
 
 const afterDemote: Advance = (state, reply, now) => {
+  // safeguard: final-offset
   const offset = ('finalOffset' in reply ? reply.finalOffset : state.target?.offset) ?? 0;
   // safeguard: demotion-confirmed
   if (reply.kind === 'done') return afterDrain({ ...state, demoted: { offset, at: now } }, reply, now);

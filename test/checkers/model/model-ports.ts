@@ -113,7 +113,8 @@ export class ModelRedisPort implements RedisNodePort {
   }
 
   async position(): Promise<Reply<ReplicationPosition>> {
-    this.#polls += 1;
+    // The primary is asked at the same time as its replica.
+    if (this.#redis.role === 'replica') this.#polls += 1;
     this.#between.world.advance(this.#polls > freePolls ? pollMs : 0);
     const view = this.#view();
     if (view.state === 'silent') return lost;

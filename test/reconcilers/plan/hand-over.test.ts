@@ -135,8 +135,8 @@ test('handOver demotes the old primary before it promotes the new one, and only 
   ]);
   const demoted = trial.commands.indexOf('follow old');
   assert.deepEqual(
-    trial.commands.slice(demoted - 2, demoted),
-    ['position new', 'position old'],
+    trial.commands.slice(demoted - 3, demoted),
+    ['position new', 'position old', 'position new'],
     'the last looks before the demotion',
   );
 });

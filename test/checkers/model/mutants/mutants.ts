@@ -67,7 +67,7 @@ export const mutants: readonly Mutant[] = [
     name: 'does not pause the writers',
     breaks: 'S3',
     world: after(1, ['request'], { amidst: 'anything' }),
-    mutation: { 'write-pause': "'pauseWrites' -> 'position'" },
+    mutation: { 'write-pause': "'pauseWrites' -> 'position'", 'final-offset': '0' },
   },
   {
     name: 'drops the lag guard',
