@@ -1,4 +1,4 @@
-import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
+import { type EffectOf, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import type { History } from '../../reconcilers/lineage/history.ts';
 import type { HandOverCommand, HandOverReply } from '../../reconcilers/plan/hand-over.ts';
 import { advanceHandOver, beginHandOver, isEnd } from '../../reconcilers/plan/hand-over.ts';
@@ -109,7 +109,7 @@ async function run(
     case 'follow':
       return demote(node, to);
     case 'promote':
-      return node.redis.promote(pauseMs);
+      return promote(node, pauseMs);
     case 'resumeWrites':
       return node.redis.resumeWrites();
     case 'dropClients':
@@ -132,6 +132,15 @@ async function demote(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
     ...(replica.kind === 'done' && { position: replica.value }),
     ...(typeof finalOffset === 'number' && { finalOffset }),
   };
+}
+
+/** Redis may have refused only the pause. Taking that for a refused promotion would make a second primary. */
+async function promote({ redis }: GroupNode, pauseMs: number | undefined): Promise<Outcome> {
+  const outcome = await redis.promote(pauseMs);
+  if (pauseMs === undefined || outcome.kind !== 'refused') return outcome;
+  const position = await redis.position();
+  const isReplica = position.kind === 'done' && position.value.role === 'replica';
+  return isReplica ? outcome : unknown(outcome.message);
 }
 
 function located(reply: Reply<ReplicationPosition>): HandOverReply {
