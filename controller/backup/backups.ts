@@ -25,8 +25,9 @@ const abandonedMs = 86_400_000;
 /** The backups that are complete, the newest first. */
 export const backupsIn = (store: BackupStore): Promise<readonly Backup[]> => listed(store, true);
 
-/** Those that lack their second part. */
-export const unfinishedIn = (store: BackupStore): Promise<readonly Backup[]> => listed(store, false);
+/** Those that never got their second part. One that has lost it still holds most of the replaced data. */
+export const unfinishedIn = async (store: BackupStore): Promise<readonly Backup[]> =>
+  (await listed(store, false)).filter(({ canUndo }) => canUndo !== true);
 
 async function listed(store: BackupStore, isComplete: boolean): Promise<readonly Backup[]> {
   const names = await store.names();
