@@ -7,7 +7,7 @@ import { isBehindGate, type UnitView } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
 import { resultOfExit } from '../facts/programs/unit-exit.ts';
 import { retriedWithinMs, unitLog } from '../facts/programs/unit-failures.ts';
-import { isLoop, isResting, provedAt } from '../facts/programs/unit-run.ts';
+import { isLoop, isResting, provedAt, type UnitRun } from '../facts/programs/unit-run.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
@@ -120,10 +120,13 @@ function isRefusalExpected({ host }: NodeFacts, group: Wanted): boolean {
 function failedTrial(node: NodeFacts, group: Wanted): Cause | undefined {
   const { host, memory } = node;
   if (host.state !== 'answers') return undefined;
-  const { unitRuns } = memory;
+  const startedAt = Date.parse(group.status.transition?.startTime ?? '');
+  // Until its start, a unit still shows the crash of an earlier attempt.
+  const hasFailed = (run: UnitRun | undefined): boolean =>
+    run !== undefined && (run.crashes > 0 || isLoop(run)) && (run.failedAt ?? startedAt) >= startedAt;
   const ended = runnable(group, host.units)
     .filter((unit) => !isBehindGate(unit))
-    .find(({ name }) => (unitRuns?.[name]?.crashes ?? 0) > 0 || isLoop(unitRuns?.[name]));
+    .find(({ name }) => hasFailed(memory.unitRuns?.[name]));
   // safeguard: unit-trial
   if (ended === undefined) return undefined;
   const advice = say`${ended.name} did not stay up on ${node.name}. ${unitLog(node, ended.name)}`;

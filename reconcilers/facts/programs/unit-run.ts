@@ -19,6 +19,8 @@ export interface UnitRun extends EndingRun {
   readonly quickExits?: number;
   /** How long it lived before its last crash (ms). The next life must be longer to count as a success. */
   readonly lastedMs?: number;
+  /** The probe (ms) that found the last of these crashes or quick exits. */
+  readonly failedAt?: number;
   /** Its last run ended without an error. */
   readonly recycles?: boolean;
   /** Since when (ms) it has been on its way from such a run to the next. */
@@ -108,6 +110,7 @@ const carried = (before: UnitRun, ends: number): UnitRun => ({
   ...fresh(before, ends, before.upSince),
   crashes: before.crashes,
   quickExits: before.quickExits ?? 0,
+  ...(before.failedAt === undefined ? {} : { failedAt: before.failedAt }),
   ...(before.recycles === true ? { recycles: true } : {}),
 });
 
@@ -132,12 +135,12 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   const exitedWith = resultOfExit(unit);
   if (exit === 'quick') {
     const quickExits = (before.quickExits ?? 0) + count;
-    const tally = { ...carried(before, ends), quickExits, upSince: now };
+    const tally = { ...carried(before, ends), quickExits, upSince: now, failedAt: now };
     return isLoop(tally) ? { ...tally, exitedWith } : tally;
   }
   const lastedMs = now - processSince(before);
   const earlier = lastedMs > longestLoopMs ? 0 : before.crashes;
-  return { ends, crashes: earlier + count, upSince: now, lastedMs, exitedWith };
+  return { ends, crashes: earlier + count, upSince: now, failedAt: now, lastedMs, exitedWith };
 }
 
 /** Whether the unit is between two runs, of which the first ended as it should. */

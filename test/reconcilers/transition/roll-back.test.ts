@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Transition } from '../../../crd/status.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../reconcilers/facts/observation.ts';
-import type { UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
+import { runAfter, runBegun, type UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { isOnTrial, withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
@@ -34,6 +34,25 @@ const crash: UnitRun = { ends: 1, crashes: 1, upSince: now };
 const programEnded = {
   ...handedOver,
   ct101: { ...handedOver.ct101, memory: { unitRuns: { [units[0] ?? '']: crash } } },
+};
+const failedUnit: UnitView = {
+  name: units[0] ?? '',
+  state: 'failed',
+  restarts: 0,
+  result: 'exit-code',
+} as UnitView;
+const oldCrash = runAfter(
+  runAfter(runBegun(undefined, now - 61_000), failedUnit, now - 60_000),
+  failedUnit,
+  now,
+);
+const notStartedYet = {
+  ...handedOver,
+  ct101: {
+    redis: primaryView(),
+    host: machine('failed'),
+    memory: { unitRuns: { [failedUnit.name]: oldCrash } },
+  },
 };
 const outOfSync = { ...programEnded, ct100: { redis: replicaOf('ct101', { link: 'down' }) } };
 
@@ -71,6 +90,11 @@ const cases: readonly (readonly [string, GroupTerms, End])[] = [
     'goes on',
   ],
   ['the programs run on ct101', { ...open(), progress: {}, nodes: handedOver }, 'goes on'],
+  [
+    'a program ended on ct101 only in an earlier attempt',
+    { ...open(), progress: {}, nodes: notStartedYet },
+    'goes on',
+  ],
   ['a program ended on ct101', { ...open(), progress: {}, nodes: programEnded }, 'is reverted'],
   [
     'a program could not be started on ct101',
