@@ -9,12 +9,13 @@ import { Damaged, failureAt } from './failures.ts';
 import {
   type Backup,
   dataName,
+  filesOf,
   hasTwoParts,
   manifestName,
+  partNames,
   readManifest,
   stampOf,
   undoName,
-  writesName,
 } from './manifest.ts';
 import { expired } from './retention.ts';
 
@@ -23,23 +24,32 @@ const concurrentReads = 16;
 const abandonedMs = 86_400_000;
 
 /** The backups that are complete, the newest first. */
-export const backupsIn = (store: BackupStore): Promise<readonly Backup[]> => listed(store, true);
+export const backupsIn = (store: BackupStore): Promise<readonly Backup[]> =>
+  listed(store, (id, names) => names.has(manifestName(id)) || names.has(partNames(id).writes));
 
 /** Those that never got their second part. One that has lost it still holds most of the replaced data. */
-export const unfinishedIn = async (store: BackupStore): Promise<readonly Backup[]> =>
-  (await listed(store, false)).filter(({ canUndo }) => canUndo !== true);
+export const unfinishedIn = (store: BackupStore): Promise<readonly Backup[]> =>
+  listed(
+    store,
+    (id, names) => ![manifestName(id), partNames(id).writes, undoName(id)].some((name) => names.has(name)),
+  );
 
-async function listed(store: BackupStore, isComplete: boolean): Promise<readonly Backup[]> {
-  const names = await store.names();
-  const ids = names.flatMap((name) => (name.endsWith('.json') ? [name.slice(0, -'.json'.length)] : []));
+async function listed(
+  store: BackupStore,
+  isWanted: (id: string, names: ReadonlySet<string>) => boolean,
+): Promise<readonly Backup[]> {
+  const names = new Set(await store.names());
+  const known = new Set([...names].flatMap((name) => /^(.*)\.(?:json|parts)$/.exec(name)?.[1] ?? []));
+  const ids = [...known].filter((id) => isWanted(id, names));
   const read = async (id: string): Promise<Backup[]> => {
+    const file = names.has(manifestName(id)) ? manifestName(id) : partNames(id).manifest;
     try {
-      const backup = readManifest(id, await text(await store.read(manifestName(id))));
-      const canUndo = names.includes(undoName(id));
+      const backup = readManifest(id, await text(await store.read(file)));
+      const canUndo = names.has(undoName(id));
       return backup === undefined ? [] : [{ ...backup, ...(canUndo ? { canUndo } : {}) }];
     } catch (cause) {
       // Retention may have deleted it since the listing.
-      if (!(await store.names()).includes(manifestName(id))) return [];
+      if (!(await store.names()).includes(file)) return [];
       throw failureAt(store.place, cause);
     }
   };
@@ -47,7 +57,7 @@ async function listed(store: BackupStore, isComplete: boolean): Promise<readonly
   ids.sort().reverse();
   while (ids.length > 0)
     backups.push(...(await Promise.all(ids.splice(0, concurrentReads).map(read))).flat());
-  return backups.filter((one) => isComplete === (!hasTwoParts(one) || names.includes(writesName(one.id))));
+  return backups;
 }
 
 /** The restore before which this backup was made has come to its end, so it can be undone. */
@@ -61,10 +71,15 @@ export async function noteRestored(
 export async function removeBackup(store: BackupStore, backup: Backup): Promise<void> {
   const { id, canUndo } = backup;
   if (canUndo === true) await store.remove(undoName(id));
+  if (backup.before !== undefined) await removeParts(store, id);
+  if (hasTwoParts(backup)) return;
   await store.remove(manifestName(id));
   await store.remove(dataName(id));
-  if (hasTwoParts(backup) && (await store.names()).includes(writesName(id)))
-    await store.remove(writesName(id));
+}
+
+export async function removeParts(store: BackupStore, id: string): Promise<void> {
+  const names = await store.names();
+  for (const name of Object.values(partNames(id))) if (names.includes(name)) await store.remove(name);
 }
 
 /** Deletes expired backups, and the partial files of killed ones. */
@@ -79,12 +94,12 @@ export async function removeOld(store: BackupStore, backups: readonly Backup[], 
 /** Streams a backup's RDB. Throws UnderstudyError; a wrong checksum shows only at the end. */
 export const readBackup = (
   store: BackupStore,
-  { id, sha256 }: Pick<Backup, 'id' | 'sha256'>,
-): AsyncGenerator<Buffer> => unpacked(store, dataName(id), sha256);
+  backup: Pick<Backup, 'id' | 'format' | 'sha256'>,
+): AsyncGenerator<Buffer> => unpacked(store, filesOf(backup).data, backup.sha256);
 
 /** The same for its second part, which has only gzip's own checksum. */
 export const readLaterWrites = (store: BackupStore, { id }: Backup): AsyncGenerator<Buffer> =>
-  unpacked(store, writesName(id));
+  unpacked(store, partNames(id).writes);
 
 async function* unpacked(store: BackupStore, name: string, sha256?: string): AsyncGenerator<Buffer> {
   const file = `${store.place.replace(/\/$/, '')}/${name}`;

@@ -5,7 +5,7 @@ const count = z.int().min(0);
 
 /** What is known of a backup. It is written last: without it, a backup is a half one. */
 const manifestSchema = z.object({
-  /** 2: a second file has the writes after `offset`. Releases that would miss those do not list the backup. */
+  /** 2: it is still in two parts, of which the second has the writes after `offset`. */
   format: z.literal([1, 2]),
   group: z.string(),
   /** The node that it was taken from. */
@@ -41,11 +41,24 @@ export interface Backup extends Manifest {
 }
 
 export const dataName = (id: string): string => `${id}.rdb.gz`;
-export const writesName = (id: string): string => `${id}.aof.gz`;
-export const hasTwoParts = ({ format }: Manifest): boolean => format === 2;
+export const hasTwoParts = ({ format }: Pick<Manifest, 'format'>): boolean => format === 2;
 /** A file beside it, as the manifest cannot be changed. */
 export const undoName = (id: string): string => `${id}.undo`;
 export const manifestName = (id: string): string => `${id}.json`;
+
+type Files = Readonly<Record<'manifest' | 'data', string>>;
+
+/** Parts have names of their own, so that no script or earlier release takes the first for all of the data. */
+export const partNames = (id: string): Files & { readonly writes: string } => ({
+  manifest: `${id}.parts`,
+  data: `${id}.base.gz`,
+  writes: `${id}.aof.gz`,
+});
+
+export const filesOf = (backup: Pick<Backup, 'id' | 'format'>): Files =>
+  hasTwoParts(backup)
+    ? partNames(backup.id)
+    : { manifest: manifestName(backup.id), data: dataName(backup.id) };
 
 export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefined && problem === undefined;
 

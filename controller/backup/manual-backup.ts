@@ -1,6 +1,9 @@
+import { wordsOf } from '../ports/error-code.ts';
 import type { TaskContext } from '../ports/task.ts';
+import { backupsIn } from './backups.ts';
 import { inStore } from './in-store.ts';
-import type { Backup } from './manifest.ts';
+import { joinParts } from './join-parts.ts';
+import { type Backup, hasTwoParts } from './manifest.ts';
 import { takeBackup } from './take-backup.ts';
 
 export interface BackupChoice {
@@ -34,6 +37,25 @@ export async function manualBackup(
       from,
       signal,
     });
+    warnings.push(...(await joinBackups(context, to)).warnings);
     return { place: store.place, backup, warnings };
   });
+}
+
+/** A backup that stays in two parts can still be restored, so a failure is only a warning. */
+export async function joinBackups(
+  context: Pick<TaskContext, 'group' | 'secrets' | 'say'> & { readonly signal?: AbortSignal },
+  to: string | undefined,
+): Promise<Pick<BackupResult, 'warnings'>> {
+  const { group, secrets, signal } = context;
+  const warnings: string[] = [];
+  await inStore({ group, secrets, to }, async (store) => {
+    for (const parts of (await backupsIn(store).catch(() => [])).filter(hasTwoParts)) {
+      context.say(`joining the two parts of ${parts.id}`);
+      await joinParts({ store, signal }, parts).catch((cause: unknown) =>
+        warnings.push(`${parts.id} can be restored, but stays in two parts. ${wordsOf(cause)}`),
+      );
+    }
+  });
+  return { warnings };
 }

@@ -1,5 +1,7 @@
+import { execFile } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 
 export const foldersOnPath = (): string[] => (process.env.PATH ?? '').split(delimiter);
@@ -27,4 +29,15 @@ export function serverProgram(): string {
     'BackupFailed',
     'This machine has no redis-server to load it with. Run here: apt-get install redis-server && systemctl disable --now redis-server',
   );
+}
+
+/** Whether it is of the same series as `server`, such as "Redis 7.0.15", which can then load what it saves. */
+export async function hasServerLike(server: string): Promise<boolean> {
+  try {
+    const { stdout } = await promisify(execFile)(serverProgram(), ['--version']);
+    const [, name, series] = /^(\w+) server v=(\d+\.\d+\.)/.exec(stdout) ?? [];
+    return server.startsWith(`${name} ${series}`);
+  } catch {
+    return false;
+  }
 }

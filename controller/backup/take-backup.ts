@@ -11,15 +11,7 @@ import { backupsIn, readBackup, removeOld } from './backups.ts';
 import { byteCount, oneChunk, watched } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
 import { gzipped } from './gzip.ts';
-import {
-  type Backup,
-  dataName,
-  isRestorable,
-  type Manifest,
-  manifestName,
-  manifestText,
-  stampOf,
-} from './manifest.ts';
+import { type Backup, filesOf, isRestorable, type Manifest, manifestText, stampOf } from './manifest.ts';
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
 import { hasShrunk } from './retention.ts';
 import { keyspaceOf } from './server-facts.ts';
@@ -53,16 +45,18 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
   const at = await unusedSecond(store);
   const id = `${stampOf(at)}-${node.name}`;
+  const format = isFirstPart ? 2 : 1;
+  const files = filesOf({ id, format });
   say?.(`copying the data of ${node.name} to ${store.place}`);
   const stream = await node.snapshot();
   const { replicationId, offset } = stream;
-  const { summary, bytes, sha256 } = await upload(terms, id, stream);
+  const { summary, bytes, sha256 } = await upload(terms, files.data, stream);
   say?.('reading it back to verify it');
   const memoryBytes = view.usedMemoryBytes;
   const open = (): AsyncIterable<Buffer> =>
-    watched(readBackup(store, { id, sha256 }), () => signal?.throwIfAborted());
+    watched(readBackup(store, { id, format, sha256 }), () => signal?.throwIfAborted());
   const manifest: Manifest = {
-    format: isFirstPart ? 2 : 1,
+    format,
     group,
     node: node.name,
     time: wholeSecond(at),
@@ -79,7 +73,7 @@ export async function takeBackup(terms: BackupTerms): Promise<Backup> {
       signal,
     })),
   };
-  await store.write(manifestName(id), oneChunk(manifestText(manifest)));
+  await store.write(files.manifest, oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };
   terms.onStored?.(id);
   await applyRetention(terms, backup);
@@ -96,10 +90,11 @@ async function unusedSecond(store: BackupStore): Promise<number> {
   }
 }
 
-async function upload(
-  { store, signal }: BackupTerms,
-  id: string,
-  { content, close }: RdbStream,
+/** Checks the RDB while it packs and stores it. */
+export async function upload(
+  { store, signal }: Pick<BackupTerms, 'store' | 'signal'>,
+  name: string,
+  { content, close }: Pick<RdbStream, 'content' | 'close'>,
 ): Promise<Pick<Manifest, 'bytes' | 'sha256'> & { readonly summary: RdbSummary }> {
   const reader = new RdbReader();
   const hash = createHash('sha256');
@@ -112,11 +107,11 @@ async function upload(
     hash.update(chunk);
     bytes += chunk.length;
   });
-  await store.write(dataName(id), hashed).finally(close);
+  await store.write(name, hashed).finally(close);
   try {
     return { summary: reader.end(), bytes, sha256: hash.digest('hex') };
   } catch (cause) {
-    await store.remove(dataName(id));
+    await store.remove(name);
     throw cause;
   }
 }

@@ -53,7 +53,7 @@ rm -rf -- "$1"`;
 /** Loads the data into this machine's redis-server for as long as `work` takes. Throws UnderstudyError. */
 export async function withTemporaryServer<T>(
   data: Dataset,
-  work: (redis: Redis) => Promise<T>,
+  work: (redis: Redis, folder: string) => Promise<T>,
   { databases = 0, signal }: LoadOptions = {},
 ): Promise<T> {
   const program = programFor(data.memoryBytes);
@@ -90,7 +90,7 @@ export async function withTemporaryServer<T>(
       if (hasExited) throw loadFailure(program, log);
       await delay(pollMs, undefined, { signal });
     }
-    return await work(redis);
+    return await work(redis, folder);
   } catch (cause) {
     throw failureAt('The temporary server failed', cause);
   } finally {

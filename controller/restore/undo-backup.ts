@@ -3,7 +3,8 @@ import type { BackupStore } from '../backup/backup-store.ts';
 import { readLaterWrites, removeBackup, unfinishedIn } from '../backup/backups.ts';
 import { byteCount } from '../backup/chunks.ts';
 import { gzipped } from '../backup/gzip.ts';
-import { type Backup, isGood, isRestorable, writesName } from '../backup/manifest.ts';
+import { type Backup, isGood, isRestorable, partNames } from '../backup/manifest.ts';
+import { hasServerLike } from '../backup/server-program.ts';
 import { type BackupTerms, takeBackup } from '../backup/take-backup.ts';
 import { canLoad } from '../backup/temporary-server.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
@@ -23,8 +24,9 @@ const backUp = ({ primary, ...terms }: Terms, isFirstPart = false): Promise<Back
 export async function saveAhead(terms: Terms): Promise<void> {
   const view = await terms.primary.redis.observe();
   if (view.state !== 'answers') return;
-  // Redis 6.2 replicates TTLs as durations, which a replay would extend. `diff` needs a server to join the two parts.
-  if (view.version?.startsWith('Redis 6.') === true || !canLoad(view.usedMemoryBytes)) return;
+  const { version = '', usedMemoryBytes } = view;
+  // Redis 6.2 replicates TTLs as durations, which a replay would extend. It takes a server to join the two parts.
+  if (version.startsWith('Redis 6.') || !canLoad(usedMemoryBytes) || !(await hasServerLike(version))) return;
   await backUp(terms, true).catch(() => undefined);
 }
 
@@ -51,7 +53,7 @@ async function finish(store: BackupStore, primary: GroupNode, first: Backup): Pr
   if (view.backlog === undefined || view.backlog.start > offset + 1 || primary.snapshot === undefined)
     return undefined;
   const { content, close } = await primary.snapshot({ replicationId, offset, bytes: view.offset - offset });
-  await store.write(writesName(id), gzipped(onlyWrites(content))).finally(close);
+  await store.write(partNames(id).writes, gzipped(onlyWrites(content))).finally(close);
   await byteCount(readLaterWrites(store, first));
   return first;
 }

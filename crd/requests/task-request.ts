@@ -19,6 +19,8 @@ const requestSchema = z.object({
   kind: z.enum(kinds),
   /** The node to back up. */
   from: z.string().optional(),
+  /** Take no new backup: only join those that are in two parts. */
+  onlyJoin: z.boolean().optional(),
   /** The only sink to test. */
   sink: z.string().optional(),
   /** The IDs of the preserved snapshots to dismiss. */

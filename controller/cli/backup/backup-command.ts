@@ -1,6 +1,6 @@
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import { type Backup, isGood, isRestorable } from '../../backup/manifest.ts';
-import type { BackupChoice } from '../../backup/manual-backup.ts';
+import type { BackupChoice, BackupResult } from '../../backup/manual-backup.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { CommandOutcome } from '../outcome.ts';
@@ -14,7 +14,7 @@ export async function backupCommand(
   { from, to }: BackupChoice,
 ): Promise<CommandOutcome> {
   const { result, runBy } = await runTask(terminal, access, { kind: 'backup', from, to });
-  const { place, backup, warnings } = result;
+  const { place, backup, warnings } = result as BackupResult;
   const what = `${backup.id}: ${formatBytes(backup.bytes)} from ${backup.node}, in ${place}.`;
   return {
     code: isGood(backup) ? ExitCode.done : ExitCode.failed,

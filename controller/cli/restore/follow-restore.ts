@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { restoreAnnotation } from '../../../crd/annotations.ts';
 import {
+  type Restore,
   type RestoreRequest,
   type RestoreResult,
   restoreSteps,
@@ -19,6 +20,11 @@ const patienceSeconds = 65;
 const storeMs = 5_000;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
+export interface FollowedRestore extends RestoreResult {
+  /** The last that was seen of it while it ran. */
+  readonly running?: Restore | undefined;
+}
+
 /**
  * Submits the request and reports its steps. A signal cancels it; a second one kills only this command.
  * undefined: the restore has begun, and no controller is running.
@@ -27,7 +33,7 @@ export async function followRestore(
   access: GroupAccess,
   request: RestoreRequest,
   say: (step: string) => void,
-): Promise<RestoreResult | undefined> {
+): Promise<FollowedRestore | undefined> {
   const replace = (next: string) =>
     access.request(restoreAnnotation, (value) =>
       value === '' || value.includes(request.time) ? next : value,
@@ -68,14 +74,16 @@ async function resultOf(
   access: GroupAccess,
   { time }: RestoreRequest,
   { say, onOpen }: { readonly say: (step: string) => void; readonly onOpen: (status: Status) => void },
-): Promise<RestoreResult | undefined> {
+): Promise<FollowedRestore | undefined> {
   let result: RestoreResult | undefined;
+  let running: Restore | undefined;
   let isOpen = false;
   let shown = 0;
   const isOver = (status: Status): boolean => {
     const { open, last, refused } = status.restores ?? {};
     isOpen = open?.request === time;
     if (open !== undefined && isOpen) {
+      running = open;
       onOpen(status);
       const at = restoreSteps.indexOf(open.step);
       // Short steps pass between two reads.
@@ -104,7 +112,7 @@ async function resultOf(
     if (!isRunning) say('waiting for a controller');
     wasRunning = isRunning;
   }
-  return result;
+  return result && { ...result, running };
 }
 
 const heartbeatMs = 5_000;

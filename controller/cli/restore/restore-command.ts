@@ -19,7 +19,8 @@ import { LiveProgress } from '../live-progress.ts';
 import { type CommandOutcome, done, printOutcome, timedOut } from '../outcome.ts';
 import { recordedAfterBackup } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
-import { followRestore } from './follow-restore.ts';
+import { finishUndoBackup } from './finish-undo-backup.ts';
+import { type FollowedRestore, followRestore } from './follow-restore.ts';
 
 /** Copies single keys back while everything runs, or replaces all data by that of a backup. */
 export async function restoreCommand(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
@@ -78,10 +79,15 @@ function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<Exit
   return withGroup(options, async (access) => {
     const request = await agreedRequest(terminal, options, access);
     const progress = new LiveProgress(terminal);
-    const outcome = await carryOut(access, request, (step) => progress.step(step))
-      .then((result) => (result === undefined ? unattended(access) : outcomeOf(access, result, progress)))
-      .finally(() => progress.end());
-    return printOutcome(terminal, options, outcome);
+    try {
+      const result = await carryOut(access, request, (step) => progress.step(step));
+      const outcome = result === undefined ? unattended(access) : await outcomeOf(access, result, progress);
+      progress.end();
+      if (result?.running !== undefined) await finishUndoBackup(terminal, access, result.running);
+      return printOutcome(terminal, options, outcome);
+    } finally {
+      progress.end();
+    }
   });
 }
 
@@ -90,7 +96,7 @@ async function carryOut(
   access: GroupAccess,
   request: RestoreRequest,
   say: (step: string) => void,
-): Promise<RestoreResult | undefined> {
+): Promise<FollowedRestore | undefined> {
   const result = await followRestore(access, request, say);
   if (request.supplier !== undefined || result?.failure?.inStore !== true) return result;
   const { group, secrets } = access;

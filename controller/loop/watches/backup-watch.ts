@@ -88,11 +88,12 @@ export class BackupWatch {
   }
 
   /** Runs a manual backup in turn with the scheduled ones. A good one counts as theirs. */
-  manual<T extends { readonly backup: Backup }>(work: () => Promise<T>): Promise<T> {
+  manual<T extends { readonly backup?: Backup }>(work: () => Promise<T>): Promise<T> {
     return this.#inTurn(async () => {
       const time = isoTime(this.#clock.now());
       const result = await work();
-      if (isGood(result.backup)) this.#last = reportOf({ ...result.backup, time });
+      if (result.backup !== undefined && isGood(result.backup))
+        this.#last = reportOf({ ...result.backup, time });
       return result;
     });
   }

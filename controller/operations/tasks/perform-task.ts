@@ -21,9 +21,9 @@ type Performer = (task: Task, context: TaskContext, options: LocalOptions) => Pr
 
 /** Each kind is loaded on demand, to keep the controller small. */
 const performers = {
-  async backup({ from }, context, { to }) {
-    const { manualBackup } = await import('../../backup/manual-backup.ts');
-    return manualBackup(context, { from, to });
+  async backup({ from, onlyJoin }, context, { to }) {
+    const { joinBackups, manualBackup } = await import('../../backup/manual-backup.ts');
+    return onlyJoin === true ? joinBackups(context, to) : manualBackup(context, { from, to });
   },
   async dismiss({ snapshots = [] }, context) {
     const { dismissSnapshots } = await import('../../backup/dismiss-snapshots.ts');

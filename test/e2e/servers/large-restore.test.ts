@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readdir } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
 import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
 import { writeDataSet } from '../../bench/sizes/data-set.ts';
 import { countLostWrites } from '../../controller/traffic/lost-writes.ts';
@@ -10,8 +11,12 @@ import { RedisStage } from '../../support/redis/redis-stage.ts';
 
 const patiently = { timeoutMs: 60_000, everyMs: 20 };
 
-for (const hasRoom of [true, false])
-  test(`an undo brings back the writes during its backup, if the backlog ${hasRoom ? 'has' : 'has lost'} them`, async (t) => {
+for (const [when, hasRoom, isJoined] of [
+  ['the backlog has them', true, true],
+  ['the backlog has lost them', false, true],
+  ['its parts cannot be joined', true, false],
+] as const)
+  test(`an undo brings back the writes during its backup, if ${when}`, async (t) => {
     putRedisOnPath();
     const stage = new RedisStage({
       server: { config: hasRoom ? [] : ['maxmemory 100mb'], settings: { 'repl-backlog-size': '1mb' } },
@@ -23,6 +28,7 @@ for (const hasRoom of [true, false])
     const run = async (...args: string[]) => {
       const { code, out, err } = await stage.command(...args);
       assert.equal(code, 0, out + err);
+      return err;
     };
     stage.writeGroup({ backup: { to: { directory } } });
     await run('backup');
@@ -33,26 +39,27 @@ for (const hasRoom of [true, false])
     t.after(() => traffic.close());
     const isSplit = (await a.info('redis_version'))?.startsWith('6.') === false;
 
+    const inStore = (name = '') => join(directory, 'stage', name);
+    const named = async (part: string) => (await readdir(inStore())).filter((name) => name.includes(part));
+
     const restored = run('restore', 'latest', '--yes');
     if (isSplit) {
-      const isSaving = async () =>
-        (await readdir(join(directory, 'stage'))).some((name) => name.includes('-a.rdb.gz'));
-      await stage.until('the first part', isSaving, patiently);
+      await stage.until('the first part', async () => (await named('.base.gz')).length > 0, patiently);
+      const [first = ''] = await named('.base.gz');
+      if (!isJoined) await mkdir(inStore(first.replace(/base.*/, 'rdb.gz')));
       const script = "for _ = 1, ARGV[1] do redis.call('set', 'late', string.rep('x', 1000000)) end";
       await a.call('EVAL', script, 0, hasRoom ? 3 : 12);
     }
-    await restored;
+    const said = await restored;
     await traffic.stop();
-    const names = await readdir(join(directory, 'stage'));
-    assert.equal(
-      names.some((name) => name.endsWith('.aof.gz')),
-      isSplit && hasRoom,
-    );
-    assert.equal(names.filter((name) => name.endsWith('.rdb.gz')).length, 2);
+    const undo = (await stage.status()).restores?.undo?.backup ?? '';
+    const isInParts = isSplit && !isJoined;
+    assert.equal(said.includes('stays in two parts'), isInParts, said);
+    assert.equal((await named('.gz')).length, isInParts ? 4 : 2);
     assert.equal(await b.keys(), 0);
 
     await stage.untilReady();
-    await run('restore', (await stage.status()).restores?.undo?.backup ?? '', '--keys', 'late');
+    await run('restore', undo, '--keys', 'late');
     assert.equal(await b.keys(), Number(isSplit));
     await run('restore', '--undo', '--yes');
     const { acked } = await traffic.report();
@@ -63,4 +70,12 @@ for (const hasRoom of [true, false])
     });
     assert.equal(await a.info('repl_backlog_size'), '1048576');
     assert.doesNotMatch(JSON.stringify(await stage.status()), /ManualChangeUndone/);
+
+    if (isInParts) await rmdir(inStore(`${undo}.rdb.gz`)).then(() => run('backup'));
+    assert.deepEqual(
+      (await named(undo)).sort(),
+      ['json', 'rdb.gz', 'undo'].map((end) => `${undo}.${end}`),
+    );
+    assert.equal(JSON.parse(await readFile(inStore(`${undo}.json`), 'utf8')).format, 1);
+    assert.equal(gunzipSync(await readFile(inStore(`${undo}.rdb.gz`))).includes('\x00\x04late'), isSplit);
   });
