@@ -116,6 +116,8 @@ export class PostgresServer {
   /** One statement over a connection of its own. */
   async query(text: string): Promise<readonly unknown[]> {
     const client = new pg.Client({ connectionString: this.socketUrl });
+    // The query reports a halted server; an event without a listener would end the process.
+    client.on('error', () => undefined);
     try {
       await client.connect();
       return (await client.query(text)).rows;
