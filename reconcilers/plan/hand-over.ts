@@ -227,6 +227,8 @@ const afterDrain: Advance = (state, reply, now) => {
   const position = positionOf(reply);
   if (target === undefined || demoted === undefined || position?.role === 'primary')
     return go(state, 'promote');
+  if (position !== undefined && hasDroppedWrites(state, position))
+    return go({ ...state, end: incomplete }, 'promoteAgain');
   const isIntact = position === undefined || hasReached(position, target);
   if (position !== undefined && isIntact) {
     if (hasReached(position, { ...target, offset: demoted.offset })) return go(state, 'promote');

@@ -251,3 +251,34 @@ test('handOver is safe against every fault, and every pair of faults, at every c
     }
   assert.ok(trials > 1_000, `${trials} pairs`);
 });
+
+function ends(world: World) {
+  const nodes = simNodes(world, calm());
+  const [from, to] = [nodes.get('old'), nodes.get('new')];
+  assert.ok(from !== undefined && to !== undefined);
+  const reach = { nodes, clock: simClock(world), commandTimeoutMs: 500 };
+  return { from, to, run: () => handOver(reach, from, to, { epoch: 1, budgetMs, holdsWrites: true }) };
+}
+
+test('a promotion of which only the pause is refused makes no second primary', async () => {
+  const world = pair();
+  const { to, run } = ends(world);
+  const promote = to.redis.promote.bind(to.redis);
+  to.redis.promote = () =>
+    promote().then(() => ({ kind: 'refused', reason: 'NotAuthorised', message: 'NOPERM' }));
+  await run();
+  assert.deepEqual([world.get('old').role, world.get('new').role], ['replica', 'primary']);
+});
+
+test('a write that the replica rejects after the demotion keeps it from being promoted', async () => {
+  const world = pair();
+  const { to, run } = ends(world);
+  const position = to.redis.position.bind(to.redis);
+  to.redis.position = async () => {
+    const reply = await position();
+    const errorReplies = Number(world.get('old').role === 'replica');
+    return reply.kind === 'done' ? { ...reply, value: { ...reply.value, errorReplies } } : reply;
+  };
+  assert.equal((await run()).kind, 'refused');
+  assert.deepEqual([world.get('old').role, world.get('new').role], ['primary', 'replica']);
+});
