@@ -100,10 +100,7 @@ export class PostgresPools {
   /** The library is loaded only by who needs it. */
   async #open(connectionString: string, onLost: () => void): Promise<Pool> {
     const { default: pg } = await import('pg');
-    const { client: first, config } = await connectPostgres(connectionString, limitMs, {
-      onlyReads: true,
-      isUnattended: true,
-    });
+    const { client: first, config } = await connectPostgres(connectionString, limitMs, { onlyReads: true });
     void first.end().catch(() => undefined);
     const pool = new pg.Pool({
       ...config,

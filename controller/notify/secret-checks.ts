@@ -2,11 +2,14 @@ import type { FailoverGroup } from '../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../crd/spec/secret-source.ts';
 import type { Finding, Reason } from '../../reconcilers/reasons.ts';
 import { skipsVerification } from '../heartbeats/postgres/connect.ts';
+import { connectionWarning } from '../heartbeats/postgres/connection-string.ts';
 import type { SecretsPort } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { plainLoginWarning, smtpUrl } from './email.ts';
 
 const connectMs = 5_000;
+const unverified =
+  "As in psql, this sslmode does not fully verify the server's certificate, although it is valid. Set sslmode=verify-full.";
 
 /** Reads every secret that the spec names, and reports those that are unreadable or unsafe. */
 export async function checkSecrets(
@@ -24,12 +27,11 @@ export async function checkSecrets(
       const value = await secrets.read(source, { field, isPassword, namespace });
       const text = value.current.reveal().trim();
       if (field.endsWith('.smtpFrom')) return found('mail-without-tls', plainLoginWarning(smtpUrl(text)));
-      if (field.endsWith('.postgres.connectionFrom') && (await skipsVerification(text, connectMs)))
-        return found(
-          'postgres-unverified',
-          "As in psql, this sslmode does not fully verify the server's certificate, although it is valid. Set sslmode=verify-full.",
-        );
-      return [];
+      if (!field.endsWith('.postgres.connectionFrom')) return [];
+      return [
+        ...found('postgres-unverified', (await skipsVerification(text, connectMs)) ? unverified : undefined),
+        ...found('SettingIgnored', connectionWarning(text)),
+      ];
     } catch (cause) {
       if (cause instanceof UnderstudyError) return found('unreadable-secret', cause.message);
       throw cause;

@@ -111,7 +111,7 @@ export async function writeTable(
 ): Promise<Delivery> {
   let client: Client | undefined;
   try {
-    ({ client } = await connectPostgres(connectionString, limitMs, { isUnattended: !isTrial }));
+    ({ client } = await connectPostgres(connectionString, limitMs));
     const deadline = performance.now() + limitMs - 1000;
     for (;;) {
       try {

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { checkGitOptions } from '../../git/git-options.ts';
-import { toleratedFlaw } from '../../heartbeats/postgres/connection-string.ts';
+import { connectionWarning } from '../../heartbeats/postgres/connection-string.ts';
 import { nodeElectionTimes } from '../../leadership/succession.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerEvent } from '../../loop/controller.ts';
@@ -41,13 +41,10 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   checkPortOptions(options);
   const source = checkGitOptions(options);
   const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
-  const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, {
-    mustWrite: true,
-    isUnattended: true,
-  });
-  const flaw = toleratedFlaw(await database.readConnectionString());
+  const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, { mustWrite: true });
+  const flaw = connectionWarning(await database.readConnectionString());
   const slips = new Map(options.slips);
-  if (flaw !== undefined) slips.set('database', `Commands refuse ${databaseFrom}, because ${flaw}`);
+  if (flaw !== undefined) slips.set('database', `${databaseFrom}: ${flaw}`);
   const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
   const copyFile = await ownCopyFile(databaseFrom, stateDir);

@@ -1,6 +1,6 @@
 import type { Client, ClientConfig, Connection } from 'pg';
 import { invalidString } from './connection-string.ts';
-import type { ConnectionParameters } from './keywords.ts';
+import type { ConnectionParameters } from './protection.ts';
 
 /** A client that enforces require_auth and channel_binding=require, which node-postgres does not. */
 export async function clientClassFor(parameters: ConnectionParameters): Promise<typeof Client> {

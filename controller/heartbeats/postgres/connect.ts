@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client, ClientConfig } from 'pg';
 import { clientClassFor } from './checked-login.ts';
-import { invalidString, parseConnectionString, requestedSslMode, tlsAttempts } from './connection-string.ts';
-import type { ConnectionParameters } from './keywords.ts';
+import { invalidString, parseConnectionString, tlsAttempts } from './connection-string.ts';
+import { type ConnectionParameters, requestedSslMode } from './protection.ts';
 
 interface Connection {
   readonly client: Client;
@@ -17,8 +17,6 @@ interface Purpose {
   readonly mustWrite?: boolean;
   /** A standby will do, if the string prefers one. */
   readonly onlyReads?: boolean;
-  /** See `parseConnectionString`. */
-  readonly isUnattended?: boolean;
 }
 
 /** Parameters that node-postgres takes under the same name. */
@@ -48,9 +46,9 @@ const sessionTests: Readonly<Record<string, string>> = {
 export async function connectPostgres(
   connectionString: string,
   limitMs: number,
-  purpose: Purpose,
+  purpose: Purpose = {},
 ): Promise<Connection> {
-  return connect(parseConnectionString(connectionString, purpose.isUnattended), limitMs, purpose);
+  return connect(parseConnectionString(connectionString), limitMs, purpose);
 }
 
 /** Whether the string asks for TLS without full verification, although the server would pass it. */

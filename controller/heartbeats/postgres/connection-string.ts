@@ -1,8 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { type ConnectionOptions, checkServerIdentity, type SecureVersion } from 'node:tls';
-import { attempt, codeOf, wordsOf } from '../../ports/error-code.ts';
+import { attempt, codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { type ConnectionParameters, type Flaw, flawOf, meantKeyword } from './keywords.ts';
+import { flawOf } from './keywords.ts';
+import { type ConnectionParameters, protectionOf, requestedSslMode } from './protection.ts';
 
 /** `why` must not quote the string, which holds a password. */
 export const invalidString = (why: string): UnderstudyError =>
@@ -17,55 +18,49 @@ const variables = {
   target_session_attrs: 'PGTARGETSESSIONATTRS',
 };
 
-/**
- * Parses a URI or keyword/value pairs as libpq does, and node-postgres's two socket forms. Throws UnderstudyError.
- * `isUnattended`: only an unsafe flaw is refused, since the others are not worth a controller's failover.
- */
-export function parseConnectionString(written: string, isUnattended = false): ConnectionParameters {
+/** Parses a URI or keyword/value pairs as libpq does, and node-postgres's two socket forms. Throws UnderstudyError. */
+export const parseConnectionString = (written: string): ConnectionParameters => read(written).parameters;
+
+/** What is ignored or read in another way, in sentences. A string that cannot be used has none. */
+export const connectionWarning = (written: string): string | undefined =>
+  attempt(() =>
+    read(written)
+      .warnings.map((one) => `The connection string has ${one}`)
+      .join(' '),
+  ) || undefined;
+
+function read(written: string): { parameters: ConnectionParameters; warnings: readonly string[] } {
   const text = written.trim();
   if (text.startsWith('/')) {
     const [host, dbname] = text.split(' ');
-    return { host, dbname };
+    return { parameters: { host, dbname }, warnings: [] };
   }
   const isUri = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i.test(text);
-  const given = isUri ? fromUri(text) : fromKeywords(text);
   const entries = [
     ...Object.entries(variables)
       .map(([keyword, name]): Entry => [keyword, process.env[name] ?? ''])
       .filter(hasValue),
-    ...(isUnattended ? withMeantSslMode(given) : given),
+    ...(isUri ? fromUri(text) : fromKeywords(text)),
   ];
   const parameters = Object.fromEntries(entries.filter(hasValue));
-  const flaw = [
-    isUri && !/^(postg|pg|psql|socket:)/i.test(text) ? foreignScheme : undefined,
-    ...[...new Map(entries)].map(([keyword, value]) => flawOf(keyword, value, parameters)),
-  ].find((one) => one !== undefined && (one.isUnsafe || !isUnattended));
-  if (flaw !== undefined) throw invalidString(flaw.why);
-  return parameters;
-}
-
-/** Why commands refuse a string that a controller accepts. */
-export function toleratedFlaw(written: string): string | undefined {
-  try {
-    parseConnectionString(written);
-    return undefined;
-  } catch (cause) {
-    return attempt(() => parseConnectionString(written, true)) && wordsOf(cause);
-  }
+  const warnings = [...new Map(entries)].flatMap(([keyword, value]) => {
+    const flaw = flawOf(keyword, value, parameters);
+    if (flaw === undefined) return [];
+    if (flaw.isFatal) throw invalidString(`has ${flaw.what}. ${flaw.remedy}`);
+    const added = protectionOf(keyword, value, parameters);
+    Object.assign(parameters, added);
+    const meaning = Object.keys(added).map((name) => (name === 'sslmode' ? `sslmode=${added[name]}` : name));
+    return meaning.length === 0
+      ? `${flaw.what}, which is ignored. ${flaw.remedy}`
+      : `${flaw.what}, which counts as ${meaning.join(' and ')}. Write that as psql takes it.`;
+  });
+  if (isUri && !/^(postg|pg|psql|socket:)/i.test(text))
+    warnings.push('an unknown scheme. Begin it with postgres://');
+  if (text.includes('\ufffd')) warnings.push('bytes that are not UTF-8. Save it as UTF-8.');
+  return { parameters, warnings };
 }
 
 const hasValue = ([, value]: Entry): boolean => value !== '';
-const foreignScheme: Flaw = { why: 'has an unknown scheme. Begin it with postgres://', isUnsafe: false };
-
-/** A misspelt sslmode may add protection to the default, but never removes any. */
-function withMeantSslMode(entries: readonly Entry[]): readonly Entry[] {
-  if (requestedSslMode(Object.fromEntries(entries)) !== undefined) return entries;
-  return entries.map(([keyword, value]) =>
-    meantKeyword(keyword) === 'sslmode'
-      ? ['sslmode', value.replace(/^(disable|allow)$/, 'prefer')]
-      : [keyword, value],
-  );
-}
 
 type Entry = readonly [string, string];
 
@@ -120,25 +115,6 @@ function splitAt(text: string, separator: string): Entry {
 const decoded = (text: string): string =>
   text.replace(/(?:%[0-9a-f]{2})+/gi, (bytes) => Buffer.from(bytes.replaceAll('%', ''), 'hex').toString());
 
-/** `ssl=…` is JDBC's and node-postgres's spelling. */
-const sslAliases: Readonly<Record<string, string>> = {
-  true: 'require',
-  1: 'verify-full',
-  0: 'disable',
-  false: 'disable',
-};
-
-/** The mode that the string or the environment asks for. A string that names a certificate never falls back to plain text. */
-export function requestedSslMode(parameters: ConnectionParameters): string | undefined {
-  const { sslmode, ssl, sslrootcert, sslcert, sslnegotiation } = parameters;
-  if (sslmode !== undefined) return sslmode;
-  if (ssl !== undefined) return sslAliases[ssl] ?? ssl;
-  if (sslrootcert === 'system') return 'verify-full';
-  const impliesTls = (sslrootcert ?? sslcert) !== undefined || sslnegotiation === 'direct';
-  if (parameters.requiressl === '1' && !process.env.PGSSLMODE?.startsWith('verify')) return 'require';
-  return process.env.PGSSLMODE || (impliesTls ? 'require' : undefined);
-}
-
 /** The TLS options to try in turn, as libpq does; false is plain text. Throws UnderstudyError. */
 export async function tlsAttempts(
   parameters: ConnectionParameters,
@@ -180,12 +156,13 @@ export async function tlsAttempts(
       return [full];
     default:
       throw invalidString(
-        'has an unknown sslmode. Use disable, allow, prefer, require, verify-ca or verify-full.',
+        'gets an unknown sslmode from PGSSLMODE. Use disable, allow, prefer, require, verify-ca or verify-full.',
       );
   }
 }
 
-const tlsVersion = (text: string | undefined) => text?.replace(/^tlsv/i, 'TLSv') as SecureVersion | undefined;
+const tlsVersion = (text = '') =>
+  /^tlsv1(\.[123])?$/i.exec(text)?.[0].replace(/^tlsv/i, 'TLSv') as SecureVersion | undefined;
 
 /** The files that `openssl rehash` has named. */
 async function revocationLists({ sslcrldir: folder }: ConnectionParameters): Promise<string[]> {

@@ -1,14 +1,13 @@
 import { nearest } from '../../../crd/nearest-name.ts';
+import { authMethods, type ConnectionParameters, sslModes } from './protection.ts';
 
-/** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
-export type ConnectionParameters = Readonly<Record<string, string | undefined>>;
-
-/** A part of a connection string that cannot be honoured. */
+/** An entry of a connection string that libpq would refuse, or that we cannot honour. */
 export interface Flaw {
-  /** Follows "the connection string". It quotes no value, since a missing one makes the password the value. */
-  readonly why: string;
-  /** Going on without it could reach another server, or protect the login less than was asked. */
-  readonly isUnsafe: boolean;
+  /** It quotes no value, since a missing one makes the password the value. */
+  readonly what: string;
+  readonly remedy: string;
+  /** Going on would log in to a server that the string does not name. */
+  readonly isFatal: boolean;
 }
 
 /** Returns what to write instead of a value that cannot be honoured. */
@@ -24,10 +23,7 @@ const each = (keywords: string, rule: Rule = () => undefined) =>
   Object.fromEntries(keywords.split(' ').map((keyword) => [keyword, rule]));
 const countOf = (list = ''): number => list.split(',').length;
 
-const method = '(password|md5|gss|sspi|scram-sha-256|oauth|none)';
-
-/** Where to connect, as whom, and how safely. */
-const safetyRules: Readonly<Record<string, Rule>> = {
+const rules: Readonly<Record<string, Rule>> = {
   ...each('host dbname user password sslcert sslkey sslpassword sslrootcert sslcrl sslcrldir'),
   ...each(
     'ssl_min_protocol_version ssl_max_protocol_version',
@@ -40,20 +36,13 @@ const safetyRules: Readonly<Record<string, Rule>> = {
       ? undefined
       : 'Give one port, or one for each host.',
   service: () => 'Write the parameters of that service into the string.',
-  sslmode: oneOf('disable', 'allow', 'prefer', 'require', 'no-verify', 'verify-ca', 'verify-full'),
+  sslmode: oneOf(...sslModes),
   ssl: matching(/^(true|false|0|1|disable|allow|prefer|require|no-verify|verify-(ca|full))$/, 'sslmode'),
   requiressl: oneOf('0', '1'),
   sslnegotiation: oneOf('postgres', 'direct'),
   channel_binding: oneOf('disable', 'prefer', 'require'),
   gssencmode: oneOf('disable', 'prefer'),
-  require_auth: matching(
-    new RegExp(`^((!?)${method}(,\\2${method})*)?$`),
-    'a list of methods, such as scram-sha-256 or !password,!md5',
-  ),
-};
-
-const rules: Readonly<Record<string, Rule>> = {
-  ...safetyRules,
+  require_auth: matching(authMethods, 'a list of methods, such as scram-sha-256 or !password,!md5'),
   ...each('options application_name fallback_application_name client_encoding sslcompression'),
   // These matter only to methods of authentication that fail anyway.
   ...each('krbsrvname gsslib gssdelegation oauth_issuer oauth_client_id oauth_client_secret oauth_scope'),
@@ -81,27 +70,21 @@ const rules: Readonly<Record<string, Rule>> = {
   schema: matching(/^public$/, "the role's search_path"),
 };
 
-/** The keyword that an unknown one resembles. */
-export const meantKeyword = (keyword: string): string | undefined =>
-  nearest(keyword.toLowerCase(), Object.keys(rules));
-
 export function flawOf(keyword: string, value: string, all: ConnectionParameters): Flaw | undefined {
   if (Object.hasOwn(rules, keyword)) {
     const remedy = rules[keyword]?.(value, all);
-    const isUnsafe = keyword in safetyRules && value !== '';
+    const what = `a value for ${keyword} that is invalid or not supported`;
     return remedy === undefined
       ? undefined
-      : { why: `has a value for ${keyword} that is invalid or not supported. ${remedy}`, isUnsafe };
+      : { what, remedy, isFatal: keyword === 'service' && value !== '' };
   }
   // Anything but a word may be the rest of a password.
-  const name = /^[A-Za-z_.-]{1,40}$/.test(keyword) ? `the unknown keyword ${keyword}` : 'an unknown keyword';
-  if (/^"?([\w+:]+:\/\/|host=)/.test(value))
-    return { why: `has ${name}. Keep only what follows the =, without quotes.`, isUnsafe: true };
-  const meant = meantKeyword(keyword);
-  const isUnsafe =
-    (all.host ?? all.hostaddr) === undefined ||
-    (meant !== undefined && meant in safetyRules) ||
-    /ssl|tls|cert|crypt|secur|verif|requir|auth|^(db|database)$/i.test(keyword) ||
-    /^(require|verify)/i.test(value);
-  return { why: `has ${name}. ${meant === undefined ? 'Remove it.' : `Did you mean ${meant}?`}`, isUnsafe };
+  const what = /^[A-Za-z_.-]{1,40}$/.test(keyword) ? `the unknown keyword ${keyword}` : 'an unknown keyword';
+  const hasNoServer = (all.host ?? all.hostaddr) === undefined;
+  if (hasNoServer && /^"?([\w+:]+:\/\/|host=)/.test(value))
+    return { what, remedy: 'Keep only what follows the =, without quotes.', isFatal: true };
+  const isHost = /^(pg|db_?|postgres_)?(host_?(name)?|server|addr(ess)?)$/i.test(keyword);
+  const meant = isHost ? 'host' : nearest(keyword.slice(0, 40).toLowerCase(), Object.keys(rules));
+  const remedy = meant === undefined ? 'Remove it.' : `Did you mean ${meant}?`;
+  return { what, remedy, isFatal: hasNoServer && meant?.startsWith('host') === true };
 }

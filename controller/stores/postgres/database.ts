@@ -33,7 +33,7 @@ export class Database {
   /** The file with the connection string. It is read for each connection, so the password can change. */
   readonly file: string;
   readonly #limitMs: number;
-  readonly #purpose: { readonly mustWrite: boolean; readonly isUnattended: boolean };
+  readonly #purpose: { readonly mustWrite: boolean };
   readonly #queue = new PQueue({ concurrency: 1 });
   /** The text that was last read from the file, shared with the other connections. */
   #last: { connectionString?: string } = {};
@@ -42,10 +42,10 @@ export class Database {
   #isClosed = false;
 
   /** `mustWrite`: a read-only server is a fault for reads too, since its rows may be outdated. */
-  constructor(file: string, limitMs: number, { mustWrite = false, isUnattended = false } = {}) {
+  constructor(file: string, limitMs: number, { mustWrite = false } = {}) {
     this.file = file;
     this.#limitMs = limitMs;
-    this.#purpose = { mustWrite, isUnattended };
+    this.#purpose = { mustWrite };
   }
 
   /** Another connection to the same database. */

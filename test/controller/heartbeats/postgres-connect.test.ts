@@ -4,6 +4,7 @@ import { chmod, chown, copyFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
+import { connectionWarning } from '../../../controller/heartbeats/postgres/connection-string.ts';
 import { PostgresPools } from '../../../controller/heartbeats/postgres-pools.ts';
 import { checkSecrets } from '../../../controller/notify/secret-checks.ts';
 import { writeTable } from '../../../controller/notify/table-sink.ts';
@@ -91,9 +92,9 @@ const byPsql = (text: string) =>
   );
 
 /** The transport, or why there is none. */
-async function byStore(text: string, isUnattended = false): Promise<string> {
+async function byStore(text: string): Promise<string> {
   await writeFile(stringFile, filled(text));
-  const database = new Database(stringFile, 10_000, { isUnattended });
+  const database = new Database(stringFile, 10_000);
   return database
     .run<{ ssl: number }>(() => usesTls)
     .then(
@@ -153,16 +154,11 @@ for (const [text, expected] of [
     assert.doesNotMatch(JSON.stringify([reply, delivery]), /hunter2/);
   });
 
-for (const [text, keyword, forController] of [
+for (const [text, keyword] of [
   [`DATABASE_URL=${uri}`, 'DATABASE_URL'],
   ['PGHOST=127.0.0.1\nPGPASSWORD=hunter2', 'PGHOST'],
   ['Server=127.0.0.1;Password=hunter2', 'Server'],
   [`hots=127.0.0.1 ${keywords}`, 'hots'],
-  [`host=127.0.0.1 ${keywords} prot=PORT`, 'prot'],
-  [`host=127.0.0.1 ${keywords} port=PORT,PORT`, 'port'],
-  ['host=127.0.0.1 sslmode= password=hunter2', 'sslmode'],
-  [`${plain}?tls=true`, 'tls'],
-  [`${plain}?gssencmode=require`, 'gssencmode'],
   [`${plain}?channel_binding=required`, 'channel_binding'],
   [`${plain}?channel_binding=require`, 'channel_binding'],
   [`${clear}?channel_binding=require`, 'channel_binding'],
@@ -170,8 +166,46 @@ for (const [text, keyword, forController] of [
   [`${clear}?require_auth=!md5,!password`, 'require_auth'],
   [`${plain}?require_auth=scram-sha-256`, 'require_auth'],
   [`${uri}?sslmode=verify-ca&sslrootcert=OUR_CA&sslcrldir=OUR_CA`, 'sslcrldir'],
-  [`${uri}?sslmode=require&ssl_root_cert=OTHER_CA`, 'ssl_root_cert'],
-  [`${uri}?ssl_min_protocol_version=1.3`, 'ssl_min_protocol_version'],
+] as const)
+  test(`psql and the store refuse ${JSON.stringify(text)}`, async () => {
+    assert.equal(await byPsql(text), 'refused');
+    const refusal = await byStore(text);
+    assert.match(refusal, new RegExp(`connection string .*${keyword}`));
+    assert.doesNotMatch(refusal, /hunter2/);
+  });
+
+const named = uri.replace('127.0.0.1', 'localhost');
+const withoutProtection = `sslaccept=accept_invalid_certs socket_timeout=10 schema=x ApplicationName=bot currentSchema=x
+  sslfactory=org.postgresql.ssl.NonValidatingFactory sslResponseTimeout=5 sslidentity=a.p12 useSSL=false database=other
+  gssEncMode=disable targetServerType=primary TrustServerCertificate=true rejectUnauthorized=false
+  authenticationPluginClassName=x ssl_max_protocol_version=1.3 sslpasswordcallback=x channelBinding=prefer`;
+
+for (const [text = '', keyword = '', outcome = ''] of [
+  ...withoutProtection.split(/\s+/).map((pair) => [`${plain}?${pair}`, pair.split('=')[0], '^plain']),
+  ['postgres:///postgres?socket_timeout=10', 'socket_timeout', '^plain'],
+  [`host=127.0.0.1 ${keywords} prot=PORT`, 'prot', '^encrypted'],
+  [`host=127.0.0.1 ${keywords} port=PORT,PORT`, 'port', '^encrypted'],
+  ['host=127.0.0.1 sslmode= password=hunter2', 'sslmode', 'certificate'],
+  [`${clear}?sslmode=REQUIRED`, 'sslmode', '^encrypted'],
+  [`${plain}?tls=true`, 'tls', 'pg_hba'],
+  [`${plain}?requireSSL=true`, 'requireSSL', 'pg_hba'],
+  [`${plain}?sslmode=prefer&sslMode=REQUIRED`, 'sslMode', 'pg_hba'],
+  [`${clear}?useSSL=true`, 'useSSL', '^encrypted'],
+  [`${clear}?gssencmode=require`, 'gssencmode', 'certificate'],
+  [`${clear}?sslaccept=strict`, 'sslaccept', 'certificate'],
+  [`${clear}?sslmode=verify-full&sslaccept=accept_invalid_certs`, 'sslaccept', 'certificate'],
+  [`${named}?sslaccept=strict&sslcert=OUR_CA`, 'sslaccept', '^encrypted'],
+  [`${plain}?sslaccept=strict&sslmode=disable`, 'sslaccept', '^plain'],
+  [`${clear}?ssl=true&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory`, 'sslfactory', 'certificate'],
+  [`${clear}?rejectUnauthorized=true`, 'rejectUnauthorized', 'certificate'],
+  [`${clear}?TrustServerCertificate=false`, 'TrustServerCertificate', 'certificate'],
+  [`${clear}?channelBinding=require`, 'channelBinding', 'channel_binding'],
+  [`${uri}?channel_binding=required`, 'channel_binding', '^encrypted'],
+  [`${clear}?requireAuth=!pasword`, 'requireAuth', 'require_auth'],
+  [`${uri}?sslmode=require&ssl_root_cert=OTHER_CA`, 'ssl_root_cert', 'certificate'],
+  [`${uri}?ssl_ca=OUR_CA`, 'ssl_ca', '^encrypted'],
+  [`${uri}?ssl_min_protocol_version=1.3`, 'ssl_min_protocol_version', 'protocol version'],
+  [`${uri}?ssl_min_protocol_version=1.2`, 'ssl_min_protocol_version', '^encrypted'],
   [`${clear}?ssl_mode=verify-full`, 'ssl_mode', 'certificate'],
   [`${clear}?sslMode=require`, 'sslMode', '^encrypted'],
   [`${clear}?ssl-mode=disable`, 'ssl-mode', '^encrypted'],
@@ -180,13 +214,13 @@ for (const [text, keyword, forController] of [
   [`${plain}?connect_timeout=5s`, 'connect_timeout', '^plain'],
   [`${plain}?pool_max_conns=4`, 'pool_max_conns', '^plain'],
   [plain.replace('postgres', 'mysql'), 'scheme', '^plain'],
-] as const)
-  test(`psql and a command refuse ${JSON.stringify(text)}, and a controller goes on only if that is safe`, async () => {
+])
+  test(`${text} gets a warning, and all the protection that it asks for`, async () => {
     assert.equal(await byPsql(text), 'refused');
-    const refusal = await byStore(text);
-    assert.match(refusal, new RegExp(`connection string .*${keyword}`));
-    assert.doesNotMatch(refusal, /hunter2/);
-    assert.match(await byStore(text, true), new RegExp(forController ?? keyword));
+    assert.match(await byStore(text), new RegExp(outcome));
+    const warning = connectionWarning(filled(text)) ?? '';
+    assert.ok(warning.includes(keyword), warning);
+    assert.doesNotMatch(warning, /hunter2/);
   });
 
 test('the keywords of newer libpq releases and of hosting services are accepted', async () => {
@@ -215,6 +249,7 @@ test('doctor reports a connection that would pass verification but does not ask 
   assert.deepEqual(await found('sslmode=require sslrootcert=OUR_CA'), ['postgres-unverified']);
   assert.deepEqual(await found('sslmode=verify-full sslrootcert=OUR_CA'), []);
   assert.deepEqual(await found('sslmode=require'), []);
+  assert.deepEqual(await found('socket_timeout=1'), ['SettingIgnored']);
 });
 
 test('the unit of the virtual IP needs no row in the table of programs', async () => {

@@ -1,0 +1,119 @@
+/** What a keyword of another driver, or a misspelt one, asks for in libpq's terms. It can only add protection. */
+import { nearest } from '../../../crd/nearest-name.ts';
+
+/** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
+export type ConnectionParameters = Readonly<Record<string, string | undefined>>;
+
+/** `ssl=…` is JDBC's and node-postgres's spelling. */
+const sslAliases: Readonly<Record<string, string>> = {
+  true: 'require',
+  1: 'verify-full',
+  0: 'disable',
+  false: 'disable',
+};
+
+/** The mode that the string or the environment asks for. A string that names a certificate never falls back to plain text. */
+export function requestedSslMode(parameters: ConnectionParameters): string | undefined {
+  const { sslmode, ssl, sslrootcert, sslcert, sslnegotiation } = parameters;
+  if (sslmode !== undefined) return sslmode;
+  if (ssl !== undefined) return sslAliases[ssl] ?? ssl;
+  if (sslrootcert === 'system') return 'verify-full';
+  const impliesTls = (sslrootcert ?? sslcert) !== undefined || sslnegotiation === 'direct';
+  if (parameters.requiressl === '1' && !process.env.PGSSLMODE?.startsWith('verify')) return 'require';
+  return process.env.PGSSLMODE || (impliesTls ? 'require' : undefined);
+}
+
+/** From the weakest to the strictest. */
+export const sslModes = ['disable', 'allow', 'prefer', 'no-verify', 'require', 'verify-ca', 'verify-full'];
+
+const method = '(password|md5|gss|sspi|scram-sha-256|oauth|none)';
+export const authMethods = new RegExp(`^((!?)${method}(,\\2${method})*)?$`);
+
+type Reading = (value: string, all: ConnectionParameters) => ConnectionParameters;
+
+const isOptional = (value: string): boolean =>
+  /^(0|false|off|no|none|disabled?|allow|prefer(red)?)$/i.test(value);
+const isOn = (value: string): boolean => /^(1|true|on|yes|enabled?|mandatory|required?)$/i.test(value);
+
+function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParameters {
+  const rank = sslModes.indexOf(requestedSslMode(all) ?? 'prefer');
+  return rank < sslModes.indexOf(sslmode) ? { sslmode } : {};
+}
+
+/** A string that turns TLS off has no certificate to verify. */
+const verified = (sslmode: string, all: ConnectionParameters): ConnectionParameters =>
+  requestedSslMode(all) === 'disable' ? {} : atLeast(sslmode, all);
+
+/** A value that nobody knows gets the strictest mode. */
+const mode: Reading = (value, all) => {
+  if (isOptional(value))
+    return sslModes.includes(requestedSslMode(all) ?? 'prefer') ? {} : { sslmode: 'prefer' };
+  if (isOn(value) || /^(no|skip).?verify$/i.test(value)) return atLeast('require', all);
+  return atLeast(/^verify.?ca$/i.test(value) ? 'verify-ca' : 'verify-full', all);
+};
+
+const file =
+  (keyword: string): Reading =>
+  (value, all) =>
+    all[keyword] === undefined ? { [keyword]: value } : {};
+
+/** By the letters of the keyword. */
+const readings: Readonly<Record<string, Reading>> = {
+  sslmode: mode,
+  tlsmode: mode,
+  sslrootcert: file('sslrootcert'),
+  sslcrl: file('sslcrl'),
+  sslcrldir: file('sslcrldir'),
+  channelbinding: (value) => (isOptional(value) ? {} : { channel_binding: 'require' }),
+  // GSSAPI encrypts and proves who the server is, as verified TLS does.
+  gssencmode: (value, all) => (isOptional(value) ? {} : atLeast('verify-full', all)),
+  requireauth: (value, { require_auth: given = value }) => {
+    const methods = value.toLowerCase().replaceAll(' ', '');
+    return { require_auth: given === value && authMethods.test(methods) ? methods : 'scram-sha-256' };
+  },
+  sslminprotocolversion: (value, { ssl_min_protocol_version: given = value }) => ({
+    ssl_min_protocol_version: [value, given].every((one) => /1([._][012])?$/.test(one))
+      ? 'TLSv1.2'
+      : 'TLSv1.3',
+  }),
+  // Prisma's sslcert is the certificate of the authority.
+  sslaccept: (value, all) => ({
+    ...(value !== 'accept_invalid_certs' && verified('verify-full', all)),
+    ...(value === 'strict' &&
+      all.sslcert !== undefined &&
+      all.sslkey === undefined &&
+      file('sslrootcert')(all.sslcert, all)),
+  }),
+  sslfactory: (value, all) => (/(NonValidating|LibPQ)Factory$/.test(value) ? {} : verified('verify-ca', all)),
+  sslfactoryarg: (value, all) =>
+    value.startsWith('file:') ? file('sslrootcert')(value.slice('file:'.length), all) : {},
+};
+
+/** These resemble the keywords above, but protect nothing. */
+const harmless = ['sslcert', 'sslkey', 'sslsni', 'sslcertmode', 'sslcompression', 'sslmaxprotocolversion'];
+
+/** The parameters to add for an entry that libpq would refuse. */
+export function protectionOf(
+  keyword: string,
+  value: string,
+  all: ConnectionParameters,
+): ConnectionParameters {
+  const name = keyword.toLowerCase().replace(/^(pg|amp;)|[^a-z]/g, '');
+  if (value === '') return {};
+  if (name === 'ssl' && all.sslmode === undefined) return mode(value, all);
+  if (/^(ssl|tls)?(ca(cert)?|rootcert(ificate)?)(file)?$/.test(name)) return file('sslrootcert')(value, all);
+  const meant =
+    name.length < 6 ? undefined : nearest(name, [...Object.keys(readings), ...harmless, 'requiressl']);
+  if (meant !== undefined && meant !== 'requiressl') return readings[meant]?.(value, all) ?? {};
+  return switchOf(name, value, all);
+}
+
+/** Such as `useSSL=true`, `rejectUnauthorized=true` or `TrustServerCertificate=false`. */
+function switchOf(name: string, value: string, all: ConnectionParameters): ConnectionParameters {
+  const isStrict = /^(strict|verify.?(ca|full|identity))$/i.test(value);
+  if (!/ssl|tls|cert|crypt|secure|verify|unauthori|checkhost/.test(name)) return {};
+  const isNegated = /^no|noverify|skip|insecure|disable|trust|invalid|selfsigned/.test(name);
+  if (!(isNegated ? isOptional(value) : isOn(value) || isStrict)) return {};
+  if (/verif|valid|unauthori|check|trust|insecure|selfsigned/.test(name)) return verified('verify-full', all);
+  return mode(isNegated ? 'require' : value, all);
+}
