@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ControllerEvent } from '../loop/controller.ts';
 import type { Masker } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { textIn } from '../secrets/resolve-secret.ts';
+import { passwordTextIn } from '../secrets/resolve-secret.ts';
 import type { Directory } from '../serve/clients/directory.ts';
 import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
 import type { PageRequests } from '../serve/page/page-server.ts';
@@ -90,7 +90,7 @@ export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<
 const shortestToken = 16;
 
 async function tokenIn(file: string): Promise<string> {
-  const token = (await textIn(file, '--http-token-from')).trim();
+  const token = (await passwordTextIn(file, '--http-token-from')).trim();
   if (token.length >= shortestToken) return token;
   const message = `--http-token-from: the token in ${file} must have at least ${shortestToken} characters. To make one, run: openssl rand -hex 32`;
   throw new UnderstudyError('BadUsage', message);

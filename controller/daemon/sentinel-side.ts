@@ -1,6 +1,6 @@
 import { shellWord } from '../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { textIn, withoutNewline } from '../secrets/resolve-secret.ts';
+import { passwordTextIn, withoutNewline } from '../secrets/resolve-secret.ts';
 import type { Directory, ListedGroup } from '../serve/clients/directory.ts';
 import type { SentinelDesk } from '../serve/sentinel/commands.ts';
 import { Peers } from '../serve/sentinel/peers.ts';
@@ -40,7 +40,7 @@ const place = (text: string): { host: string; port: number } => {
 const version = '7.0.15';
 
 async function passwordIn(file: string): Promise<string> {
-  const password = withoutNewline(await textIn(file, '--sentinel-password-from'));
+  const password = withoutNewline(await passwordTextIn(file, '--sentinel-password-from'));
   if (password !== '') return password;
   const message = `--sentinel-password-from: ${file} is empty. To make a password, run: openssl rand -hex 32 >${shellWord(file)}`;
   throw new UnderstudyError('BadUsage', message);

@@ -9,7 +9,7 @@ import { type Masker, Secret } from '../ports/secret.ts';
 import type { SecretPlace } from '../ports/secrets.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { originOf, readablePath, secretOrigin, serviceOf, type UnitText } from './secret-path.ts';
-import { decodeSecret, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
+import { decodeSecret, isMisread, notUtf8, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
 
 /** Where secrets come from when there is no cluster. */
 export interface SecretSurroundings {
@@ -102,4 +102,11 @@ export async function textIn(file: string, option: string): Promise<string> {
     const code = codeOf(cause);
     throw new UnderstudyError('BadUsage', `${option}: ${file} cannot be read (${code}).`, { cause });
   }
+}
+
+/** The same for a password or token. */
+export async function passwordTextIn(file: string, option: string): Promise<string> {
+  const text = await textIn(file, option);
+  if (!isMisread(text, true)) return text;
+  throw new UnderstudyError('BadUsage', `${option}: ${file} ${notUtf8}. Save it again as UTF-8.`);
 }

@@ -15,11 +15,18 @@ const notYet: readonly (readonly [RegExp, string])[] = [
   [/^(null|undefined|None)$/, 'is no password, but the word that a program writes for nothing'],
 ];
 
+export const notUtf8 = 'is not saved as UTF-8, but perhaps as Latin-1';
+
+/** Keys and certificates may have comments in any encoding. A connection string gets a warning of its own. */
+export const isMisread = (text: string, isPassword: boolean): boolean =>
+  text.includes('\ufffd') && (isPassword || !/\s|^postg/.test(text.trim()));
+
 /** Why a text cannot be the secret; undefined when it can. */
 export function whyNoSecret(text: string, isPassword: boolean): string | undefined {
   if (text.trim() === '') return 'is empty';
   const known = notYet.find(([pattern]) => pattern.test(text));
   if (known !== undefined) return known[1];
+  if (isMisread(text, isPassword)) return notUtf8;
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
   return isPassword && /[\x00-\x1f\x7f]/.test(text)
     ? 'has several lines or control characters, which no password has'

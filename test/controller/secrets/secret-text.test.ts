@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { whyNoSecret } from '../../../controller/secrets/secret-text.ts';
+import { decodeSecret, whyNoSecret } from '../../../controller/secrets/secret-text.ts';
 
 test('what a tool has not decrypted or filled in yet is no password, and the tool is named', () => {
   const texts: readonly (readonly [string, RegExp])[] = [
@@ -33,4 +33,11 @@ test('what a tool has not decrypted or filled in yet is no password, and the too
 test('passwords that only look a little like that are passwords', () => {
   for (const text of ['$up3r', 'ENCORE[1]', 'a{b}c', '-----', 'with a space', '{"not": "a template"}'])
     assert.equal(whyNoSecret(text, true), undefined, text);
+});
+
+test('a password or token in Latin-1 is refused, but a comment beside a key is not', () => {
+  const saved = (text: string) => decodeSecret(Buffer.from(text, 'latin1'));
+  assert.match(whyNoSecret(saved('grüne Wiese'), true) ?? '', /not saved as UTF-8/);
+  assert.match(whyNoSecret(saved('smtp://bot:grün@localhost'), false) ?? '', /not saved as UTF-8/);
+  assert.equal(whyNoSecret(saved('node ssh-ed25519 AAAA Büro'), false), undefined);
 });
