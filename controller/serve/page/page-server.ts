@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname } from 'node:path';
+import { mapStrings } from '../../../crd/mask.ts';
 import { attempt } from '../../ports/error-code.ts';
 import type { Masker } from '../../ports/secret.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
+import { terminalOutput } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { TextPart } from '../../render/wrap.ts';
 import type { GroupFeed } from './group-feed.ts';
@@ -80,10 +82,14 @@ export class PageServer {
     }
     if (request.method !== 'POST' || !url.pathname.startsWith('/ask/')) return false;
     const { status, body } = await this.#asked(request, response, url.pathname.slice('/ask/'.length));
-    response
-      .writeHead(status, { ...guards, 'content-type': 'application/json' })
-      .end(this.#terms.masker.mask(JSON.stringify(body)));
+    response.writeHead(status, { ...guards, 'content-type': 'application/json' }).end(this.#json(body));
     return true;
+  }
+
+  /** A browser, like a terminal, obeys the marks that reorder text. */
+  #json(value: unknown): string {
+    const { masker } = this.#terms;
+    return JSON.stringify(mapStrings(value, (text) => terminalOutput(masker.mask(text), false)));
   }
 
   /** Server-sent events: the whole view each time that something may have changed. */
@@ -103,7 +109,7 @@ export class PageServer {
       const groups = feed.list().slice(0, 100);
       const mode =
         control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
-      response.write(`data: ${this.#terms.masker.mask(JSON.stringify({ view, groups, mode }))}\n\n`);
+      response.write(`data: ${this.#json({ view, groups, mode })}\n\n`);
     };
     const end = feed.listen((key) => {
       if (group === undefined || key === group) timer ??= setTimeout(push, pushMs);

@@ -7,6 +7,7 @@ import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
+import { isPlanned } from '../../../reconcilers/transition/change.ts';
 import { accountOf } from '../../render/conditions.ts';
 import { type Headline, headlines } from '../../render/headline.ts';
 import type { Look } from '../../render/look.ts';
@@ -172,6 +173,9 @@ function heartbeatAge({ decision, situation }: Look, unit: string): string | und
   return `heartbeat ${formatSeconds(Math.max(0, known.goodAt - at) / 1000)} old`;
 }
 
+const whyShorter =
+  'The bars count from the start of the change. Redis took writes until just before the promotion.';
+
 function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
   const { timeline } = describeChange(record);
   const whole = timeline.at(-1)?.seconds || 1;
@@ -181,6 +185,9 @@ function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
       share: seconds / whole,
       text: formatSeconds(seconds),
     })),
-    lines: lastChangeLines(record).map(partsOf),
+    lines: [
+      ...lastChangeLines(record),
+      ...(isPlanned(record) && timeline.length > 0 ? [whyShorter] : []),
+    ].map(partsOf),
   };
 }

@@ -182,6 +182,15 @@ test('somebody who knows the token switches over and pauses there, by keyboard a
   await page.context().close();
 });
 
+test('a mark that would reverse the text after it is shown escaped', async (t) => {
+  const { stage, url } = await served(t);
+  writeFileSync(stage.file, `${readFileSync(stage.file, 'utf8')}  "a\u202eb": 1\n`);
+  const { page } = await openPage(browser(), url, allLooks[0]);
+  t.after(() => page.close());
+  await page.getByText('a\\u202eb').first().waitFor();
+  assert.doesNotMatch(await page.content(), /\u202e/);
+});
+
 test('when the controller is gone, the page says so and how old it is', async (t) => {
   const { stage, url } = await served(t, {});
   const { page } = await openPage(browser(), url, { width: 390, colorScheme: 'dark' });
