@@ -1,9 +1,10 @@
 import { stringify } from 'yaml';
-import { z } from 'zod';
+import type { z } from 'zod';
 import { isDistinctive, maskValue, redacted } from './mask.ts';
 import { nearest } from './nearest-name.ts';
 import { valueAt } from './partial-check.ts';
-import type { Path } from './problem.ts';
+import { type Path, shortened } from './problem.ts';
+import { type SchemaField, schemaFieldAt } from './schema-fields.ts';
 
 /** One mistake, explained to a person: where it is, what is there, what would be right. */
 export interface Explanation {
@@ -16,6 +17,9 @@ interface Subject {
   readonly schema: z.core.$ZodType;
   readonly document: unknown;
 }
+
+/** More than any field of the spec takes. No message shows what comes later, so that needs no masking. */
+export const maskedCharacters = 4_200;
 
 const typeNames: Readonly<Record<string, string>> = {
   string: 'text',
@@ -41,8 +45,9 @@ function shown(path: Path, subject: Subject): string {
   const what =
     typeof value === 'string' ? 'the text' : typeof value === 'number' ? 'the number' : 'the value';
   if (isForSecret(path, subject)) return `${what.replace('the', 'a')} that may be a secret (not shown)`;
-  const text = typeof value === 'string' ? JSON.stringify(maskValue(value)) : String(value);
-  return `${what} ${text.length > 60 ? `${text.slice(0, 57)}…` : text}`;
+  const text =
+    typeof value === 'string' ? JSON.stringify(maskValue(value.slice(0, maskedCharacters))) : String(value);
+  return `${what} ${shortened(text, 60)}`;
 }
 
 /** A path as a message may show it. A key can be a secret too, or the rest of a URL that YAML has split at a comma. */
@@ -52,7 +57,9 @@ export const maskPath = (path: Path, subject: Subject): Path =>
       return key;
     const isLiteral =
       isForSecret(path.slice(0, at), subject) && isDistinctive(key) && !/^[A-Za-z-]+$/.test(key);
-    return isLiteral || key.includes('@') ? redacted : maskValue(key);
+    return isLiteral || key.includes('@')
+      ? redacted
+      : shortened(maskValue(key.slice(0, maskedCharacters)), 100);
   });
 
 function exampleText(field: SchemaField | undefined): string {
@@ -161,76 +168,4 @@ export function explainIssue(issue: z.core.$ZodIssue, subject: Subject): readonl
     default:
       return [{ path: issue.path, message: issue.message }];
   }
-}
-
-/** One field of the schema: enough to explain to a person what belongs there. */
-interface SchemaField {
-  readonly description?: string;
-  readonly example?: unknown;
-  /** Names that may stand inside, when it is a map with fixed fields. */
-  readonly names: readonly string[];
-  /** The names that a person would write; the others are Kubernetes's own. */
-  readonly namesToShow: readonly string[];
-}
-
-type Schema = z.core.$ZodType;
-
-function unwrapped(schema: Schema): Schema {
-  const { def } = schema._zod;
-  if (['optional', 'default', 'prefault', 'nullable'].includes(def.type))
-    return unwrapped((def as unknown as { innerType: Schema }).innerType);
-  return def.type === 'pipe' ? unwrapped((def as unknown as { in: Schema }).in) : schema;
-}
-
-function childOf(schema: Schema, key: PropertyKey): Schema | undefined {
-  const inner = unwrapped(schema);
-  if (inner instanceof z.ZodObject) return inner.shape[String(key)];
-  if (inner instanceof z.ZodArray) return inner.element;
-  return inner instanceof z.ZodRecord ? inner.valueType : undefined;
-}
-
-function metaOf(schema: Schema, key: 'description' | 'example' | 'default'): unknown {
-  const value =
-    key === 'default'
-      ? (schema._zod.def as { defaultValue?: unknown }).defaultValue
-      : z.globalRegistry.get(schema)?.[key];
-  if (value !== undefined) return value;
-  const inner = (schema._zod.def as { innerType?: Schema }).innerType;
-  return inner === undefined ? undefined : metaOf(inner, key);
-}
-
-function exampleOf(schema: Schema): unknown {
-  const given = metaOf(schema, 'example') ?? metaOf(schema, 'default');
-  const inner = unwrapped(schema);
-  return (
-    given ??
-    (inner instanceof z.ZodLiteral || inner instanceof z.ZodEnum ? [...inner._zod.values][0] : undefined)
-  );
-}
-
-function namesOf(schema: Schema): Pick<SchemaField, 'names' | 'namesToShow'> {
-  if (!(schema instanceof z.ZodObject)) return { names: [], namesToShow: [] };
-  const names = Object.keys(schema.shape);
-  // Nobody writes true for a name: kubectl makes it of on (notify-spec.ts).
-  const described = names.filter(
-    (name) => name !== 'true' && metaOf(schema.shape[name], 'description') !== undefined,
-  );
-  return { names, namesToShow: described.length > 0 ? described : names };
-}
-
-/** The field of the schema that a path leads to, or undefined when it leads out of it. */
-function schemaFieldAt(root: Schema, path: Path): SchemaField | undefined {
-  let schema: Schema | undefined = root;
-  for (const key of path) {
-    if (schema === undefined) return undefined;
-    schema = childOf(schema, key);
-  }
-  if (schema === undefined) return undefined;
-  const description = metaOf(schema, 'description');
-  const inner = unwrapped(schema);
-  return {
-    ...(typeof description === 'string' ? { description } : {}),
-    example: exampleOf(schema),
-    ...namesOf(inner),
-  };
 }

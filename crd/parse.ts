@@ -1,13 +1,14 @@
 import type { z } from 'zod';
 import { annotationFaults } from './annotations.ts';
-import { type Explanation, explainIssue, maskPath } from './explain-issue.ts';
+import { type Explanation, explainIssue, maskedCharacters, maskPath } from './explain-issue.ts';
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
 import { withoutFormerNames } from './former-names.ts';
 import { mapStrings, maskText, maskValue } from './mask.ts';
 import { listAt, valueAt } from './partial-check.ts';
 import { formatPath, type Path, type Problem, sortProblems } from './problem.ts';
+import { withinBounds } from './schema-fields.ts';
 import { addressUnit } from './spec/address-spec.ts';
-import { datedSchedules } from './spec/schedule-spec.ts';
+import { misleadingTimes } from './spec/schedule-spec.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
 export { formatProblem } from './problem.ts';
@@ -26,15 +27,20 @@ type Checked =
   | { readonly ok: false; readonly explanations: readonly Explanation[] };
 
 function check(document: unknown): Checked {
-  const result = failoverGroupSchema.safeParse(withCurrentStatus(document));
+  const result = failoverGroupSchema.safeParse(
+    withinBounds(withCurrentStatus(document), failoverGroupSchema),
+  );
   if (result.success) return { ok: true, group: withAddressUnit(result.data) };
   const subject = { schema: failoverGroupSchema, document };
   const { issues } = result.error;
-  const mistyped = new Set(
-    issues.flatMap(({ code, path }) => (code === 'invalid_type' ? [path.join('\0')] : [])),
-  );
-  // zod measures the length of a text that should be a list, too.
-  const apt = issues.filter(({ code, path }) => !(code.startsWith('too_') && mistyped.has(path.join('\0'))));
+  const pathsOf = (some: typeof issues) => new Set(some.map(({ path }) => path.join('\0')));
+  const mistyped = pathsOf(issues.filter(({ code }) => code === 'invalid_type'));
+  const tooLong = pathsOf(issues.filter((one) => one.code === 'too_big' && one.origin === 'string'));
+  const apt = issues.filter(({ code, path }) => {
+    // zod measures the length of a text that should be a list, too.
+    if (mistyped.has(path.join('\0'))) return !code.startsWith('too_');
+    return code === 'too_big' || !tooLong.has(path.join('\0'));
+  });
   return { ok: false, explanations: apt.flatMap((issue) => explainIssue(issue, subject)) };
 }
 
@@ -113,14 +119,14 @@ function parseValue(
 ): ParsedGroup {
   const checked = checkOf(document);
   if (checked.ok) {
-    const slips = datedSchedules(checked.group.spec).map(({ path, message }) => ({
+    const slips = misleadingTimes(checked.group.spec).map(({ path, message }) => ({
       ...placeOf(path),
       path: formatPath(path),
       message,
     }));
     return slips.length === 0 ? checked : { ...checked, slips };
   }
-  const copy = mapStrings(document, maskValue);
+  const copy = mapStrings(document, (text) => maskValue(text.slice(0, maskedCharacters)));
   const byPath = (result: Checked) => Map.groupBy(explanationsOf(result), ({ path }) => formatPath(path));
   const masked = byPath(copy === document ? checked : checkOf(copy));
   const problems = [...byPath(checked)]
@@ -128,7 +134,7 @@ function parseValue(
     .map(({ path, message, suggestion }) => ({
       ...placeOf(path),
       path: formatPath(maskPath(path, { schema: failoverGroupSchema, document })),
-      message: maskText(message),
+      message: maskText(message.slice(0, maskedCharacters)),
       ...(suggestion === undefined ? {} : { suggestion }),
     }));
   return { ok: false, problems: sortProblems(problems) };
@@ -140,7 +146,7 @@ const ambiguousIfEmpty: readonly PropertyKey[] = ['tls', 'on', 'true', 'days'];
 /** Reads `port: "6379"` and `paused: "false"`, as templates write them, and drops a section whose lines are all comments. */
 function asMeant(document: unknown, schema: z.ZodType): unknown {
   let copy: unknown;
-  for (const issue of schema.safeParse(document).error?.issues ?? []) {
+  for (const issue of schema.safeParse(withinBounds(document, schema)).error?.issues ?? []) {
     const key = issue.path.at(-1);
     if (issue.code !== 'invalid_type' || key === undefined) continue;
     const value = valueAt(document, ...issue.path);

@@ -31,9 +31,22 @@ export function formatProblem(problem: Problem): string {
   return `${place}${subject}: ${problem.message}${meant}`.trimStart();
 }
 
-/** Top to bottom, as a person goes through the file. */
+export const shortened = (text: string, most: number): string =>
+  text.length > most ? `${text.slice(0, most - 3)}…` : text;
+
+const brief = (problem: Problem): Problem => ({
+  ...problem,
+  message: shortened(
+    problem.message.replace(/\S+/g, (word) => shortened(word, 120)),
+    600,
+  ),
+});
+
+/** Top to bottom, as a person goes through the file, and with only a part of any long text that they quote. */
 export function sortProblems(problems: readonly Problem[]): readonly Problem[] {
-  return [...problems].sort(
-    (a, b) => a.line - b.line || a.column - b.column || (a.path < b.path ? -1 : Number(a.path > b.path)),
-  );
+  return problems
+    .map(brief)
+    .sort(
+      (a, b) => a.line - b.line || a.column - b.column || (a.path < b.path ? -1 : Number(a.path > b.path)),
+    );
 }

@@ -9,15 +9,41 @@ export interface Schedule {
   readonly timeZone: string;
 }
 
-const faultOf = (words: string, timeZone = 'UTC'): string | undefined => {
+/** null: never. undefined: the library refuses it. */
+function firstRun(words: string, timeZone = 'UTC'): Date | null | undefined {
   try {
-    return new Cron(words, { mode: '5-part', timezone: timeZone }).nextRun(new Date(0)) === null
-      ? 'never comes: there is no such day'
-      : undefined;
-  } catch (cause) {
-    return cause instanceof Error ? cause.message.replace(/^CronPattern: /, '') : 'is not valid';
+    return new Cron(words, { mode: '5-part', timezone: timeZone }).nextRun(new Date(0));
+  } catch {
+    return undefined;
   }
-};
+}
+
+const ranges = [
+  ['minute', '0 to 59'],
+  ['hour', '0 to 23'],
+  ['day', '1 to 31'],
+  ['month', '1 to 12 or JAN to DEC'],
+  ['weekday', '0 to 7 or SUN to SAT'],
+];
+
+function faultOf(words: string): string | undefined {
+  const first = firstRun(words);
+  if (first instanceof Date) return undefined;
+  if (first === null) return 'never comes: there is no such day';
+  const fields = words.match(/\S+/g) ?? [];
+  if (words.includes(':')) return 'for 06:30 every day, write "30 6 * * *"';
+  if (/TZ=/.test(words)) return 'its time zone belongs into the field timeZone';
+  if (fields.length !== ranges.length) return `that is five fields, and it has ${fields.length}`;
+  const alone = (field: string, at: number): string =>
+    ranges
+      .map(() => '*')
+      .with(at, field)
+      .join(' ');
+  const at = fields.findIndex((field, index) => firstRun(alone(field, index)) === undefined);
+  const [name, range] = ranges[at] ?? [];
+  if (name === undefined) return 'its fields do not fit together';
+  return `its ${name} is "${fields[at]}", but takes ${range}, in forms such as "*", "1,3", "1-5" or "*/2"`;
+}
 
 const wanted = 'must be minute, hour, day, month and weekday, such as "0 6 * * SAT"';
 
@@ -27,7 +53,7 @@ const checked = (shape: z.ZodString, why: (value: string) => string | undefined)
     return message === undefined ? [] : [{ path: [], message }];
   });
 
-const isTimeZone = (name: string): boolean => faultOf('0 0 * * *', name) === undefined;
+const isTimeZone = (name: string): boolean => firstRun('0 0 * * *', name) !== undefined;
 
 export const timeZoneName = checked(z.string().max(64), (value) =>
   isTimeZone(value) ? undefined : `must be a time zone such as Europe/Berlin, but is "${value}"`,
@@ -47,13 +73,31 @@ export const scheduleFields = {
 };
 
 /** The schedules of a spec that the library takes for a date, since they have a colon. They are never due. */
-export const datedSchedules = (spec: unknown): readonly Fault[] =>
+const datedSchedules = (spec: unknown): readonly Fault[] =>
   ['backup', 'drill']
     .filter((section) => String(valueAt(spec, section, 'schedule')).includes(':'))
     .map((section) => ({
       path: ['spec', section, 'schedule'],
       message: `${wanted}: with a date, no ${section} ever starts`,
     }));
+
+/** Node.js reads other abbreviations as Java did: BST is Bangladesh, and EST has no summer time. */
+const unambiguous = /^(UTC|UCT|GMT|[CEMW]ET|JST|HST|[CE]AT|PRC|RO[CK])$/i;
+
+const ambiguousZones = (spec: unknown): readonly Fault[] =>
+  [['backup'], ['drill'], ['failback', 'window']].flatMap((section) => {
+    const timeZone = valueAt(spec, ...section, 'timeZone');
+    if (typeof timeZone !== 'string' || timeZone.length !== 3 || unambiguous.test(timeZone)) return [];
+    const taken = new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone;
+    const message = `must name a place, such as Europe/London or America/New_York: ${timeZone} is ambiguous, and is read as ${taken}`;
+    return { path: ['spec', ...section, 'timeZone'], message };
+  });
+
+/** The times of a valid spec that do not mean what they seem to. */
+export const misleadingTimes = (spec: unknown): readonly Fault[] => [
+  ...datedSchedules(spec),
+  ...ambiguousZones(spec),
+];
 
 /** The last time that it was due, the time before that, and the next one (ms). */
 export interface Due {

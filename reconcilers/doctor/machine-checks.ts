@@ -2,6 +2,7 @@ import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { redisCommand } from '../facts/redis-command.ts';
 import { redisTrouble } from '../facts/why-silent.ts';
+import { outdatedScript } from '../findings/outdated-scripts.ts';
 import type { Finding } from '../reasons.ts';
 import type { ExaminedNode, Patient } from './patient.ts';
 
@@ -59,11 +60,7 @@ const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   };
 
 const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
-  machine?.isScriptCurrent === false && {
-    reason: 'script',
-    message: `The script of Understudy on ${name} is of another version than the controller. An old script lacks the checks and fixes made since.`,
-    remedies: [installNode(group, name)],
-  };
+  machine?.isScriptCurrent === false && outdatedScript(group, name);
 
 /** A host that does not answer at all has a finding of its own. */
 const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { group }) => {

@@ -314,6 +314,8 @@ export type HostView =
       readonly hasStartHook?: boolean;
       /** Its node script knows the group's mark in `masterauth`. */
       readonly keepsMark?: boolean;
+      /** Its node script is of another version than the controller. */
+      readonly isOutdated?: true;
       /** What its Redis is at its next start, and since which epoch. Absent: the host takes no `assignStandby`. */
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
       /** Absent: the host keeps none. */

@@ -87,10 +87,11 @@ reasons:
     advice: safe
     repaired: { ground: reach }
   script:
+    title: A node needs setup again
     severity: info
     failsDoctor: true
-    meaning: The node script is of another version than the controller.
-    remedy: Run `understudy node install --node NODE`.
+    meaning: The node script is of another version than the controller. `status` shows this too.
+    remedy: Run `understudy setup`, or `understudy node install --node NODE`.
     advice: safe
     repaired: { ground: reach }
   not-examined:

@@ -48,7 +48,7 @@ reasons:
       detail: the edit may be a mistake
   SettingIgnored:
     title: A setting has a mistake
-    meaning: A variable of the controller, a keyword of its connection string or a schedule cannot be used as written. Failover still works.
+    meaning: A variable of the controller, a keyword of a connection string, a schedule or a time zone cannot be used as written. Failover still works.
     remedy: Correct it as the message says.
     repaired: { ground: reach }
   CertificateExpiring:

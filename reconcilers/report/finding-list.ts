@@ -14,6 +14,7 @@ import {
 } from '../findings/group-state.ts';
 import { undoneChanges } from '../findings/manual-changes.ts';
 import { membershipFindings } from '../findings/membership.ts';
+import { outdatedScripts } from '../findings/outdated-scripts.ts';
 import { persistenceFindings } from '../findings/persistence.ts';
 import { blockedWrites, redisFindings } from '../findings/redis-limits.ts';
 import { type Found, type Pass, severityOf } from '../findings/reported.ts';
@@ -32,7 +33,7 @@ import { everyObstacle } from './failover-readiness.ts';
 import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import { aboutNode, changeInProgress, pausedChange, whyNotAsRequested } from './primary-as-requested.ts';
-import { neverDue, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
+import { misreadTimes, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
 
 interface Check {
@@ -54,7 +55,7 @@ const checks: readonly Check[] = [
   { keeps: 'ResyncGuarded', find: ({ group }) => guardFindings(group) },
   { keeps: 'DrillsPass', find: ({ group }) => whyNotDrilled(group) },
   { keeps: 'BackupsGood', find: ({ group }) => whyNoBackup(group) },
-  { find: ({ group }) => neverDue(group) },
+  { find: ({ group }) => misreadTimes(group) },
   { keeps: 'NotificationsDelivered', find: ({ group }) => failingSinks(group) },
   { keeps: 'ReplicaInSync', find: replicasOutOfSync },
   { keeps: 'PrimaryAsRequested', find: whyNotAsRequested },
@@ -70,6 +71,7 @@ const checks: readonly Check[] = [
   { find: ({ group, primary }) => failedProgramFindings(group, primary) },
   { find: ({ group }) => membershipFindings(group) },
   { find: ({ group }) => unguardedUnits(group) },
+  { find: ({ group }) => outdatedScripts(group) },
   { find: ({ group }) => leftOverSettings(group) },
   { find: ({ group }) => cooldownFindings(group) },
   { find: ({ group }) => preservedSnapshots(group) },

@@ -1,4 +1,4 @@
-import { datedSchedules } from '../../crd/spec/schedule-spec.ts';
+import { misleadingTimes } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
@@ -49,8 +49,8 @@ export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   return { reason: Reason.DrillOverdue, ...advice };
 }
 
-export const neverDue = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] =>
-  datedSchedules(spec).map(({ path, message }) => ({
+export const misreadTimes = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] =>
+  misleadingTimes(spec).map(({ path, message }) => ({
     reason: Reason.SettingIgnored,
     subject: path.join('.'),
     message: `${path.join('.')} ${message}.`,

@@ -77,6 +77,18 @@ for (const release of releases)
       assert.ok(late.kind === 'refused' && late.reason === 'EpochTooOld', inspect(late));
     });
 
+    test('is seen to need setup until it has had it', async (context) => {
+      await using machine = await Machine.create();
+      machine.unpack(archive);
+      const host = await connect(context, machine);
+      assert.equal((await observe(host)).isOutdated, true);
+      await installThisVersion(machine);
+      await until('the new script', async () => {
+        const view = await host.observe();
+        return view.state === 'answers' && view.isOutdated === undefined;
+      });
+    });
+
     test('arms, renews and removes its lease', async (context) => {
       await using machine = await Machine.create();
       machine.unpack(archive);

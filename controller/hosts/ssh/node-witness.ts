@@ -130,7 +130,13 @@ export class NodeWitness {
     this.#time.note(seen.bootId, seen.uptime, ran);
     const all = units.map((name) => seen.units.find((unit) => unit.name === name) ?? refusedView(name));
     this.#notSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
-    return { look: { ...seen, units: all }, isRenewed: lease.length > 0 };
+    const isCurrent = ['piped', this.#options.script.version].some((one) =>
+      reply.value.includes(`script ${one}`),
+    );
+    return {
+      look: { ...seen, units: all, ...(!isCurrent && { isOutdated: true }) },
+      isRenewed: lease.length > 0,
+    };
   }
 
   #deadline(): Deadline {

@@ -21,6 +21,13 @@ check_data() { # PID: $data, a line when it is another one
   data="data-not-set-up $(readlink "$root/proc/$1/cwd")$newline"
 }
 
+# Once for each process: the held channel ends when the script is replaced.
+script_version=''
+find_version() {
+  [ "$mode" = forced ] || script_version=piped
+  [ -n "$script_version" ] || script_version=$(sha256sum <"$0" | cut -c1-16)
+}
+
 # What changes only through systemd or with a file of list_sources.
 # Units that root did not name are shown, too: one that runs here must not be started anywhere else.
 find_lasting_facts() { # REDISUNIT UNIT...
@@ -37,6 +44,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
   watch_is_old=no
   ! runs_replaced_script "$watch_pid" || watch_is_old=yes
   boot_here
+  find_version
   find_address
   look_at_record
 }
@@ -96,6 +104,7 @@ uptime $up
 epoch $epoch_here
 disk $free
 cpu $cpu
+script $script_version
 lease $lease
 ${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
   unsent=${unsent}keeps-mark$newline$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks

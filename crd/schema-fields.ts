@@ -1,0 +1,99 @@
+import { z } from 'zod';
+import type { Path } from './problem.ts';
+
+/** One field of the schema: enough to explain to a person what belongs there. */
+export interface SchemaField {
+  readonly description?: string;
+  readonly example?: unknown;
+  /** Names that may stand inside, when it is a map with fixed fields. */
+  readonly names: readonly string[];
+  /** The names that a person would write; the others are Kubernetes's own. */
+  readonly namesToShow: readonly string[];
+}
+
+type Schema = z.core.$ZodType;
+
+function unwrapped(schema: Schema): Schema {
+  const { def } = schema._zod;
+  if (['optional', 'default', 'prefault', 'nullable'].includes(def.type))
+    return unwrapped((def as unknown as { innerType: Schema }).innerType);
+  return def.type === 'pipe' ? unwrapped((def as unknown as { in: Schema }).in) : schema;
+}
+
+function childOf(schema: Schema, key: PropertyKey): Schema | undefined {
+  const inner = unwrapped(schema);
+  if (inner instanceof z.ZodObject)
+    return Object.hasOwn(inner.shape, key) ? inner.shape[String(key)] : undefined;
+  if (inner instanceof z.ZodArray) return inner.element;
+  return inner instanceof z.ZodRecord ? inner.valueType : undefined;
+}
+
+function metaOf(schema: Schema, key: 'description' | 'example' | 'default'): unknown {
+  const value =
+    key === 'default'
+      ? (schema._zod.def as { defaultValue?: unknown }).defaultValue
+      : z.globalRegistry.get(schema)?.[key];
+  if (value !== undefined) return value;
+  const inner = (schema._zod.def as { innerType?: Schema }).innerType;
+  return inner === undefined ? undefined : metaOf(inner, key);
+}
+
+function exampleOf(schema: Schema): unknown {
+  const given = metaOf(schema, 'example') ?? metaOf(schema, 'default');
+  const inner = unwrapped(schema);
+  return (
+    given ??
+    (inner instanceof z.ZodLiteral || inner instanceof z.ZodEnum ? [...inner._zod.values][0] : undefined)
+  );
+}
+
+function namesOf(schema: Schema): Pick<SchemaField, 'names' | 'namesToShow'> {
+  if (!(schema instanceof z.ZodObject)) return { names: [], namesToShow: [] };
+  const names = Object.keys(schema.shape);
+  // Nobody writes true for a name: kubectl makes it of on (notify-spec.ts).
+  const described = names.filter(
+    (name) => name !== 'true' && metaOf(schema.shape[name], 'description') !== undefined,
+  );
+  return { names, namesToShow: described.length > 0 ? described : names };
+}
+
+/** The field of the schema that a path leads to, or undefined when it leads out of it. */
+export function schemaFieldAt(root: Schema, path: Path): SchemaField | undefined {
+  let schema: Schema | undefined = root;
+  for (const key of path) {
+    if (schema === undefined) return undefined;
+    schema = childOf(schema, key);
+  }
+  if (schema === undefined) return undefined;
+  const description = metaOf(schema, 'description');
+  const inner = unwrapped(schema);
+  return {
+    ...(typeof description === 'string' ? { description } : {}),
+    example: exampleOf(schema),
+    ...namesOf(inner),
+  };
+}
+
+/** No name of a field, and no word that stands for a number or a choice, is as long. */
+const longestWord = 1_024;
+
+/** The longest text that a field may take. */
+function roomOf(schema: Schema | undefined): number {
+  const inner = schema && unwrapped(schema);
+  if (inner instanceof z.ZodString) return inner.maxLength ?? Number.POSITIVE_INFINITY;
+  return inner instanceof z.ZodUnion ? Math.max(...inner.options.map(roomOf)) : longestWord;
+}
+
+/** Cuts each text that its field refuses anyway down to one character too many, so that no other check sees all of it. */
+export function withinBounds(value: unknown, schema: Schema | undefined): unknown {
+  if (schema instanceof z.ZodUnknown) return value;
+  if (typeof value === 'string') return value.slice(0, roomOf(schema) + 1);
+  if (typeof value !== 'object' || value === null || value instanceof Date) return value;
+  const bounded = (item: unknown, key: PropertyKey): unknown =>
+    withinBounds(item, schema && childOf(schema, key));
+  if (Array.isArray(value)) return value.map(bounded);
+  const keyRoom = schema !== undefined && unwrapped(schema) instanceof z.ZodRecord ? undefined : longestWord;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [key.slice(0, keyRoom), bounded(item, key)]),
+  );
+}
