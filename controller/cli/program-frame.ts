@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { GroupAccess, GroupChoice } from '../ports/group-access.ts';
+import { parseDuration } from '../time/time-span.ts';
 import type { ExitCode } from './exit-code.ts';
 import type { CommandOutcome } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
@@ -53,24 +54,31 @@ export const editsSpec = (command: Command, timeout: number): Command =>
 
 export const shouldWait = ({ wait, namespace }: WaitFlags): boolean => wait ?? namespace === undefined;
 
-const numberWithin =
-  (least: number, most: number) =>
+export function portNumber(text: string): number {
+  const value = Number(text);
+  if (value >= 1 && value <= 65_535) return value;
+  throw new InvalidArgumentError('must be a number from 1 to 65535.');
+}
+
+const durationWithin =
+  (unit: 's' | 'ms', least: string, most: string, examples: string) =>
   (text: string): number => {
-    const value = Number(text);
-    if (text.trim() !== '' && value >= least && value <= most) return value;
-    throw new InvalidArgumentError(`must be a number from ${least} to ${most}.`);
+    const read = (one: string): number => parseDuration(one, unit) ?? Number.NaN;
+    const value = read(text);
+    if (value >= read(least) && value <= read(most)) return value;
+    throw new InvalidArgumentError(
+      `must be a number of ${unit === 's' ? 'seconds' : 'milliseconds'} or a duration such as ${examples}, from ${least} to ${most}.`,
+    );
   };
 
-export const milliseconds = numberWithin(10, 60_000);
-export const seconds = numberWithin(0, 86_400);
-export const portNumber = numberWithin(1, 65_535);
+export const milliseconds = durationWithin('ms', '10ms', '1m', '500ms or 2s');
+export const seconds = durationWithin('s', '0', '24h', '90s, 5m or 1h30m');
+const expirySeconds = durationWithin('s', '1s', '9999d', '90s, 1h30m or 3d');
+/** The value of --for, in milliseconds. */
+export const timeSpan = (text: string): number => Math.round(expirySeconds(text) * 1000);
 
-export const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+export const durationHelp = `A duration is written as 500ms, 90s, 5m, 1h30m or 2d.
+A plain number means seconds, unless the flag says milliseconds.`;
 
-/** A time span such as 30m, 2h or 3d, in milliseconds. */
-export function timeSpan(text: string): number {
-  const [, count = '', unit = ''] = /^([1-9]\d{0,3})([mhd])$/.exec(text) ?? [];
-  const each = unitMs[unit];
-  if (each !== undefined) return Number(count) * each;
-  throw new InvalidArgumentError('must be a whole number with m, h or d, such as 30m, 2h or 3d.');
-}
+export const takesDuration = ({ options }: Command): boolean =>
+  options.some(({ parseArg }) => [milliseconds, seconds, timeSpan].some((parser) => parser === parseArg));

@@ -21,12 +21,26 @@ const unitSeconds: Readonly<Record<string, number>> = {
   days: 86_400,
 };
 
-/** The longest time span (s). `infinity` means the same here. */
+/** The longest time span (s) of a unit. `infinity` means the same here. */
 const longestSeconds = 3600;
 
 /** Reads a time span of systemd.time(7) (`5min 20s`, `100ms`, `10`) in seconds; undefined when it is invalid. */
 export function parseTimeSpan(text: string): number | undefined {
   if (text === 'infinity') return longestSeconds;
+  const seconds = sumOfParts(text);
+  return seconds === undefined ? undefined : Math.min(seconds, longestSeconds);
+}
+
+/** Reads the value of a flag in `unit`: a plain number of them, or a time span. undefined: it is invalid. */
+export function parseDuration(text: string, unit: 's' | 'ms'): number | undefined {
+  if (text.trim() !== '' && Number(text) >= 0 && Number.isFinite(Number(text))) return Number(text);
+  // systemd reads the 30 of 1h30 as seconds, which few people mean.
+  const lacksUnit = /\d(\s*$|\s+\d)/.test(text);
+  const seconds = lacksUnit ? undefined : sumOfParts(text);
+  return seconds === undefined ? undefined : Math.round(seconds * 1000) / (unit === 's' ? 1000 : 1);
+}
+
+function sumOfParts(text: string): number | undefined {
   const part = /(\d+(?:\.\d+)?)\s*([a-z]*)/g;
   if (text.trim() === '' || text.replace(part, '').trim() !== '') return undefined;
   let seconds = 0;
@@ -35,5 +49,5 @@ export function parseTimeSpan(text: string): number | undefined {
     if (each === undefined) return undefined;
     seconds += Number(number) * each;
   }
-  return Math.min(seconds, longestSeconds);
+  return seconds;
 }

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
-import { type Frame, type GroupFlags, onGroup, unitMs } from '../program-frame.ts';
+import { parseDuration } from '../../time/time-span.ts';
+import { type Frame, type GroupFlags, onGroup } from '../program-frame.ts';
 
 export function addEventsCommand(program: Command, { terminal, ended, choice }: Frame): void {
   onGroup(program.command('events'))
@@ -18,13 +19,9 @@ export function addEventsCommand(program: Command, { terminal, ended, choice }: 
 
 /** A time without a zone is local, as for journalctl. */
 function since(text: string): number {
-  if (/^(\d{1,6}[smhd])+$/.test(text)) {
-    const parts = [...text.matchAll(/(\d+)(\w)/g)];
-    return parts.reduce(
-      (time, [, count, unit = '']) => time - Number(count) * (unitMs[unit] ?? 0),
-      Date.now(),
-    );
-  }
+  // So many digits are a date or a Unix time rather than seconds ago.
+  const ago = /^\d{8}/.test(text) ? undefined : parseDuration(text, 's');
+  if (ago !== undefined) return Date.now() - Math.round(ago * 1000);
   const [, day = '', time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d\S*))?$/.exec(text) ?? [];
   const at = Date.parse(`${day}T${time}`);
   // Date.parse takes 30 February for a day in March.

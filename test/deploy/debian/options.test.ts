@@ -60,7 +60,8 @@ test('a bad value stops a controller in Kubernetes, and a misspelled variable is
 for (const [lines, expected, warning] of [
   ['LOG_LEVEL=DEBUG', { logLevel: 'debug' }, /^$/],
   ['LOG_LEVEL=loud', { logLevel: 'info' }, /UNDERSTUDY_LOG_LEVEL=loud is invalid.*default applies/],
-  ['PROBE_MS=1s', { probeMs: 1000 }, /PROBE_MS=1s is invalid/],
+  ['PROBE_MS=2s\nGIT=/repo\nGIT_INTERVAL=5m', { probeMs: 2000, gitInterval: 300 }, /^$/],
+  ['PROBE_MS=1h', { probeMs: 1000 }, /PROBE_MS=1h is invalid/],
   ['HTTP=8080 # the UI', { http: '127.0.0.1:8080' }, /HTTP ends in a comment/],
   ['SENTINEL="26379" # clients', { sentinel: '0.0.0.0:26379' }, /SENTINEL ends in a comment/],
   ['SENTINEL=1\nSENTINEL_PASSWORD_FROM=/a #new', { sentinelPasswordFrom: '/a' }, /comment/],
@@ -69,7 +70,7 @@ for (const [lines, expected, warning] of [
   ['HTTP_TOKEN_FROM=/a', { httpTokenFrom: undefined }, /without UNDERSTUDY_HTTP\./],
   ['GIT=/repo\nGIT_BRANCH=a b', { git: undefined }, /GIT_BRANCH must be.*stay in force/],
   ['GIT=https://me:hunter2@example.org/a', { git: undefined }, /^(?!.*hunter2).*no password/],
-  ['GIT=/repo\nGIT_INTERVAL=5m', { git: '/repo', gitInterval: undefined }, /INTERVAL=5m/],
+  ['GIT=/repo\nGIT_INTERVAL=soon', { git: '/repo', gitInterval: undefined }, /INTERVAL=soon/],
   ['SENTINEL_PASSWORD=hunter2', {}, /^(?!.*hunter2).*SENTINEL_PASSWORD_FROM/],
   ['IDENTITY=one # a', { identity: 'one # a' }, /^$/],
 ] as const)

@@ -2,6 +2,7 @@ import { isDeepStrictEqual, parseEnv } from 'node:util';
 import { commandLine, shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { flagOf, type GitOptions, transportOf } from '../../../git/git-options.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
+import { parseDuration } from '../../../time/time-span.ts';
 import { variableOf } from '../../option-variable.ts';
 import type { Change } from '../changes.ts';
 import { type Machine, readFiles, writeFiles } from '../database/machines.ts';
@@ -37,8 +38,9 @@ export function optionsIn(text: string): GitOptions {
   const variables = parseEnv(text);
   return Object.fromEntries(
     optionKeys.flatMap((key) => {
-      const value = variables[variableOf(key)];
-      return value ? [[key, key === 'gitInterval' ? Number(value) : value]] : [];
+      const given = variables[variableOf(key)] || undefined;
+      const value = key === 'gitInterval' ? parseDuration(given ?? '', 's') : given;
+      return value === undefined ? [] : [[key, value]];
     }),
   );
 }
