@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { formatProblem } from '../../crd/parse.ts';
+import { pathError } from '../access/file/missing-group.ts';
 import { commandTimeoutMs, connectGroups, controllerPrefix } from '../connect-group.ts';
 import { checkGitOptions, type GitOptions } from '../git/git-options.ts';
 import { heartbeatsFrom } from '../heartbeats/read-heartbeat.ts';
@@ -19,7 +20,7 @@ import type { FindDocument } from '../serve/page/group-feed.ts';
 import { type ClaimedPath, claimPath } from '../stores/file/exclusive.ts';
 import { FileStore, skippedFileFindings } from '../stores/file/file-store.ts';
 import { KeptText } from '../stores/file/group-file.ts';
-import { readGroupFile, unreadablePath } from '../stores/file/group-text.ts';
+import { readGroupFile } from '../stores/file/group-text.ts';
 import { gitFolder, localFile } from '../stores/file/options-for-file.ts';
 import { pruneTemporaryState } from '../stores/file/state-dir.ts';
 import { stateDiskFindings } from '../stores/file/state-disk.ts';
@@ -168,8 +169,8 @@ const documentsIn =
 
 /** Locks a file or folder for this controller. Throws UnderstudyError, also for a single file that was never valid. */
 async function claimGroups(path: string, stateDir: string | undefined): Promise<ClaimedPath> {
-  const claimed = await claimPath(path, stateDir).catch((cause: unknown) => {
-    throw cause instanceof UnderstudyError ? cause : unreadablePath(path, cause);
+  const claimed = await claimPath(path, stateDir).catch(async (cause: unknown) => {
+    throw cause instanceof UnderstudyError ? cause : await pathError(path, cause);
   });
   const parsed = claimed.folder === path ? undefined : await readGroupFile(path);
   if (parsed?.ok === false && (await new KeptText(path, claimed.dirs).lastValid()) === undefined) {

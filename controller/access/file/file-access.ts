@@ -28,7 +28,7 @@ import { knownStateDirs } from '../../stores/file/state-dir.ts';
 import { withFullDisk } from '../../stores/file/state-disk.ts';
 import { statusFileOf } from '../../stores/file/status-file.ts';
 import { withFreezeCheck } from '../frozen-controller.ts';
-import { optionsHere, readDocuments, readGroup } from './group-document.ts';
+import { emptyFolderText, optionsHere, readDocuments, readGroup } from './group-document.ts';
 import { editReversibly } from './reversible-edit.ts';
 import { writableFile } from './writable-file.ts';
 
@@ -76,7 +76,7 @@ export async function listFiles(choice: GroupChoice): Promise<Listing> {
     }),
   );
   const documents = await Promise.all(listed);
-  return { location: path, whenEmpty: `${path} has no YAML file with a group.`, documents };
+  return { location: path, whenEmpty: documents.length === 0 ? await emptyFolderText(path) : '', documents };
 }
 
 /** The part of the interface that needs no valid spec. `path`: what --file names. */

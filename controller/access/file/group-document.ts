@@ -7,7 +7,7 @@ import { formatProblem, type ParsedGroup } from '../../../crd/parse.ts';
 import type { GroupChoice } from '../../ports/group-access.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { recordFileOf } from '../../stores/file/find-state.ts';
-import { groupFilesIn, readGroupFile, readGroupText, unreadablePath } from '../../stores/file/group-text.ts';
+import { groupFilesIn, readGroupFile, readGroupText } from '../../stores/file/group-text.ts';
 import {
   defaultPath,
   optionsAmong,
@@ -15,6 +15,7 @@ import {
   serviceFolder,
 } from '../../stores/file/options-for-file.ts';
 import { withRequests } from '../../stores/file/request-files.ts';
+import { missingGroupAdvice, pathError } from './missing-group.ts';
 
 /** One group's file as it is now. */
 interface GroupDocument {
@@ -46,7 +47,7 @@ export async function readGroup(choice: GroupChoice): Promise<GroupDocument> {
   const wanted = choice.group;
   const named = good.filter(({ group }) => wanted === undefined || group.metadata.name === wanted);
   const [found, second] = named;
-  if (found === undefined) throw notFound(path, documents, wanted);
+  if (found === undefined) throw await notFound(path, documents, wanted);
   if (second !== undefined) throw several(path, named);
   // An invalid file may hold the group that the operator means.
   for (const { file, parsed } of wanted === undefined ? documents : [])
@@ -78,7 +79,7 @@ export async function readDocuments(
     const documents = files.map(async (file) => ({ file, parsed: await readGroupFile(file) }));
     return { isFolder, documents: await Promise.all(documents) };
   } catch (cause) {
-    throw unreadablePath(path, cause);
+    throw await pathError(path, cause);
   }
 }
 
@@ -87,19 +88,26 @@ function problemLines(documents: readonly ReadDocument[]): string[] {
   return documents.flatMap(({ parsed }) => (parsed.ok ? [] : parsed.problems.map(formatProblem)));
 }
 
-function notFound(path: string, documents: readonly ReadDocument[], wanted?: string): UnderstudyError {
+async function notFound(
+  path: string,
+  documents: readonly ReadDocument[],
+  wanted?: string,
+): Promise<UnderstudyError> {
   const problems = problemLines(documents);
   const names = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
   if (wanted !== undefined && names.length > 0) {
     const first = `${path} has no group ${wanted}, only ${names.join(', ')}.${didYouMean(wanted, names)}`;
     return new UnderstudyError('GroupInvalid', [first, ...problems].join('\n'));
   }
+  return new UnderstudyError('GroupInvalid', problems.join('\n') || (await emptyFolderText(path)));
+}
+
+export async function emptyFolderText(path: string): Promise<string> {
   const isMoved = path === serviceFolder && readdirSync(path).some((name) => name.endsWith('.moved'));
-  const moved = isMoved
+  const advice = isMoved
     ? ' One was moved into a database: run this on a node, or finish the move by repeating the setup.'
-    : '';
-  const text = problems.length === 0 ? `${path} has no YAML file with a group.${moved}` : problems.join('\n');
-  return new UnderstudyError('GroupInvalid', text);
+    : `\n${await missingGroupAdvice()}`;
+  return `${path} has no YAML file with a group.${advice}`;
 }
 
 function ambiguous(path: string, documents: readonly ReadDocument[], valid: FailoverGroup): UnderstudyError {
