@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RecordedEvent } from '../../../crd/event-status.ts';
-import { eventText } from '../../../reconcilers/report/timeline/timeline.ts';
+import { completeAfter, eventText } from '../../../reconcilers/report/timeline/timeline.ts';
 import { listDocuments, openGroup } from '../../access/open-group.ts';
 import type { GroupAccess, GroupChoice, RecordedStatus } from '../../ports/group-access.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
@@ -30,6 +30,7 @@ export async function eventsCommand(terminal: Terminal, options: Options): Promi
   if (problem !== undefined && record.status.events === undefined)
     throw new UnderstudyError('StoreUnavailable', problem);
   if (problem !== undefined) terminal.err(`${problem}\n`);
+  noteMissing(terminal, record, options);
   const events = selected(record, options);
   const none = `No events are recorded${options.since === undefined ? '' : ' since then'}.`;
   const text = events.map((event) => eventLine(event, terminal.paint)).join('\n') || none;
@@ -51,6 +52,14 @@ async function open(choice: GroupChoice): Promise<Source> {
 
 const selected = ({ status: { events = [] } }: RecordedStatus, { since }: Options): RecordedEvent[] =>
   events.filter(({ time }) => since === undefined || Date.parse(time) >= since);
+
+function noteMissing(terminal: Terminal, { status }: RecordedStatus, { since }: Options): void {
+  const time = completeAfter(status);
+  if (since === undefined || time === undefined || since > Date.parse(time)) return;
+  terminal.err(
+    `Events before ${time} may be missing, because the timeline keeps only recent ones. The controller's log has more.\n`,
+  );
+}
 
 async function follow(terminal: Terminal, options: Options, first: Source): Promise<ExitCode> {
   const stopping = new AbortController();
@@ -77,6 +86,7 @@ async function printNew(
     try {
       source ??= await open(options);
       const record = await source.record();
+      if (printed.size === 0) noteMissing(terminal, record, options);
       for (const event of selected(record, options)) {
         const id = `${event.id} ${event.time}`;
         if (printed.has(id)) continue;

@@ -1,5 +1,6 @@
 import type { RecordedEvent } from '../../../crd/event-status.ts';
 import type { Severity } from '../../../crd/finding-status.ts';
+import type { Status } from '../../../crd/status.ts';
 import { isoTime } from '../../facts/iso-time.ts';
 import { Reason } from '../../reasons.ts';
 
@@ -24,6 +25,8 @@ const milestones: readonly (readonly string[])[] = [
   [Reason.SwitchoverCompleted, Reason.FailbackCompleted, Reason.AdoptionCompleted, Reason.ChangeRolledBack],
 ];
 const keptMilestones = 8;
+const isMilestone = ({ reason }: RecordedEvent): boolean =>
+  milestones.some((reasons) => reasons.includes(reason));
 
 /** The timeline with these events, in the order in which they happened. `now` (ms) is the time of those without one. */
 export function withEvents(
@@ -48,7 +51,7 @@ export function withEvents(
  */
 export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent): RecordedEvent | undefined {
   const { kind, severity, reason, subject } = event;
-  const from = timeline.findLastIndex((old) => milestones.some((reasons) => reasons.includes(old.reason)));
+  const from = timeline.findLastIndex(isMilestone);
   // Reason and subject identify a fault, whose figures may differ each time.
   const isFault = kind === 'observed' && severity !== 'info';
   const same = timeline
@@ -81,6 +84,24 @@ function withinLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
     bytes -= bytesOf(event);
   }
   return [...kept];
+}
+
+/** The time after which the timeline lacks no event. undefined: nothing shows that it lacks any. */
+export function completeAfter({ events = [], history = [] }: Status): string | undefined {
+  const [first] = events;
+  if (first === undefined) return undefined;
+  // Each occurrence takes one ID, whether it is listed or counted.
+  if (events.reduce((sum, { count = 1 }) => sum + count, 0) === events.at(-1)?.id) {
+    // Earlier releases recorded changes of primary, but no events.
+    const beganLate = history.some(
+      ({ completionTime }) => Date.parse(completionTime) < Date.parse(first.time),
+    );
+    return beganLate ? first.time : undefined;
+  }
+  // Only milestones outlast newer events, so later gaps in the IDs are counted repetitions.
+  const ordinary = events.findIndex((event) => !isMilestone(event));
+  const oldest = ordinary === -1 ? events : events.slice(0, ordinary + 1);
+  return oldest.findLast(({ id }, at) => events[at - 1]?.id !== id - 1)?.time;
 }
 
 /** An event as one sentence, for `understudy events` and the log. */
