@@ -19,7 +19,7 @@ import { addNotifyCommands } from './notify/notify-commands.ts';
 import { ownVersion } from './own-version.ts';
 import { addPauseCommands } from './pause/pause-flags.ts';
 import { addPreviewCommand } from './preview/preview-flags.ts';
-import type { Frame } from './program-frame.ts';
+import { durationHelp, type Frame, takesDuration } from './program-frame.ts';
 import { addRehearseCommand } from './rehearse/rehearse-flags.ts';
 import { addRestoreCommand } from './restore/restore-flags.ts';
 import { addRolloutCommand } from './rollout/rollout-flags.ts';
@@ -32,41 +32,31 @@ import { addSyncCommand } from './sync/sync-flags.ts';
 import type { Terminal } from './terminal.ts';
 import { addValidateCommand } from './validate/validate-flags.ts';
 
-/** In the order of --help. Each declares its flags, and loads its implementation only when it runs. */
-const commands: readonly ((program: Command, frame: Frame) => void)[] = [
-  addSetupCommands,
-  addRunCommand,
-  addStatusCommands,
-  addEventsCommand,
-  addDoctorCommand,
-  addRehearseCommand,
-  addRolloutCommand,
-  addValidateCommand,
-  addPreviewCommand,
-  addApplyCommands,
-  addSyncCommand,
-  addMoveCommands,
-  addPauseCommands,
-  addHoldCommands,
-  addDrainCommands,
-  addDrillCommand,
-  addBackupCommands,
-  addRestoreCommand,
-  addPasswordCommand,
-  addAnswerCommands,
-  addAdoptCommand,
-  addNodeCommands,
-  addNotifyCommands,
-  addDemoCommand,
-];
+/** By task, in the order of --help. Each declares its flags, and loads its implementation only when it runs. */
+const commands: Readonly<Record<string, readonly ((program: Command, frame: Frame) => void)[]>> = {
+  'Set up and run': [addDemoCommand, addSetupCommands, addRunCommand, addAdoptCommand, addNodeCommands],
+  'Inspect a group': [addStatusCommands, addEventsCommand, addDoctorCommand],
+  'Change the spec': [addValidateCommand, addPreviewCommand, addApplyCommands, addSyncCommand],
+  'Move the primary': [addMoveCommands],
+  'Maintain nodes and programs': [
+    addPauseCommands,
+    addHoldCommands,
+    addDrainCommands,
+    addRolloutCommand,
+    addPasswordCommand,
+  ],
+  'Test your readiness': [addRehearseCommand, addDrillCommand, addNotifyCommands],
+  'Back up and restore': [addBackupCommands, addRestoreCommand],
+  'Unblock a failover': [addAnswerCommands],
+};
 
 const exitCodeHelp = `
 Exit codes:
   0  done (status: the group is healthy, and one controller is running)
-  1  failed or rolled back (status: the group is not ready)
+  1  failed, cancelled or rolled back (status: the group is not ready)
   2  bad usage or input
   3  refused: the primary has not changed (doctor: problems found)
-  4  still running when --timeout expired or you pressed Ctrl-C
+  4  still running: --timeout expired, or Ctrl-C stopped only the wait
 
 Without --file, the file is $UNDERSTUDY_FILE, or else ./failovergroup.yaml, or else
 the groups of the service: in /var/lib/understudy-controller, or in the database that
@@ -86,7 +76,11 @@ export async function runProgram(words: readonly string[], terminal: Terminal): 
   } catch (error) {
     if (!(error instanceof CommanderError)) return printFailure(terminal, words.includes('--json'), error);
     if (error.exitCode === 0) return ExitCode.done;
-    // Commander has already printed the message for a person.
+    // Commander has already printed the message for a person, or the whole help.
+    if (error.code !== 'commander.help') {
+      const { usageHint } = await import('./usage-hints.ts');
+      terminal.err(`${usageHint(program, words, error.code) ?? '(for help, run: understudy --help)'}\n`);
+    }
     if (words.includes('--json')) printFailureJson(terminal, ExitCode.badInput, 'BadUsage', error.message);
     return ExitCode.badInput;
   }
@@ -123,6 +117,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
       'use the groups in the PostgreSQL database whose connection string is in this file (or $UNDERSTUDY_DATABASE_FROM)',
     )
     .addHelpText('after', exitCodeHelp)
+    .addHelpText('afterAll', ({ command }) => (takesDuration(command) ? `\n${durationHelp}` : ''))
     .configureOutput({
       writeOut: (text) => terminal.out(text),
       writeErr: (text) => terminal.err(text),
@@ -130,7 +125,6 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
     })
     .configureHelp({ showGlobalOptions: true })
     .helpOption('-h, --help', 'show this help')
-    .showHelpAfterError('(for help, run: understudy --help)')
     .exitOverride();
   const choice = () => {
     const { file, group, stateDir, databaseFrom } = program.opts<Partial<GroupChoice>>();
@@ -148,6 +142,9 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
     const { printOutcome } = await import('./outcome.ts');
     ended(printOutcome(terminal, flags, await withGroup({ ...choice(), ...flags }, command)));
   };
-  for (const add of commands) add(program, { terminal, ended, choice, runOnGroup });
-  return program;
+  for (const [task, adders] of Object.entries(commands)) {
+    program.commandsGroup(`${task}:`);
+    for (const add of adders) add(program, { terminal, ended, choice, runOnGroup });
+  }
+  return program.commandsGroup('Get help:').helpCommand('help [command]', 'show the help of a command');
 }

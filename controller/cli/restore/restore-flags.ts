@@ -2,6 +2,10 @@ import type { Command } from 'commander';
 import { ofKeys, withStore } from '../backup/backup-flags.ts';
 import type { Frame, GroupFlags } from '../program-frame.ts';
 
+const help = `
+Ctrl-C rolls a full restore back, and the command exits with 1.
+Once the backup is loaded, the restore finishes instead.`;
+
 export function addRestoreCommand(program: Command, { terminal, ended, choice }: Frame): void {
   ofKeys(
     withStore(
@@ -18,6 +22,7 @@ export function addRestoreCommand(program: Command, { terminal, ended, choice }:
     .option('--node <name>', 'for a full restore: the standby to restore to and then promote')
     .option('--undo', 'undo the last full restore')
     .option('--yes', 'skip the confirmation prompt')
+    .addHelpText('after', help)
     .action(async (id: string | undefined, flags: GroupFlags) => {
       const { restoreCommand } = await import('./restore-command.ts');
       ended(await restoreCommand(terminal, { ...choice(), ...flags, id }));

@@ -5,9 +5,9 @@ import type { ChangeFlags, SetupFlags } from './changes.ts';
 
 const repeated = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
-const withChangeFlags = (command: Command): Command =>
+const withChangeFlags = (command: Command, yesHelp: string): Command =>
   command
-    .option('-y, --yes', 'do not ask, and trust host keys that are not known yet')
+    .option('-y, --yes', yesHelp)
     .option('--dry-run', 'list the changes without making them')
     .option('--as <login>', 'SSH user: root, or a user with passwordless sudo (default: same as ssh)')
     .option('--identity <file>', 'SSH private key for that user (default: same as ssh)')
@@ -21,7 +21,10 @@ const withChangeFlags = (command: Command): Command =>
 export function addSetupCommands(program: Command, { terminal, ended, choice }: Frame): void {
   // These commands are about the service, so ./failovergroup.yaml is no default for them.
   const chosen = (): ChangeFlags => ({ ...choice(), file: program.opts<ChangeFlags>().file });
-  const setup = withChangeFlags(program.command('setup'))
+  const setup = withChangeFlags(
+    program.command('setup'),
+    'do not ask: trust host keys that are not known yet, and stop programs that have left the spec',
+  )
     .description(
       'protect running hosts with the service on this machine, or with --database-from on each node; repeat it after an edit or upgrade',
     )
@@ -38,7 +41,7 @@ export function addSetupCommands(program: Command, { terminal, ended, choice }: 
       const { setupCommand } = await import('./setup-command.ts');
       ended(await setupCommand(terminal, places, { ...chosen(), ...flags }));
     });
-  withChangeFlags(program.command('teardown'))
+  withChangeFlags(program.command('teardown'), 'do not ask, and trust host keys that are not known yet')
     .description('undo setup on the nodes and this machine; Redis and the programs keep running')
     .action(async (flags: ChangeFlags) => {
       const { teardownCommand } = await import('./teardown-command.ts');
