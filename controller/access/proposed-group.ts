@@ -90,7 +90,7 @@ export async function onceStored(
   const database = databaseOf(choice);
   if (database === undefined) return withRequests(access.location, group, choice.stateDir);
   const { DatabaseView } = await import('./database/database-view.ts');
-  const view = await DatabaseView.open(database, choice.stateDir);
+  const view = await DatabaseView.open(database, choice);
   view.close();
   return applyOverlay(view.group(group.metadata.name)?.spec.requests ?? {}, group);
 }

@@ -23,7 +23,7 @@ interface Applied {
 
 /** Stores the groups of a file or folder in the database. It checks all before it stores the first. Throws UnderstudyError. */
 export async function applyDocuments(
-  { file, databaseFrom }: GroupChoice,
+  { file, databaseFrom, warn }: GroupChoice,
   isDryRun: boolean,
 ): Promise<Applied[]> {
   const database = requiredDatabase(databaseFrom);
@@ -46,14 +46,14 @@ export async function applyDocuments(
       });
     }
     return results;
-  });
+  }, warn);
 }
 
 /** The stored YAML. With a `problem`, it is this machine's copy. Throws UnderstudyError. */
 export async function storedDocument(
   choice: GroupChoice,
 ): Promise<{ group: string; yaml: string; problem: string | undefined }> {
-  const view = await DatabaseView.open(requiredDatabase(choice.databaseFrom), choice.stateDir);
+  const view = await DatabaseView.open(requiredDatabase(choice.databaseFrom), choice);
   view.close();
   const group = chosenName(view, choice);
   return { group, yaml: view.group(group)?.spec.document ?? '', problem: view.fault?.message };

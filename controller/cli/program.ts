@@ -126,6 +126,11 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
     .configureHelp({ showGlobalOptions: true })
     .helpOption('-h, --help', 'show this help')
     .exitOverride();
+  const warned = new Set<string>();
+  const warn = (warning: string): void => {
+    if (!warned.has(warning)) terminal.err(`Warning: ${warning}\n`);
+    warned.add(warning);
+  };
   const choice = () => {
     const { file, group, stateDir, databaseFrom } = program.opts<Partial<GroupChoice>>();
     return {
@@ -134,6 +139,7 @@ export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => v
         databaseFrom ?? (file === undefined ? process.env.UNDERSTUDY_DATABASE_FROM || undefined : undefined),
       group,
       masker: terminal.masker,
+      warn,
       stateDir: stateDir ?? (process.env.UNDERSTUDY_STATE_DIR || undefined),
     };
   };

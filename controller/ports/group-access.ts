@@ -24,6 +24,8 @@ export interface GroupChoice extends KubeChoice {
   readonly namespace?: string | undefined;
   /** Learns of the secrets that the command reads. */
   readonly masker?: Masker | undefined;
+  /** Hears of what is ignored in the connection string. */
+  readonly warn?: ((warning: string) => void) | undefined;
 }
 
 /** What the controller wrote last. */

@@ -45,7 +45,7 @@ const noGroup = 'The database has no group. To store one, run: understudy apply 
 
 /** A group in PostgreSQL. While that is unreachable, the local controller's copy can still be read. Throws UnderstudyError. */
 export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
-  const view = await DatabaseView.open(choice.databaseFrom, choice.stateDir);
+  const view = await DatabaseView.open(choice.databaseFrom, choice);
   try {
     return accessTo(view, choice);
   } catch (cause) {
@@ -56,7 +56,7 @@ export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAc
 
 /** The records are those of the moment of the listing. */
 export async function listDatabase(choice: DatabaseChoice): Promise<Listing> {
-  const view = await DatabaseView.open(choice.databaseFrom, choice.stateDir);
+  const view = await DatabaseView.open(choice.databaseFrom, choice);
   view.close();
   if (view.fault !== undefined) throw view.fault;
   const names = choice.group === undefined ? groupNamesIn(view.rows) : [chosenName(view, choice)];

@@ -1,3 +1,5 @@
+import { connectionWarning } from '../../heartbeats/postgres/connection-string.ts';
+import type { GroupChoice } from '../../ports/group-access.ts';
 import { nodeElectionTimes } from '../../leadership/succession.ts';
 import { Database, DatabaseFault } from '../../stores/postgres/database.ts';
 import { type GroupRows, readGroupRows } from '../../stores/postgres/group-rows.ts';
@@ -10,14 +12,15 @@ import { idOf, type ListedRow, NoSchema, Table } from '../../stores/postgres/tab
 const limitMs = 5_000;
 
 /** A command's connection. Throws UnderstudyError if the file cannot be read. The caller closes its database. */
-async function openTable(file: string): Promise<Table> {
+async function openTable(file: string, warn: GroupChoice['warn']): Promise<Table> {
   const database = new Database(file, limitMs);
-  await database.readConnectionString();
+  const warning = connectionWarning(await database.readConnectionString());
+  if (warning !== undefined) warn?.(`${file}: ${warning}`);
   return new Table(database);
 }
 
-export async function withTable<T>(file: string, use: (table: Table) => Promise<T>): Promise<T> {
-  const table = await openTable(file);
+export async function withTable<T>(file: string, use: (table: Table) => Promise<T>, warn?: GroupChoice['warn']): Promise<T> {
+  const table = await openTable(file, warn);
   try {
     return await use(table);
   } finally {
@@ -37,8 +40,8 @@ export class DatabaseView {
   }
 
   /** Throws UnderstudyError if there is neither a database nor a copy. */
-  static async open(file: string, stateDir: string | undefined): Promise<DatabaseView> {
-    const view = new DatabaseView(await openTable(file));
+  static async open(file: string, { stateDir, warn }: Pick<GroupChoice, 'stateDir' | 'warn'> = {}): Promise<DatabaseView> {
+    const view = new DatabaseView(await openTable(file, warn));
     try {
       await view.refresh();
     } catch (cause) {

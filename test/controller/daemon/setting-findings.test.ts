@@ -15,9 +15,12 @@ test('a controller with slips in its variables and its connection string lists t
     file: files.file('one.yaml', groupText({ nodes: stage.nodeSpecs })),
     databaseFrom: files.file('database', postgres.url),
   };
-  await applyDocuments(choice, false);
+  const copied = files.file('copied', `${postgres.url}?sslaccept=accept_invalid_certs`);
+  const warnings: string[] = [];
+  await applyDocuments({ ...choice, databaseFrom: copied, warn: (one) => warnings.push(one) }, false);
+  assert.match(warnings.join(), /sslaccept, which is ignored/);
   const env = {
-    UNDERSTUDY_DATABASE_FROM: `${files.file('pooled', `${postgres.url}?pool_max_conns=4`)} # ours`,
+    UNDERSTUDY_DATABASE_FROM: `${copied} # ours`,
     UNDERSTUDY_HTTP: 'yes',
     UNDERSTUDY_LOG_LEVEL: 'INFO',
   };

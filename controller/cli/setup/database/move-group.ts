@@ -35,7 +35,7 @@ export async function checkMoveIn(
     );
   await withTable(database, (table) => table.checkCreatable());
   checkServersFree(groupsInForce(await withTable(database, rowsIfAny)), [group]);
-  const view = await DatabaseView.open(database, undefined);
+  const view = await DatabaseView.open(database);
   view.close();
   const leader = view.leader(group.metadata.name);
   if (leader !== undefined && view.group(group.metadata.name) !== undefined)
@@ -161,7 +161,7 @@ export async function moveOut(leaving: Leaving, { own, nodes }: Machines): Promi
 
 /** A change of primary that has begun meanwhile is part of the status, and the next controller finishes it. */
 async function copyToFile({ file, group, database, stateDir }: Leaving): Promise<void> {
-  const view = await DatabaseView.open(database, undefined);
+  const view = await DatabaseView.open(database);
   view.close();
   if (view.fault !== undefined) throw view.fault;
   const rows = view.group(group.metadata.name);
