@@ -24,7 +24,7 @@ export const failoverSpec = z.strictObject({
     .enum(['Automatic', 'Manual'])
     .default('Automatic')
     .describe(
-      'Automatic: the controller fails over once it has proof that the primary is down. Manual: it reports that, and fails over only when you ask for it.',
+      'Automatic: the controller fails over once it has proof that the primary is down. Manual: it reports that, and fails over when you ask for it, or when the primary has restarted with less data than its replica.',
     ),
   unreachableAfterSeconds: seconds
     .default(5)
