@@ -3,6 +3,7 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import { S3mini } from 's3mini';
 import { backoffMs } from '../../reconcilers/backoff.ts';
 import { attempt } from '../ports/error-code.ts';
+import { redactReply } from '../ports/secret.ts';
 import { terminalText } from '../ports/terminal-text.ts';
 import type { BackupStore } from './backup-store.ts';
 import { inBlocks } from './chunks.ts';
@@ -33,7 +34,10 @@ export class S3Store implements BackupStore {
   readonly #firstRetryMs: number;
 
   constructor({ prefix, ...terms }: S3Terms, { silenceMs = 60_000, firstRetryMs = 1_000 } = {}) {
-    this.#bucket = new S3mini({ ...terms, fetch: s3Fetch(silenceMs) });
+    this.#bucket = new S3mini({
+      ...terms,
+      fetch: s3Fetch(silenceMs, [terms.accessKeyId, terms.secretAccessKey]),
+    });
     this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;
     this.place = `${terms.endpoint.replace(/\/$/, '')}/${prefix}`;
@@ -161,10 +165,14 @@ class S3Refusal extends Error {
   readonly status: number;
   readonly s3Code: string;
 
-  constructor(status: number, body: string) {
-    const field = (name: string): string =>
-      terminalText(new RegExp(`<${name}>([^<]{0,300})`).exec(body)?.[1] ?? '');
-    super([`status ${status}`, field('Code'), field('Message')].filter(Boolean).join(', '));
+  constructor(status: number, body: string, keys: readonly string[] = []) {
+    const field = (name: string, text = body): string =>
+      terminalText(new RegExp(`<${name}>([^<]{0,300})`).exec(text)?.[1] ?? '');
+    super(
+      [`status ${status}`, field('Code'), field('Message', redactReply(body, keys))]
+        .filter(Boolean)
+        .join(', '),
+    );
     this.status = status;
     this.s3Code = field('Code');
   }
@@ -184,13 +192,13 @@ const uploadBlockBytes = 65_536;
 
 /** A fetch for the S3 library that throws on every error reply, and times out only when no byte moves for `silenceMs`. */
 const s3Fetch =
-  (silenceMs: number): typeof fetch =>
+  (silenceMs: number, keys: readonly string[]): typeof fetch =>
   async (url, init = {}) => {
     const response = await fetchUntilSilent(url, init, silenceMs);
     const isDownload = init.method === 'GET' && !String(url).includes('?');
     if (response.ok && isDownload) return response;
     const body = await response.text();
-    if (!response.ok || isErrorDocument(body)) throw new S3Refusal(response.status, body);
+    if (!response.ok || isErrorDocument(body)) throw new S3Refusal(response.status, body, keys);
     if (body.includes('<ListAllMyBucketsResult')) throw new S3Refusal(404, noBucket);
     return new Response(body === '' ? null : body, response);
   };

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { hostname as ownName } from 'node:os';
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
+import { loginOf, redactReply } from '../ports/secret.ts';
 import { connectOptions, trustedAuthorities } from './connection.ts';
 import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
 import { type Message, markOf, subjectOf } from './message.ts';
@@ -52,12 +53,12 @@ export class Mailer {
       const { response, accepted, rejectedErrors = [] } = await transport.sendMail(mail(message, to, from));
       if (rejectedErrors.length === 0) {
         this.#reached.delete(message.id);
-        return { kind: 'delivered', detail: response };
+        return { kind: 'delivered', detail: withoutLogin(response, url) };
       }
       this.#reached.set(message.id, [...reached, ...accepted.map(String)]);
       return partly(rejectedErrors as readonly Refusal[]);
     } catch (cause) {
-      return judged(cause);
+      return judged(cause, url);
     } finally {
       transport.close();
     }
@@ -143,10 +144,14 @@ function mail(message: Message, to: readonly string[], from: string) {
   };
 }
 
+/** AUTH PLAIN joins user and password with a zero byte. */
+const withoutLogin = (reply: string, url: URL): string =>
+  redactReply(reply, [...loginOf(url), `${url.username}\0${url.password}`]);
+
 /** SMTP's own words stay out of status: only its code is told. */
-function judged(cause: unknown): Delivery {
+function judged(cause: unknown, url: URL): Delivery {
   const { responseCode, code, message } = cause as { responseCode?: number; code?: string; message?: string };
-  const detail = message?.slice(0, 300);
+  const detail = message && withoutLogin(message, url).slice(0, 300);
   if (responseCode === undefined)
     return failed(
       `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause, limitMs)}.`,

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { loginOf, redactReply } from '../ports/secret.ts';
 import { connectOptions, trustedAuthorities } from './connection.ts';
 import { type Delivery, failed, isUntrusted, whyNoAnswer } from './delivery.ts';
 
@@ -7,11 +8,15 @@ export interface HttpRequest {
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
+  /** Secrets that are no whole word of the URL or of the Authorization header. */
+  readonly secrets?: readonly string[];
 }
 
 /** A service that takes longer (ms) counts as away. */
 const limitMs = 10_000;
 const longestDetail = 300;
+/** Far more is read than shown, so that a secret is whole when it is masked. */
+const longestReply = 65_536;
 /** Nobody is left alone for longer (ms) than this, whatever Retry-After says. */
 const longestRestMs = 3_600_000;
 
@@ -40,9 +45,10 @@ export async function send(request: HttpRequest): Promise<Delivery> {
 }
 
 /** Some services repeat the URL in their answer, and most such URLs are secret. */
-function withoutSecrets(detail: string, { url, headers = {} }: HttpRequest): string {
-  const words = `${url.pathname}/${url.search}/${headers.authorization ?? ''}`.split(/[\s/?&=]+/);
-  return words.filter((word) => word.length >= 6).reduce((text, word) => text.replaceAll(word, '…'), detail);
+function withoutSecrets(detail: string, { url, headers = {}, secrets = [] }: HttpRequest): string {
+  const words = `${url.pathname}/${url.search}`.split(/[/?&=]+/).filter((word) => word.length >= 6);
+  const token = headers.authorization?.replace(/^\w+ /, '') ?? '';
+  return redactReply(detail, [...words, token, ...loginOf(url), ...secrets]);
 }
 
 interface Answer {
@@ -77,7 +83,7 @@ async function answerTo(
   asked.on('response', resolve).on('error', reject).end(body);
   const response = await promise;
   let text = '';
-  for await (const chunk of response.setEncoding('utf8')) if (text.length < longestDetail) text += chunk;
+  for await (const chunk of response.setEncoding('utf8')) if (text.length < longestReply) text += chunk;
   const { statusCode: status = 0, headers: said } = response;
   return { status, headers: said, detail: text.trim() };
 }

@@ -51,9 +51,10 @@ const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
     testStates: ['firing', 'resolved'],
     send: async (message) => {
       const key = await secrets.text(routingKeyFrom, 'routingKeyFrom');
-      const delivery = await post(message, toPagerDuty(message, server, key));
+      const request = (one: Message): HttpRequest => ({ ...toPagerDuty(one, server, key), secrets: [key] });
+      const delivery = await post(message, request(message));
       const old = replacedBy(message);
-      return delivery.kind === 'failed' || old === undefined ? delivery : send(toPagerDuty(old, server, key));
+      return delivery.kind === 'failed' || old === undefined ? delivery : send(request(old));
     },
   })),
   alertmanager: messages<'alertmanager'>(({ urlFrom }, secrets) => ({
@@ -168,7 +169,8 @@ function toTelegram(message: Message, { server, chatId }: Settings['telegram'], 
     4_096,
   );
   const url = new URL(`${server}/bot${encodeURIComponent(token).replaceAll('%3A', ':')}/sendMessage`);
-  return posting(url, { chat_id: chatId, text, link_preview_options: { is_disabled: true } });
+  const body = { chat_id: chatId, text, link_preview_options: { is_disabled: true } };
+  return { ...posting(url, body), secrets: [token] };
 }
 
 const priorities = { info: 3, warning: 4, critical: 5 } as const;
@@ -182,7 +184,7 @@ function toNtfy(message: Message, topic: URL, token?: string): HttpRequest {
   const [, folder = '/', name = ''] = /^(.*\/)([^/]+)\/?$/.exec(topic.pathname) ?? [];
   const root = new URL(topic);
   root.pathname = folder;
-  return posting(
+  const request = posting(
     root,
     {
       topic: decodeURIComponent(name),
@@ -193,6 +195,7 @@ function toNtfy(message: Message, topic: URL, token?: string): HttpRequest {
     },
     token === undefined ? {} : { authorization: `Bearer ${token}` },
   );
+  return { ...request, secrets: [name] };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from 'pg';
+import { secretsIn } from '../../crd/mask.ts';
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import { namesIn, replaceNames, type SinkSpec } from '../../crd/spec/notify-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
@@ -8,6 +9,7 @@ import type { SinkReport } from '../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { connectPostgres } from '../heartbeats/postgres/connect.ts';
 import { sqlStateOf } from '../heartbeats/postgres/sql-state.ts';
+import { redactReply } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { Attempts } from './attempts.ts';
 import { attempted, type Delivery, failed, whyNoAnswer } from './delivery.ts';
@@ -124,7 +126,7 @@ export async function writeTable(
       }
     }
   } catch (cause) {
-    return judged(cause);
+    return judged(cause, connectionString);
   } finally {
     await client?.end().catch(() => undefined);
   }
@@ -168,9 +170,10 @@ const hints: Readonly<Record<string, string>> = {
 };
 
 /** A server's own words may hold values: status gets only its code. */
-function judged(cause: unknown): Delivery {
+function judged(cause: unknown, connectionString: string): Delivery {
   if (cause instanceof UnderstudyError) return failed(cause.message);
-  const [code, detail] = [sqlStateOf(cause), (cause as Partial<Error>).message?.slice(0, 300)];
+  const [code, { message }] = [sqlStateOf(cause), cause as Partial<Error>];
+  const detail = message && redactReply(message, secretsIn(connectionString)).slice(0, 300);
   if (code === undefined) return failed(`${whyNoAnswer(cause)}.`, detail);
   const what = code.startsWith('28') ? 'login' : 'statement';
   return failed(`the database refused the ${what} (SQLSTATE ${code}).${hints[code] ?? ''}`, detail);

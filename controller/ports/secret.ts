@@ -3,6 +3,77 @@ import { unescape as unescapeUrl } from 'node:querystring';
 import { inspect } from 'node:util';
 import { isDistinctive, mapStrings, maskText, redacted, secretsIn } from '../../crd/mask.ts';
 
+/** A shorter text occurs by chance. */
+const shortestSecret = 4;
+const shortestBase64 = 5;
+const entities: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&#39;',
+};
+
+/** A secret as a URL, a form, JSON or HTML writes it. */
+function spellingsOf(secret: string): string[] {
+  const [inUrl, inJson] = [encodeURIComponent(secret.toWellFormed()), JSON.stringify(secret).slice(1, -1)];
+  return [
+    secret,
+    inUrl,
+    inUrl.replaceAll('%2F', '/'),
+    inUrl.replace(/%../g, (one) => one.toLowerCase()),
+    new URLSearchParams({ '': secret }).toString().slice(1),
+    inJson,
+    inJson.replaceAll('/', '\\/'),
+    secret.replace(/[&<>"']/g, (one) => entities[one] ?? one),
+  ];
+}
+
+/** A login is encoded as a whole. These are the characters that only the secret determines, at each of its three offsets. */
+const base64PartsOf = (secret: string): string[] =>
+  [0, 1, 2].flatMap((offset) => {
+    const bytes = Buffer.from(' '.repeat(offset) + secret);
+    const [start, end] = [Math.ceil((offset * 4) / 3), Math.floor((bytes.length * 4) / 3)];
+    if (end - start < shortestBase64) return [];
+    return [
+      ...spellingsOf(bytes.toString('base64').slice(start, end)),
+      bytes.toString('base64url').slice(start, end),
+    ];
+  });
+
+/** Returns a function that removes these secrets from a text, in every encoding. */
+function remover(secrets: readonly string[]): (text: string) => string {
+  // The longest first, since one may contain another.
+  const spellings = [...new Set(secrets.flatMap(spellingsOf))].sort((a, b) => b.length - a.length);
+  const parts = [...new Set(secrets.flatMap(base64PartsOf))];
+  const hasPart = (text: string): boolean => parts.some((part) => text.includes(part));
+  return (text) =>
+    spellings.reduce(
+      (rest, spelling) => rest.replaceAll(spelling, redacted),
+      hasPart(text)
+        ? text.replace(/(?:[\w+/%-]|\\\/)+={0,2}/g, (run) => (hasPart(run) ? redacted : run))
+        : text,
+    );
+}
+
+/** The secrets that a client sends for the login of a URL. A user without a password is a token. */
+export const loginOf = ({ username, password }: URL): string[] => [
+  password || username,
+  `${username}:${password}`,
+];
+
+const proxyLogins = (): string[] =>
+  Object.entries(process.env).flatMap(([name, value = '']) => {
+    const url = /_proxy$/i.test(name) && URL.parse(value.includes('://') ? value : `http://${value}`);
+    return url ? loginOf(url) : [];
+  });
+
+/** A server's reply without the secrets that were sent to it or to a proxy. Apply it before the reply is cut. */
+export function redactReply(reply: string, sent: readonly string[]): string {
+  const secrets = [...sent, ...proxyLogins()].flatMap((one) => [one, unescapeUrl(one)]);
+  return remover(secrets.filter(({ length }) => length >= shortestSecret))(reply);
+}
+
 /** A password or key that no log, error, status or inspection shows. Only `reveal` gives it out. */
 export class Secret {
   readonly #value: string;
@@ -18,7 +89,7 @@ export class Secret {
 
   /** Takes the value out of a text that somebody else wrote, such as a server's error message. */
   redact(text: string): string {
-    return this.#value === '' ? text : text.replaceAll(this.#value, redacted);
+    return this.#value === '' ? text : remover([this.#value])(text);
   }
 
   toString(): string {
@@ -36,8 +107,8 @@ export class Secret {
 
 /** Removes secrets from text that leaves the process: those that it was told of, and those that their form gives away. */
 export class Masker {
-  /** The longest first, since one may contain another. */
-  #known: readonly string[] = [];
+  readonly #known = new Set<string>();
+  #remove: ((text: string) => string) | undefined;
 
   /** Adds a secret that was read, and its secret parts, such as the password of a URL. */
   add(secret: Secret): void {
@@ -55,8 +126,9 @@ export class Masker {
 
   /** A JSON document is masked string by string, so it stays valid. */
   mask(text: string): string {
-    const maskString = (one: string): string =>
-      maskText(this.#known.reduce((rest, secret) => rest.replaceAll(secret, redacted), one));
+    this.#remove ??= remover([...this.#known]);
+    const remove = this.#remove;
+    const maskString = (one: string): string => maskText(remove(one));
     try {
       const document: unknown = text.startsWith('{"') ? JSON.parse(text) : undefined;
       if (document === undefined) return maskString(text);
@@ -68,8 +140,9 @@ export class Masker {
   }
 
   #add(secrets: readonly string[]): void {
-    const spellings = secrets.flatMap((one) => [one, unescapeUrl(one), JSON.stringify(one).slice(1, -1)]);
-    const added = new Set(spellings.filter((one) => isDistinctive(one) && !this.#known.includes(one)));
-    if (added.size > 0) this.#known = [...this.#known, ...added].sort((a, b) => b.length - a.length);
+    const { size } = this.#known;
+    for (const secret of secrets.flatMap((one) => [one, unescapeUrl(one)]).filter(isDistinctive))
+      this.#known.add(secret);
+    if (this.#known.size > size) this.#remove = undefined;
   }
 }

@@ -39,3 +39,11 @@ test('a JSON line stays valid, and a mask never reaches from one string into the
     `${JSON.stringify({ detail, url: 'http://host:x', unit: 'bot@eu.service' })}\n`;
   assert.equal(new Masker().mask(line('password="x y"')), line('password=[redacted]'));
 });
+
+test('a secret is masked when it is URL-encoded, or in base64 after any user name', () => {
+  const [masker, value] = [new Masker(), 'k?P4/w>m x~'];
+  masker.add(new Secret(value));
+  const logins = ['', 'a:', 'ab:', 'git:', '\0me\0'].map((user) => btoa(user + value));
+  for (const form of [value, ...logins].flatMap((one) => [one, encodeURIComponent(one)]))
+    assert.equal(masker.mask(`got (${form}).`), 'got ([redacted]).');
+});
