@@ -5,7 +5,10 @@ export const originAnnotation = 'source.understudy.dev/git';
 
 const repository = {
   url: z.string().describe('URL of the repository'),
-  branch: z.string().optional().describe('The branch. Absent: the default one'),
+  branch: z
+    .string()
+    .optional()
+    .describe('The branch. Absent: the default one, until its first commit is in force'),
 };
 
 const revision = z.object({
@@ -22,8 +25,13 @@ const editable = z.strictObject({
   paused: z.boolean().describe('spec.paused, as pause or resume has set it'),
 });
 
-/** `committed`: the values in the repository. */
-const originSchema = z.object({ ...repository, ...revision.shape, committed: editable });
+/** `committed`: the values in the repository. `fixedBranch`: the branch that is followed if none was named. */
+const originSchema = z.object({
+  ...repository,
+  fixedBranch: z.string().optional(),
+  ...revision.shape,
+  committed: editable,
+});
 
 export const sourceStatus = z
   .strictObject({

@@ -1,17 +1,17 @@
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
 import type { FailoverGroup } from '../../crd/failover-group.ts';
-import { type Commit, keptEdits, type Origin, originAnnotation } from '../../crd/git-source.ts';
+import { keptEdits, type Origin, originAnnotation } from '../../crd/git-source.ts';
 import { formatProblem } from '../../crd/parse.ts';
 import { decodeText } from '../../crd/yaml/encoding.ts';
 import { maxBytes, tooLarge } from '../../crd/yaml/limits.ts';
 import { readYaml } from '../../crd/yaml/yaml-source.ts';
 import { terminalText } from '../ports/terminal-text.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
-import { parseUnlessStray } from '../stores/file/group-file.ts';
-import { GroupNames } from '../stores/file/group-names.ts';
-import { isGroupFileName } from '../stores/file/group-text.ts';
-import type { Repository, TreeEntry } from './repository.ts';
+import { isGroupFileName, parseUnlessStray } from '../stores/file/group-text.ts';
+import { type IgnoredGroup, ignoredAmong, searchedEndings } from '../stores/file/ignored-groups.ts';
+import { type ParsedFile, problemsOfFiles } from './commit-checks.ts';
+import type { Head, Repository, TreeEntry } from './repository.ts';
 
 /** A group as a commit defines it. */
 export interface CommittedGroup {
@@ -29,26 +29,41 @@ const invalid = (message: string): UnderstudyError => new UnderstudyError('Group
 export class UnsignedCommit extends UnderstudyError {}
 
 /** Every group of a commit. Throws UnderstudyError, with GroupInvalid if the fault is the commit's. */
-export async function groupsOfCommit(repository: Repository, head: Commit): Promise<CommittedGroup[]> {
+export async function groupsOfCommit(
+  repository: Repository,
+  { otherDefault: _other, ...head }: Head,
+  inForce: readonly Origin[] = [],
+): Promise<CommittedGroup[]> {
   const { path, ...place } = repository.source.place;
   const unsigned = await repository.signatureProblem(head.commit);
   if (unsigned !== undefined)
     throw new UnsignedCommit('GroupInvalid', `It is not signed by a key of --git-signers-from: ${unsigned}.`);
   const groups: CommittedGroup[] = [];
-  const names = new GroupNames({ withAdvice: false });
+  const files: ParsedFile[] = [];
   for (const { kind, blob, bytes, ...entry } of await filesAt(repository, head.commit, path)) {
     const file = terminalText(entry.file);
     if (kind !== 'file') throw invalid(`${file} is a ${kind}, not a regular file.`);
     if (bytes > maxBytes) throw invalid(`${file}: ${tooLarge}.`);
     const text = decodeText(await repository.read(blob));
     const parsed = parseUnlessStray(text, file);
-    if (!parsed.ok) throw invalid(parsed.problems.slice(0, maxProblems).map(formatProblem).join('\n'));
+    files.push({ file, parsed, isInForce: inForce.some((origin) => origin.blob === blob) });
+    if (!parsed.ok) break;
     const { group } = parsed;
-    names.add(file, group);
     const { primary, paused } = group.spec;
     groups.push({ group, text, origin: { ...place, ...head, file, blob, committed: { primary, paused } } });
   }
+  const problems = problemsOfFiles(files);
+  if (problems.length > 0) throw invalid(problems.slice(0, maxProblems).map(formatProblem).join('\n'));
   return groups;
+}
+
+/** The groups of a commit that lie under --git-path and are not read. Never rejects. */
+export async function ignoredInCommit(repository: Repository, commit: string): Promise<IgnoredGroup[]> {
+  const { path = '' } = repository.source.place;
+  const paths = await repository
+    .search(`${commit}:${path}`, 'FailoverGroup', searchedEndings)
+    .catch(() => []);
+  return ignoredAmong(path, paths, async (file) => decodeText(await repository.read(`${commit}:${file}`)));
 }
 
 async function filesAt(

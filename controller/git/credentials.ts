@@ -4,11 +4,11 @@ import { commandLine } from '../../reconcilers/facts/shell-word.ts';
 import type { Masker } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { resolveSecret } from '../secrets/resolve-secret.ts';
-import { flagOf, type GitSource } from './git-options.ts';
-import { runTool } from './run-tool.ts';
+import { flagOf, type GitSource, transportOf } from './git-options.ts';
+import { runTool, type Surroundings } from './run-tool.ts';
 
 /** What one call of git needs beyond the repository. */
-export interface GitSetup {
+export interface GitSetup extends Pick<Surroundings, 'sent' | 'signal' | 'silenceMs'> {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
   /** Arguments of `git -c`. */
@@ -42,6 +42,8 @@ export class Credentials {
   }
 
   async #login(): Promise<GitSetup> {
+    if (['path', 'file'].includes(transportOf(this.#source.git))) return this.#local();
+    const sent: string[] = [];
     const ssh = ['BatchMode=yes', 'StrictHostKeyChecking=yes', 'UpdateHostKeys=no', 'ControlPath=none'];
     const config = ['http.sslVerify=true', 'credential.helper='];
     if (await this.#copy('gitSshKeyFrom', 'key')) ssh.push('IdentityFile=key', 'IdentitiesOnly=yes');
@@ -52,11 +54,26 @@ export class Credentials {
     if (token !== undefined) {
       const { origin, username } = new URL(this.#source.git);
       await this.#write('login', `${username === '' ? 'username=git\n' : ''}password=${token}`);
+      sent.push(token, `${username || 'git'}:${token}`);
       // For this server only, so that a redirect does not get the token.
       config.push(`credential.${origin}.helper=!cat login #`);
     }
     const env = { GIT_SSH_COMMAND: commandLine(['ssh', ...ssh.flatMap((option) => ['-o', option])]) };
-    return { cwd: this.#folder, env, config };
+    return { cwd: this.#folder, env, config, sent };
+  }
+
+  /**
+   * The named repository may have any owner. Only upload-pack opens it, which runs none of its hooks or commands unless it
+   * fetches missing objects. Git does not pass `-c` on to upload-pack, so the setting needs a file.
+   */
+  async #local(): Promise<GitSetup> {
+    await this.#write('config', '[safe]\ndirectory = *');
+    const env = {
+      GIT_CONFIG_GLOBAL: join(this.#folder, 'config'),
+      GIT_NO_LAZY_FETCH: '1',
+      GIT_ALLOW_PROTOCOL: 'file',
+    };
+    return { cwd: this.#folder, env, config: [] };
   }
 
   /** Both key rings hold only the keys of the file. */

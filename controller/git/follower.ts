@@ -1,15 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import PQueue from 'p-queue';
-import { type Commit, commitText } from '../../crd/git-source.ts';
+import { type Commit, commitText, gitOriginOf, type Origin } from '../../crd/git-source.ts';
 import type { Task } from '../../crd/requests/task-request.ts';
+import { Reason } from '../../reconcilers/reasons.ts';
 import type { SpecSource, StoredGroup } from '../ports/store.ts';
+import { terminalText } from '../ports/terminal-text.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import type { Log } from '../telemetry/log.ts';
 import { applyCommit, type InForce, lostCommit } from './apply-commit.ts';
-import { type CommittedGroup, groupsOfCommit, UnsignedCommit } from './commit-groups.ts';
+import { type CommittedGroup, groupsOfCommit, ignoredInCommit, UnsignedCommit } from './commit-groups.ts';
 import type { Destination } from './destinations.ts';
 import type { GitSource } from './git-options.ts';
-import { Repository } from './repository.ts';
+import { type Head, Repository } from './repository.ts';
 import {
   type SourceState,
   type SyncResult,
@@ -36,6 +38,29 @@ const firstCommitSeconds = 5;
 const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
 
+/** A group that has left the repository keeps an outdated origin, so it counts only if all have left. */
+function originsOf(inForce: InForce): Origin[] {
+  const all = [...inForce.values()].filter(({ group }) => gitOriginOf(group) !== undefined);
+  const current = all.filter(
+    ({ status }) => !status.findings?.some(({ reason }) => reason === Reason.SourceMissing),
+  );
+  return (current.length > 0 ? current : all).flatMap(({ group }) => gitOriginOf(group) ?? []);
+}
+
+const branchWarnings = ({ fixedBranch, otherDefault }: Head): string[] =>
+  otherDefault === undefined
+    ? []
+    : [
+        terminalText(
+          `The controller follows ${fixedBranch}, although the repository's default branch is now ${otherDefault}. To change that, use --git-branch.`,
+        ),
+      ];
+
+interface Content {
+  readonly groups: readonly CommittedGroup[];
+  readonly warnings: readonly string[];
+}
+
 /** Keeps a store at the newest good commit of a branch. It works beside the loop, which never waits for it. */
 export class GitFollower implements SpecSource {
   readonly #options: FollowerOptions;
@@ -43,8 +68,9 @@ export class GitFollower implements SpecSource {
   readonly #syncs = new PQueue({ concurrency: 1 });
   readonly #stopping = new AbortController();
   #state: SourceState = {};
-  #parsed: { readonly commit: string; readonly groups: Promise<readonly CommittedGroup[]> } | undefined;
-  #logged = '';
+  #parsed: { readonly key: string; readonly content: Promise<Content> } | undefined;
+  #logged: readonly string[] = [];
+  #isUntidy = false;
 
   constructor(source: GitSource, options: FollowerOptions) {
     this.#options = options;
@@ -92,8 +118,15 @@ export class GitFollower implements SpecSource {
       if (isSuspect && (await this.#repository.discardIfDamaged().catch(() => false)))
         result = await this.#attempt(request);
       if (!this.#stopping.signal.aborted) this.#note(result);
+      if (result.kind !== 'failed') void this.#tidy();
       return result;
     });
+  }
+
+  async #tidy(): Promise<void> {
+    const detail = await this.#repository.tidy();
+    if (detail !== undefined && !this.#isUntidy) this.#options.log.write('warn', 'git', { detail });
+    this.#isUntidy = detail !== undefined;
   }
 
   async #attempt({ commit, force = false }: SyncRequest): Promise<SyncResult> {
@@ -105,9 +138,9 @@ export class GitFollower implements SpecSource {
         .flatMap((key) => store.get(key) ?? [])
         .map((one) => [one.key, one]),
     );
-    let head: Commit;
+    let head: Head;
     try {
-      head = await this.#repository.fetch();
+      head = await this.#repository.fetch(originsOf(inForce));
       if (commit === undefined || (await this.#repository.contains(head.commit, commit)))
         return await this.#apply(head, inForce, force);
     } catch (cause) {
@@ -119,13 +152,19 @@ export class GitFollower implements SpecSource {
     );
   }
 
-  async #apply(head: Commit, inForce: InForce, force: boolean): Promise<Verdict> {
+  async #apply(fetched: Head, inForce: InForce, force: boolean): Promise<Verdict> {
+    const head: Commit = { commit: fetched.commit, subject: fetched.subject, author: fetched.author };
     try {
-      const groups = await this.#groupsOf(head);
+      const { groups, warnings } = await this.#contentOf(fetched, inForce);
       const lost = force ? undefined : await lostCommit(this.#repository, groups, inForce);
       if (lost !== undefined) return { kind: 'rewritten', head, lost };
       await applyCommit(this.#options.destination, groups, inForce);
-      return { kind: 'applied', head, groups: groups.map(({ group }) => group.metadata.name) };
+      return {
+        kind: 'applied',
+        head,
+        groups: groups.map(({ group }) => group.metadata.name),
+        warnings: [...branchWarnings(fetched), ...warnings],
+      };
     } catch (cause) {
       if (!isRejection(cause)) throw cause;
       return { kind: 'invalid', head, detail: cause.message };
@@ -133,10 +172,14 @@ export class GitFollower implements SpecSource {
   }
 
   /** The files of a commit are parsed once, whether or not they are valid. */
-  #groupsOf(head: Commit): Promise<readonly CommittedGroup[]> {
-    if (this.#parsed?.commit !== head.commit)
-      this.#parsed = { commit: head.commit, groups: groupsOfCommit(this.#repository, head) };
-    return this.#parsed.groups.catch((cause: unknown) => {
+  #contentOf(head: Head, inForce: InForce): Promise<Content> {
+    const key = `${head.commit} ${head.fixedBranch}`;
+    const read = async (): Promise<Content> => ({
+      groups: await groupsOfCommit(this.#repository, head, originsOf(inForce)),
+      warnings: (await ignoredInCommit(this.#repository, head.commit)).map(({ message }) => message),
+    });
+    if (this.#parsed?.key !== key) this.#parsed = { key, content: read() };
+    return this.#parsed.content.catch((cause: unknown) => {
       if (!isRejection(cause) || cause instanceof UnsignedCommit) this.#parsed = undefined;
       throw cause;
     });
@@ -162,7 +205,9 @@ export class GitFollower implements SpecSource {
         ? `Commit ${commitText(result.head)} is accepted. Its groups: ${result.groups.join(', ') || 'none. Check --git-path'}.`
         : syncFinding(result, {}).message;
     const isGood = result.kind === 'applied' && result.groups.length > 0;
-    if (detail !== this.#logged) this.#options.log.write(isGood ? 'info' : 'warn', 'git', { detail });
-    this.#logged = detail;
+    const lines = [detail, ...((result.kind === 'applied' && result.warnings) || [])];
+    for (const line of lines.filter((one) => !this.#logged.includes(one)))
+      this.#options.log.write(isGood && line === detail ? 'info' : 'warn', 'git', { detail: line });
+    this.#logged = lines;
   }
 }

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { setPriority } from 'node:os';
 import { commandLine } from '../../reconcilers/facts/shell-word.ts';
 import { attempt, codeOf } from '../ports/error-code.ts';
+import { redactReply } from '../ports/secret.ts';
 import { terminalText } from '../ports/terminal-text.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 
@@ -9,6 +10,10 @@ export interface Surroundings {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
   readonly signal?: AbortSignal | undefined;
+  /** The secrets that the program sends, and that a server may quote. */
+  readonly sent?: readonly string[] | undefined;
+  /** How long it may print nothing (ms). */
+  readonly silenceMs?: number | undefined;
 }
 
 export interface Exit {
@@ -19,7 +24,8 @@ export interface Exit {
 }
 
 /** A large fetch may take any time, as long as it reports progress this often (ms). */
-const silenceMs = 30_000;
+const fetchSilenceMs = 30_000;
+const maxErrorLength = 32_768;
 const maxOutputBytes = 8 * 2 ** 20;
 const noise =
   /^(remote: )?(\w+ (objects|deltas):|Total \d)|^(@+|From .*|)$|^Please make sure|^and the repository exists|Could not read from remote/;
@@ -34,7 +40,7 @@ function complaintIn(stderr: string): string {
 export function runTool(
   program: string,
   args: readonly string[],
-  { cwd, env, signal }: Surroundings,
+  { cwd, env, signal, sent = [], silenceMs = fetchSilenceMs }: Surroundings,
 ): Promise<Exit> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -65,14 +71,15 @@ export function runTool(
       else chunks.push(chunk);
     });
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      stderr = (stderr + text).slice(-4_096);
+      stderr += text;
+      if (stderr.length > 2 * maxErrorLength) stderr = redactReply(stderr, sent).slice(-maxErrorLength);
       timer.refresh();
     });
     child.on('close', (code, killedBy) => {
       clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
       if (code === null) fail(`was killed by ${killedBy}.`);
-      else resolve({ code, out: Buffer.concat(chunks), complaint: complaintIn(stderr) });
+      else resolve({ code, out: Buffer.concat(chunks), complaint: complaintIn(redactReply(stderr, sent)) });
     });
   });
 }

@@ -15,7 +15,12 @@ import type { GitSource } from './git-options.ts';
 
 /** What became of the head of the branch. */
 export type Verdict =
-  | { readonly kind: 'applied'; readonly head: Commit; readonly groups: readonly string[] }
+  | {
+      readonly kind: 'applied';
+      readonly head: Commit;
+      readonly groups: readonly string[];
+      readonly warnings?: readonly string[];
+    }
   | { readonly kind: 'invalid'; readonly head: Commit; readonly detail: string }
   | { readonly kind: 'rewritten'; readonly head: Commit; readonly lost: string };
 
@@ -124,9 +129,10 @@ function differences(stored: StoredGroup, origin: Origin): Finding[] {
 }
 
 function sourceStatusOf({ group }: StoredGroup, origin: Origin, { place }: GitSource): SourceStatus {
-  const { commit, subject, author, file, blob } = origin;
+  const { commit, subject, author, file, blob, fixedBranch } = origin;
   const overrides = commandEdits(group, origin);
   return {
+    ...(fixedBranch !== undefined && origin.url === place.url && { branch: fixedBranch }),
     ...place,
     commit,
     subject,

@@ -25,7 +25,7 @@ reasons:
   SourceStale:
     title: The Git repository cannot be followed
     meaning: Three fetches in a row have failed, or their result could not be stored. The last good commit stays in force, and failover works.
-    remedy: Fix the server, credentials or disk named in the message, then run `understudy sync`.
+    remedy: Fix the server, branch, credentials or disk named in the message, then run `understudy sync`.
     advice: safe
     repaired:
       partly: retries, and replaces a damaged clone

@@ -97,7 +97,7 @@ async function fetchNow(
 }
 
 async function followGroups(
-  { head, groups: committed }: Extract<SyncResult, { kind: 'applied' }>,
+  { head, groups: committed, warnings = [] }: Extract<SyncResult, { kind: 'applied' }>,
   options: GroupChoice & SyncFlags,
   say: Say,
 ): Promise<CommandOutcome> {
@@ -113,10 +113,15 @@ async function followGroups(
   const worst = ends.find(({ code }) => code !== ExitCode.done) ?? done('');
   return {
     code: worst.code,
-    text: [`Fetched ${commitText(head)}.`, ...ends.map(({ group, text }) => `${group}: ${text}`)].join('\n'),
+    text: [
+      `Fetched ${commitText(head)}.`,
+      ...warnings,
+      ...ends.map(({ group, text }) => `${group}: ${text}`),
+    ].join('\n'),
     document: {
       ...worst.document,
       ...head,
+      ...(warnings.length > 0 && { warnings }),
       groups: ends.map(({ group, text, document }) => ({ group, ...document, message: text })),
     },
   };

@@ -1,6 +1,10 @@
 import { formatProblem, problemsOf } from '../../../crd/parse.ts';
 import { listDocuments } from '../../access/open-group.ts';
-import type { GroupChoice } from '../../ports/group-access.ts';
+import { isInFiles } from '../../access/proposed-group.ts';
+import { type ParsedFile, problemsOfFiles } from '../../git/commit-checks.ts';
+import type { GroupChoice, ListedDocument } from '../../ports/group-access.ts';
+import { parseUnlessStray, readGroupText } from '../../stores/file/group-text.ts';
+import { ignoredIn } from '../../stores/file/ignored-groups.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type OutputOptions, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
@@ -12,10 +16,21 @@ export async function validateCommand(
 ): Promise<ExitCode> {
   const { location, documents, whenEmpty } = await listDocuments(options);
   const groups = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
-  const problems = documents.flatMap(({ parsed }) => problemsOf(parsed));
+  const isFolder = isInFiles(options) && documents[0]?.location !== location;
+  const problems = isFolder
+    ? problemsOfFiles(await Promise.all(documents.map(asInFolder)))
+    : documents.flatMap(({ parsed }) => problemsOf(parsed));
+  const warnings = isFolder ? (await ignoredIn(location)).map(({ message }) => message) : [];
+  const document = { groups, problems, ...(warnings.length > 0 && { warnings }) };
   const end = (code: ExitCode, text: string) =>
-    printOutcome(terminal, options, { code, text, document: { groups, problems } });
+    printOutcome(terminal, options, { code, text: [...warnings, text].join('\n'), document });
   if (problems.length > 0) return end(ExitCode.badInput, problems.map(formatProblem).join('\n'));
   if (groups.length === 0) return end(ExitCode.badInput, whenEmpty);
   return end(ExitCode.done, `${location}: valid (${groups.join(', ')}).`);
+}
+
+/** An invalid file may belong to another program. */
+async function asInFolder({ location: file, parsed }: ListedDocument): Promise<ParsedFile> {
+  const text = parsed.ok ? undefined : await readGroupText(file).catch(() => undefined);
+  return { file, parsed: text === undefined ? parsed : parseUnlessStray(text, file) };
 }

@@ -11,6 +11,7 @@ import { untilBeat } from '../../time/shared-beat.ts';
 import { FolderWatch } from './folder-watch.ts';
 import { GroupFile } from './group-file.ts';
 import { groupFilesIn } from './group-text.ts';
+import { type IgnoredGroup, ignoredIn } from './ignored-groups.ts';
 import { type ManagedGroup, openGroups } from './managed-group.ts';
 import { optionsAmong, optionsForFile, serviceFolder } from './options-for-file.ts';
 import type { StateDirs } from './state-dir.ts';
@@ -23,6 +24,8 @@ const movingMs = 10;
 const maxStartChecks = 100;
 /** A group's own files are checked synchronously, so the event loop gets a turn after this many groups. */
 const groupsPerTurn = 20;
+/** The time between searches for ignored groups (ms). It grows with the cost of a search. */
+const searchMs = { least: 5_000, most: 300_000, perMsSpent: 200 };
 
 /** A file whose document is not in force, and why. */
 interface FileProblem {
@@ -50,6 +53,8 @@ export class FileStore implements StorePort {
   readonly #leaving = new Set<string>();
   /** Files left out because their status file would be the same as another file's. */
   #shadowed: readonly FileProblem[] = [];
+  #ignored: readonly IgnoredGroup[] = [];
+  #searchAt = 0;
   readonly #watch: FolderWatch;
   #onChange: (key: string) => void = () => undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -193,6 +198,7 @@ export class FileStore implements StorePort {
         for (const name of [before, file.group?.metadata.name]) if (name !== undefined) touched.add(name);
     }
     for (const key of await this.#assign()) touched.add(key);
+    void this.#nameIgnored();
     const hasSkipped = this.#noteSkipped();
     for (const [index, [key, owner]] of [...this.#owners].entries()) {
       if (index % groupsPerTurn === groupsPerTurn - 1) await turn();
@@ -235,6 +241,18 @@ export class FileStore implements StorePort {
     const added = this.#skipped.filter(({ problem }) => !before.some((old) => old.problem === problem));
     for (const skipped of added) this.#options.onSkipped?.(skipped);
     return added.length > 0 || before.length !== this.#skipped.length;
+  }
+
+  /** Runs beside the checks, so that a large folder delays no edit. */
+  async #nameIgnored(): Promise<void> {
+    const [{ onSkipped }, begun, before] = [this.#options, performance.now(), this.#ignored];
+    if (onSkipped === undefined || this.#folder !== this.#path || begun < this.#searchAt) return;
+    this.#searchAt = Number.POSITIVE_INFINITY;
+    this.#ignored = await ignoredIn(this.#folder);
+    const { least, most, perMsSpent } = searchMs;
+    this.#searchAt = begun + Math.min(most, Math.max(least, perMsSpent * (performance.now() - begun)));
+    for (const { file, message } of this.#ignored)
+      if (!before.some((old) => old.file === file)) onSkipped({ file, problem: message });
   }
 
   async #listed(): Promise<string[]> {

@@ -5,7 +5,7 @@ import { formatProblem, type ParsedGroup, parseFailoverGroup } from '../../../cr
 import { writeDurably } from './durable-write.ts';
 import { newestRecord } from './find-state.ts';
 import { hashOf } from './group-record.ts';
-import { danglingLink, isLink, readGroupText } from './group-text.ts';
+import { danglingLink, isLink, parseUnlessStray, readGroupText } from './group-text.ts';
 import { isMissing, type Stamp, stampOf } from './stamp.ts';
 import type { StateDirs } from './state-dir.ts';
 import { statusFileOf } from './status-file.ts';
@@ -16,17 +16,6 @@ const settleMs = 25;
 const goneMs = 200;
 /** Keeps log and status short; `validate` lists them all. */
 const maxProblems = 20;
-
-/** Parsing blocks the loop, so a longer text must look like a group. */
-const maxStrayLength = 16_384;
-
-export function parseUnlessStray(text: string, file: string): ParsedGroup {
-  if (text.length <= maxStrayLength || text.includes('FailoverGroup')) return parseFailoverGroup(text, file);
-  return {
-    ok: false,
-    problems: [{ file, line: 0, column: 0, path: '', message: 'has no "kind: FailoverGroup"' }],
-  };
-}
 
 export type Taken = 'changed' | 'same' | 'gone' | 'lookAgain';
 

@@ -1,23 +1,17 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** Checks that no two files of a folder or commit define the same group. */
+export const definedTwice = (first: string, second: string, { metadata }: FailoverGroup): string =>
+  `${first} and ${second} both define the group ${metadata.name}. Remove one of them.`;
+
+/** Checks that no two files of a folder define the same group. */
 export class GroupNames {
   readonly #files = new Map<string, string>();
-  readonly #advice: string;
-
-  constructor({ withAdvice = true }: { readonly withAdvice?: boolean } = {}) {
-    this.#advice = withAdvice ? ' Remove one of them.' : '';
-  }
 
   /** Throws UnderstudyError if an earlier file has defined the group. */
-  add(file: string, { metadata: { name } }: FailoverGroup): void {
-    const first = this.#files.get(name);
-    if (first !== undefined)
-      throw new UnderstudyError(
-        'GroupInvalid',
-        `${first} and ${file} both define the group ${name}.${this.#advice}`,
-      );
-    this.#files.set(name, file);
+  add(file: string, group: FailoverGroup): void {
+    const first = this.#files.get(group.metadata.name);
+    if (first !== undefined) throw new UnderstudyError('GroupInvalid', definedTwice(first, file, group));
+    this.#files.set(group.metadata.name, file);
   }
 }

@@ -4,12 +4,38 @@ import { join } from 'node:path';
 import { type ParsedGroup, parseFailoverGroup } from '../../../crd/parse.ts';
 import { decodeText } from '../../../crd/yaml/encoding.ts';
 import { maxBytes, tooLarge } from '../../../crd/yaml/limits.ts';
+import { readYaml } from '../../../crd/yaml/yaml-source.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { isMissing } from './stamp.ts';
 
 export const isGroupFileName = (name: string): boolean =>
   /^[^.].*\.ya?ml$/.test(name) && !/^kustomization\.ya?ml$/.test(name);
+
+const ourVersion = /(?:^|[{,])[\ufeff \t]*["']?apiVersion["']? *: *["']?understudy\.dev\//m;
+
+/** Judged without parsing, so that a group with a mistake counts too. */
+export const declaresGroup = (text: string): boolean =>
+  ourVersion.test(text) && text.includes('FailoverGroup');
+
+const resemblesGroup = (text: string): boolean =>
+  ourVersion.test(text) ||
+  /^kind: *["']?FailoverGroup/im.test(text) ||
+  (/\bprimary:/.test(text) && /\bnodes:/.test(text));
+
+/** Parsing blocks the loop, so a longer text must look like a group. */
+const maxStrayLength = 16_384;
+
+/** Parses one file of a folder. Another program's file gets advice on how to keep it, not on how to make it a group. */
+export function parseUnlessStray(text: string, file: string): ParsedGroup {
+  const isParsed = text.length <= maxStrayLength || text.includes('FailoverGroup');
+  const parsed = isParsed ? parseFailoverGroup(text, file) : undefined;
+  if (parsed !== undefined && (parsed.ok || text.trim() === '' || resemblesGroup(text))) return parsed;
+  const message =
+    'has no "kind: FailoverGroup". If it belongs to another program, name only the group\'s file, or a folder of groups, with --file or --git-path';
+  const syntax = parsed === undefined || readYaml(text).ok ? [] : parsed.problems.slice(0, 1);
+  return { ok: false, problems: [...syntax, { file, line: 0, column: 0, path: '', message }] };
+}
 
 /** The files of a folder that should hold a group, sorted. */
 export async function groupFilesIn(folder: string): Promise<string[]> {

@@ -14,14 +14,16 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { withGroup } from '../../../controller/access/open-group.ts';
 import { applyCommit } from '../../../controller/git/apply-commit.ts';
-import { groupsOfCommit } from '../../../controller/git/commit-groups.ts';
+import { groupsOfCommit, storedCopy } from '../../../controller/git/commit-groups.ts';
 import { folderDestination } from '../../../controller/git/destinations.ts';
 import { GitFollower } from '../../../controller/git/follower.ts';
 import { checkGitOptions, type GitOptions } from '../../../controller/git/git-options.ts';
 import { Repository } from '../../../controller/git/repository.ts';
 import { Masker } from '../../../controller/ports/secret.ts';
 import { FileStore } from '../../../controller/stores/file/file-store.ts';
+import { validGroup } from '../../../controller/stores/postgres/stored-groups.ts';
 import { reported } from '../../../reconcilers/findings/reported.ts';
+import { runCommand } from '../../support/controller/controller-process.ts';
 import { groupText, nodesAt, Origin } from './origin.ts';
 
 /** A follower whose store is read anew around each sync. */
@@ -61,6 +63,7 @@ function following(t: TestContext, options: GitOptions = {}) {
 }
 
 const two = (spec?: object) => groupText(spec, 'two');
+const dated = { backup: { schedule: '2031-01-05T03:00:00', to: { directory: '/backups' } } };
 const badFiles = {
   'an unknown node': [two({ primary: 'x' }), /two\.yaml:\d+:\d+.*spec\.primary/],
   'broken YAML': ['a: [', /two\.yaml:1/],
@@ -70,6 +73,8 @@ const badFiles = {
     two({ redis: { auth: { passwordFrom: { file: '/nonexistent/typo' } } } }),
     /passwordFrom.*cannot be read/,
   ],
+  'a date as a schedule': [two(dated), /two\.yaml:\d+.*spec\.backup\.schedule/],
+  "another program's file": ['services: {}', /two\.yaml: has no "kind.*--git-path/],
   'a huge file': ['#'.repeat(2 ** 20 + 1), /larger than 1 MiB/],
 } as const;
 
@@ -246,3 +251,69 @@ test('the files of a rejected commit are read once', async (t) => {
   const rejected = await push({ 'one.yaml': 'a: [' });
   assert.deepEqual([rejected.kind, await sync(), mock.callCount()], ['invalid', rejected, 1]);
 });
+
+test('a checkout of another branch is not followed, even by a controller with a new clone', async (t) => {
+  const { origin, push, sync, start, stored, report } = following(t);
+  await push({ 'one.yaml': groupText() });
+  origin.git('checkout', '-b', 'experiment');
+  assert.match(
+    JSON.stringify(await push({ 'one.yaml': groupText({ primary: 'b' }) })),
+    /follows main.*experiment/,
+  );
+  rmSync(join(origin.root, '.source.git'), { recursive: true });
+  assert.equal((await sync({}, start())).kind, 'applied');
+  assert.deepEqual([stored().group.spec.primary, report().source.branch], ['a', 'main']);
+});
+
+test('a renamed branch is followed, but an experiment never replaces a deleted one', async (t) => {
+  const { origin, push, sync, start, stored, report } = following(t);
+  await push({ 'one.yaml': groupText() });
+  origin.git('branch', '-m', 'trunk');
+  await push({ 'one.yaml': groupText({ primary: 'b' }) });
+  origin.git('checkout', '-b', 'experiment');
+  await push({ 'one.yaml': groupText({ primary: 'c' }) });
+  origin.git('branch', '-m', 'trunk', 'stable');
+  await sync();
+  assert.equal(report().source.branch, 'stable');
+  origin.git('branch', '-D', 'stable');
+  assert.match(JSON.stringify(await sync({}, start())), /stable .* is gone.*--git-branch/);
+  assert.equal(stored().group.spec.primary, 'b');
+});
+
+test('a file that an earlier release put in force passes until it changes, and its branch is fixed', async (t) => {
+  const { origin, push, sync, report } = following(t);
+  const text = groupText(dated);
+  const head = { commit: origin.commit({ 'one.yaml': text }), subject: 'Change', author: 'Test' };
+  const file = { file: 'one.yaml', blob: origin.git('rev-parse', 'HEAD:one.yaml') };
+  const from = { url: origin.url, ...head, ...file, committed: { primary: 'a', paused: false } };
+  origin.file('groups/one.yaml', storedCopy({ text, group: validGroup(text, ''), origin: from }, undefined));
+  assert.deepEqual([(await sync()).kind, report().source.branch], ['applied', 'main']);
+  assert.equal((await push({ 'two.yaml': two() })).kind, 'applied');
+  assert.equal((await push({ 'one.yaml': groupText({ ...dated, primary: 'b' }) })).kind, 'invalid');
+});
+
+for (const gitPath of ['.', 'prod'])
+  test(`the controller and validate name the groups under ${gitPath} that are not read`, async (t) => {
+    const { origin, push } = following(t, { gitPath });
+    const result = await push({
+      [`${gitPath}/one.yaml`]: groupText(),
+      [`${gitPath}/second.YAML`]: Buffer.from(`\ufeff${two()}`, 'utf16le'),
+      [`${gitPath}/sub/third.yml`]: two(),
+      [`${gitPath}/sub/other.yml`]: 'about: FailoverGroup',
+    });
+    const { code, out } = await runCommand(['validate', join(origin.url, gitPath), '--json']);
+    assert.equal(code, 0);
+    for (const { groups, warnings } of [result, JSON.parse(out)]) {
+      assert.deepEqual([groups, warnings.length], [['one'], 2]);
+      assert.match(warnings.join(), /second\.YAML holds.*sub\/third\.yml holds/);
+    }
+  });
+
+for (const name of ['a second file for a group', "another group's server", "another program's file"] as const)
+  test(`validate refuses a folder with ${name}, as the controller does`, async (t) => {
+    const [{ origin }, [text, message]] = [following(t), badFiles[name]];
+    origin.commit({ 'one.yaml': groupText(), 'two.yaml': text });
+    const { code, err } = await runCommand(['validate', origin.url]);
+    assert.equal(code, 2);
+    assert.match(err, message);
+  });

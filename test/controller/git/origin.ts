@@ -10,9 +10,9 @@ export class Origin {
   readonly root = mkdtempSync(join(tmpdir(), 'understudy git-'));
   readonly url = join(this.root, 'origin');
 
-  constructor() {
+  constructor(...flags: string[]) {
     mkdirSync(this.url);
-    this.git('init', '--initial-branch=main');
+    this.git('init', '--initial-branch=main', ...flags);
     this.git('config', 'user.name', 'Test');
     this.git('config', 'user.email', 'test@example.org');
   }

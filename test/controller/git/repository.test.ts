@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
 import { join } from 'node:path';
@@ -156,4 +157,49 @@ for (const [format, create] of Object.entries(signers))
     assert.equal(await problemOf(), 'it has no signature');
     assert.match(String(await problemOf(`-S${stranger}`)), /No principal matched|No public key/);
     assert.equal(await problemOf(`-S${trusted}`), undefined);
+  });
+
+test('the clone takes the object format of the repository', async (t) => {
+  const { open, commit } = staged(t);
+  const other = new Origin('--object-format=sha256');
+  t.after(() => other.remove());
+  const long = other.commit({ file: '' });
+  assert.equal((await open({ git: other.url }).fetch()).commit, long);
+  assert.equal((await open().fetch()).commit, commit);
+});
+
+test('a repository of another user is fetched', { skip: process.getuid?.() !== 0 }, async (t) => {
+  const { origin, open, commit } = staged(t);
+  origin.run('chown', '-R', '65534', origin.url);
+  for (const git of [origin.url, `file://${origin.url}`])
+    assert.equal((await open({ git }).fetch()).commit, commit);
+});
+
+test('housekeeping is no part of a fetch, and the locks of a killed one do not stop it', async (t) => {
+  const { origin, open, stateDir } = staged(t);
+  const [repository, cwd] = [open(), join(stateDir, '.source.git')];
+  await repository.fetch();
+  origin.git('--git-dir', cwd, 'config', 'gc.autoPackLimit', '1');
+  for (const lock of ['gc.pid', 'packed-refs', 'objects/info/commit-graph'])
+    origin.file(`state/.source.git/${lock}.lock`, '');
+  origin.commit({ file: 'more' });
+  await repository.fetch();
+  const packs = () => globSync('objects/pack/*.pack', { cwd }).length;
+  assert.deepEqual([packs(), await repository.tidy(), packs()], [2, undefined, 1]);
+});
+
+for (const token of ['letmein', 'long-7'.repeat(100)])
+  test(`a token of ${token.length} characters that the server quotes is masked, and so is its header`, async (t) => {
+    const { origin, open, listen } = staged(t);
+    const port = await listen(
+      createHttpServer(({ headers: { authorization } }, response) =>
+        response
+          .writeHead(authorization ? 403 : 401, { 'www-authenticate': 'Basic', 'content-type': 'text/plain' })
+          .end(`${token} (${authorization})\n`),
+      ),
+    );
+    await assert.rejects(
+      open({ git: `http://127.0.0.1:${port}/r`, gitTokenFrom: origin.file('token', token) }).fetch(),
+      /remote: \[redacted\] \(Basic \[redacted\]\)/,
+    );
   });

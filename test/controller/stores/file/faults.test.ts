@@ -36,12 +36,24 @@ test('unreadable files are reported, and the others are used', async (context) =
   assert.match(store.get('one')?.skippedFiles?.[0]?.problem ?? '', /two\.yaml: cannot be read \(EISDIR/);
 });
 
+test('a group in a subfolder is named, but not managed', async (context) => {
+  const { stage } = await set(context);
+  await mkdir(join(stage.folder, 'more'));
+  await writeFile(join(stage.folder, 'more/two.yaml'), textOf(group('two')));
+  const problems: string[] = [];
+  const store = new FileStore(stage.folder, { onSkipped: ({ problem }) => problems.push(problem) });
+  await store.start(() => undefined);
+  await until('the warning', async () => problems.length > 0).finally(() => store.stop());
+  assert.match(problems.join(), /more\/two\.yaml holds a group, but is ignored/);
+  assert.deepEqual(store.keys(), []);
+});
+
 test('a large file that is no group is skipped without being parsed', async (context) => {
   const { stage } = await set(context);
   await writeFile(stage.file('symbols'), 'BTC: 1.5\n'.repeat(10_000));
   assert.match(
     (await skippedAtStart(stage.folder)).problems[0] ?? '',
-    /symbols\.yaml: has no "kind: FailoverGroup"$/,
+    /symbols\.yaml: has no "kind: FailoverGroup"\. .*--file/,
   );
 });
 
