@@ -31,14 +31,19 @@ export const posting = (
   headers: { 'content-type': 'application/json', ...headers },
 });
 
-/** Sends a request once. Never rejects. */
-export async function send(request: HttpRequest): Promise<Delivery> {
+/** Sends a request once. `review` may change the verdict, and sees the reply before it is masked. Never rejects. */
+export async function send(
+  request: HttpRequest,
+  review = (delivery: Delivery): Delivery => delivery,
+): Promise<Delivery> {
   try {
     // The machine's authorities take tens of milliseconds to load, and few sinks need them.
     const answer = await answerTo(request).catch((cause) =>
       isUntrusted(cause) ? answerTo(request, trustedAuthorities()) : Promise.reject(cause),
     );
-    return judged({ ...answer, detail: withoutSecrets(answer.detail, request).slice(0, longestDetail) });
+    const delivery = review(judged(answer));
+    if (delivery.detail === undefined) return delivery;
+    return { ...delivery, detail: withoutSecrets(delivery.detail, request).slice(0, longestDetail) };
   } catch (cause) {
     return failed(`${whyNoAnswer(cause, limitMs)}.`);
   }

@@ -60,7 +60,7 @@ export class PingSink implements Sink {
   test(): Promise<Delivery> {
     return attempted('called', async () => {
       const url = await this.#context.secrets.url(this.#settings.urlFrom);
-      return counted(await send({ method: 'GET', url }));
+      return send({ method: 'GET', url }, counted);
     });
   }
 
