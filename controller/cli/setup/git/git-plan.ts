@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { gitOriginOf } from '../../../../crd/git-source.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { checkPortable } from '../../../access/database/document-checks.ts';
@@ -14,7 +15,7 @@ import type { Session } from '../admin-logins.ts';
 import type { Change, Listed } from '../changes.ts';
 import { machinesOf } from '../database/machines.ts';
 import { textOf } from '../local-files.ts';
-import { type ServiceGroup, serviceDatabase } from '../service-group.ts';
+import { type ServiceGroup, serviceDatabase, serviceGroups } from '../service-group.ts';
 import { givenKeys, requestedSource, withHostKey } from './requested-source.ts';
 import {
   checkPackages,
@@ -82,7 +83,8 @@ async function trySource(
   }
   const source = await withHostKey(session, { ...requested, files });
   session.terminal.err(`Fetching ${checked.place.url}.\n`);
-  return { source, fetched: await trialFetch(session.temporaryFolder, checked, source.files) };
+  const inForce = (await serviceGroups(session.flags)).flatMap(({ group }) => gitOriginOf(group) ?? []);
+  return { source, fetched: await trialFetch(session.temporaryFolder, checked, source.files, inForce) };
 }
 
 function commitAdvice({ file, group: { metadata } }: ServiceGroup, inDatabase: boolean, path = ''): string {

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Commit, commitText } from '../../../../crd/git-source.ts';
+import { type Commit, commitText, type Origin } from '../../../../crd/git-source.ts';
 import { type CommittedGroup, groupsOfCommit } from '../../../git/commit-groups.ts';
 import type { GitSource } from '../../../git/git-options.ts';
 import { Repository } from '../../../git/repository.ts';
@@ -38,6 +38,7 @@ export async function trialFetch(
   stateDir: string,
   source: GitSource,
   files: ServiceSource['files'],
+  inForce: readonly Origin[],
 ): Promise<Fetched> {
   const trial = { ...source };
   for (const key of fileKeys) {
@@ -47,12 +48,12 @@ export async function trialFetch(
     await writeFile(trial[key], text, { mode: 0o600 });
   }
   const repository = new Repository(trial, { stateDir });
-  const head = await repository.fetch().catch(async (cause: Error) => {
+  const head = await repository.fetch(inForce).catch(async (cause: Error) => {
     const key = trial.gitSshKeyFrom && (await publicKeyOf(trial.gitSshKeyFrom).catch(() => undefined));
     const message = `${source.place.url} cannot be fetched, so nothing was changed. ${cause.message}`;
     throw new UnderstudyError('BadUsage', key ? `${message}\nThe deploy key is: ${key}` : message, { cause });
   });
-  const groups = await groupsOfCommit(repository, head).catch((cause: Error) => {
+  const groups = await groupsOfCommit(repository, head, inForce).catch((cause: Error) => {
     const message = `Commit ${commitText(head)} would be rejected, so nothing was changed. ${cause.message}`;
     throw new UnderstudyError('GroupInvalid', message, { cause });
   });
