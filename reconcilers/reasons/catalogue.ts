@@ -222,7 +222,7 @@ export const catalogue = {
   "fence": {"severity":"warning"},
   "redis-at-boot": {"severity":"warning","advice":"safe"},
   "handover-unit": {"severity":"warning","advice":"safe"},
-  "script": {"severity":"info","advice":"safe","failsDoctor":true},
+  "script": {"title":"A node needs setup again","severity":"info","advice":"safe","failsDoctor":true},
   "not-examined": {"severity":"info","failsDoctor":true},
   "huge-pages": {"severity":"info","advice":"judgement","failsDoctor":true},
   "clock": {"severity":"info","advice":"judgement","failsDoctor":true},

@@ -317,3 +317,12 @@ for (const name of ['a second file for a group', "another group's server", "anot
     assert.equal(code, 2);
     assert.match(err, message);
   });
+
+test('validate only warns of one name in two namespaces, which a cluster accepts', async (t) => {
+  const { origin } = following(t);
+  const within = (namespace: string) => groupText().replace('metadata:\n', `$&  namespace: ${namespace}\n`);
+  origin.commit({ 'one.yaml': within('prod'), 'two.yaml': within('staging') });
+  const { code, out } = await runCommand(['validate', origin.url]);
+  assert.equal(code, 0);
+  assert.match(out, /Outside Kubernetes, this is refused/);
+});

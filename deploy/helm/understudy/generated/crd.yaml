@@ -655,7 +655,7 @@ spec:
                   default: {}
                   properties:
                     mode:
-                      description: "Automatic: the controller fails over once it has proof that the primary is down. Manual: it reports that, and fails over only when you ask for it."
+                      description: "Automatic: the controller fails over once it has proof that the primary is down. Manual: it reports that, and fails over when you ask for it, or when the primary has restarted with less data than its replica."
                       type: string
                       default: Automatic
                       enum:
@@ -3252,7 +3252,7 @@ spec:
                       description: URL of the repository
                       type: string
                     branch:
-                      description: "The branch. Absent: the default one"
+                      description: "The branch. Absent: the default one, until its first commit is in force"
                       type: string
                     path:
                       description: "The folder or file in the repository. Absent: its top level"

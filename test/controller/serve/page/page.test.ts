@@ -185,7 +185,7 @@ test('somebody who knows the token switches over and pauses there, by keyboard a
 test('a mark that would reverse the text after it is shown escaped', async (t) => {
   const { stage, url } = await served(t);
   writeFileSync(stage.file, `${readFileSync(stage.file, 'utf8')}  "a\u202eb": 1\n`);
-  const { page } = await openPage(browser(), url, allLooks[0]);
+  const { page } = await openPage(browser(), url, allLooks[0] ?? assert.fail());
   t.after(() => page.close());
   await page.getByText('a\\u202eb').first().waitFor();
   assert.doesNotMatch(await page.content(), /\u202e/);
