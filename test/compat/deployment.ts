@@ -49,7 +49,8 @@ export class Deployment {
 
   /** Starts a command for this group. Its default state directory is inside the group's folder. */
   launch(...args: readonly string[]): ControllerProcess {
-    const source = args.includes('--database-from') && args[0] !== 'apply' ? [] : ['--file', this.stage.file];
+    const namesSource = args.some((word) => ['--database-from', '--git', '--file'].includes(word));
+    const source = namesSource && args[0] !== 'apply' ? [] : ['--file', this.stage.file];
     return new ControllerProcess([...source, ...args], {
       command: [process.execPath, this.#main],
       env: { XDG_STATE_HOME: this.path('home'), REDIS_PASSWORD: this.servers.a.password },

@@ -18,6 +18,7 @@ import { until } from '../support/redis/until.ts';
 import { installation, Machine } from './machine.ts';
 import { releaseFile, releases } from './releases.ts';
 
+const withoutDismiss = ['c05b4ec', 'c86ff7c', '4fc10a3'];
 const done = { kind: 'done' };
 const { units, redisUnit } = installation;
 const lease = {
@@ -149,7 +150,7 @@ for (const release of releases)
       assert.deepEqual(await epochsAfter(8, 3), [6, 7, 8]);
     });
 
-    test('cannot dismiss a snapshot until node install upgrades it, and says so', async (context) => {
+    test('dismisses a snapshot, or says that node install must upgrade it first', async (context) => {
       await using machine = await Machine.create();
       const path = `/${machine.unpack(archive).find((file) => /epoch.*\.rdb$/.test(file))}`;
       const snapshot = { node: 'a', path, bytes: 13, epoch: 4 };
@@ -159,10 +160,12 @@ for (const release of releases)
           keptId(snapshot),
         ]);
       };
-      const { failed } = await dismiss();
-      assert.match(failed[0]?.message ?? '', /too old .* run: understudy node install --node a$/);
-      assert.ok(existsSync(join(machine.stage.root, path)));
-      await installThisVersion(machine);
+      if (withoutDismiss.includes(release)) {
+        const { failed } = await dismiss();
+        assert.match(failed[0]?.message ?? '', /too old .* run: understudy node install --node a$/);
+        assert.ok(existsSync(join(machine.stage.root, path)));
+        await installThisVersion(machine);
+      }
       assert.deepEqual(await dismiss(), { dismissed: [keptId(snapshot)], failed: [] });
       assert.ok(!existsSync(join(machine.stage.root, path)));
     });

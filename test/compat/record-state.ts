@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import PQueue from 'p-queue';
+import { Announcement } from '../../controller/stores/file/announcement.ts';
 import { until } from '../support/redis/until.ts';
 import { defaultLocations } from './default-locations.ts';
 import { Deployment } from './deployment.ts';
@@ -53,16 +54,22 @@ async function submit(group: Deployment, line: string): Promise<void> {
   await command.kill();
 }
 
-/** Has the commands of the release in `root` submit each kind of request to a frozen controller. */
+/** Has the commands of the release in `root` submit each kind of request, which no controller sees. */
 export async function recordRequests(root: string, release: string): Promise<void> {
   const record = async (name: string, { stage, arrange, reach, commands }: RequestCase): Promise<void> => {
     await using group = await Deployment.start(root, stage);
     await arrange?.(group);
-    const controller = group.startController('--state-dir', group.path('state'));
+    group.startController('--state-dir', group.path('state'));
     await (reach?.(group) ?? group.untilPrimary('a', 'FailoverReady').then(() => group.untilPrimary('a')));
-    controller.freeze();
-    for (const line of commands) await submit(group, line);
     await group.killController();
+    // Commands submit nothing to a controller that is absent or frozen, so its announcement stays up.
+    const announcement = new Announcement();
+    try {
+      await announcement.refresh(group.stage.file, group.path('state'));
+      for (const line of commands) await submit(group, line);
+    } finally {
+      announcement.close();
+    }
     await group.servers.a.kill('SIGCONT');
     await saveFiles(
       group,

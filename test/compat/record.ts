@@ -16,7 +16,11 @@ import { recordGuard } from './record-guard.ts';
 import { recordNode } from './record-node.ts';
 import { recordRequests, recordStateDirectory } from './record-state.ts';
 import { releaseFile, surfaceDigest } from './releases.ts';
-import { growSurfaceList, readSurfaceList } from './surface-list.ts';
+import { recordGit } from './stored/record-git.ts';
+import { recordRepair } from './stored/record-repair.ts';
+import { recordStart } from './stored/record-start.ts';
+import { growSurfaceList, readSurfaceList, unreleased } from './surface-list.ts';
+import { seal } from './version/sealed-versions.ts';
 
 const git = (...args: readonly string[]): string =>
   execFileSync('git', args, { cwd: repository, encoding: 'utf8' }).trim();
@@ -29,6 +33,9 @@ const formats = [
   ['requests', 'controller/stores/file/request-files.ts', recordRequests],
   ['guard users', 'controller/redis/guard', recordGuard],
   ['the database', 'controller/stores/postgres', recordDatabase],
+  ['start records', 'deploy/node/start', recordStart],
+  ['the ledger, repairs and events', 'crd/spec/repair-spec.ts', recordRepair],
+  ['Git state', 'controller/git', recordGit],
 ] as const;
 
 async function assertAnonymous(release: string): Promise<void> {
@@ -64,7 +71,13 @@ async function record(commit: string): Promise<void> {
     await assertAnonymous(release);
     console.error(`${release}: recording the public surface`);
     await growSurfaceList([...(await declaredSurface(root)), ...(await observedSurface(root))], release);
-    await writeFile(releaseFile(release, 'surface.sha256'), surfaceDigest(await readSurfaceList(), release));
+    const list = await readSurfaceList();
+    await writeFile(releaseFile(release, 'surface.sha256'), surfaceDigest(list, release));
+    const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
+    await seal(
+      version,
+      list.keys().filter((entry) => list.get(entry) !== unreleased),
+    );
   } finally {
     await rm(root, { recursive: true });
   }

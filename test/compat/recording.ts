@@ -97,7 +97,7 @@ export async function installFiles(
     pairs.reduce(
       (result, [real, standIn]) => result.replaceAll(standIn, real),
       text.replaceAll(
-        /(?<=port:? |127\.0\.0\.1[: ])\d+|(?<![0-9a-f])[0-9a-f]{40}/g,
+        /(?<=port:? |"port":|127\.0\.0\.1[: ])\d+|(?<![0-9a-f])[0-9a-f]{40}/g,
         (id) => identifiers.get(id) ?? id,
       ),
     );

@@ -3,8 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { parse, stringify } from 'yaml';
-import { readStatusFile, writeStatusFile } from '../../controller/stores/file/status-file.ts';
-import { type Status, statusSchema } from '../../crd/status.ts';
+import type { Status } from '../../crd/status.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { runCommand } from '../support/controller/controller-process.ts';
 import { info } from '../support/redis/info.ts';
@@ -13,6 +12,7 @@ import { Deployment } from './deployment.ts';
 import { lostLeaves } from './json-leaves.ts';
 import { releaseFile, releases } from './releases.ts';
 import { advanceOffset, readSampleData, sampleData, writeSampleData } from './sample-data.ts';
+import { assertStatusOpensWhole } from './stored/whole-status.ts';
 
 /** Puts the recorded files in place. Only what identifies the servers is replaced: addresses, paths and the replication ID. */
 async function install(group: Deployment, release: string, state: string): Promise<Status> {
@@ -38,15 +38,7 @@ async function install(group: Deployment, release: string, state: string): Promi
 }
 
 async function assertOpensWhole(group: Deployment, stored: Status): Promise<void> {
-  const { record, problem } = await readStatusFile(group.path('group.status.json'));
-  assert.equal(problem, undefined);
-  // The reader passes unknown fields through; the strict schema shows that each is still understood.
-  statusSchema.parse(record.status);
-  await writeStatusFile(group.path('copy.json'), record);
-  assert.deepEqual(
-    lostLeaves(stored, JSON.parse(await readFile(group.path('copy.json'), 'utf8')).status),
-    [],
-  );
+  await assertStatusOpensWhole(group);
   assert.deepEqual(lostLeaves(stored, (await group.run('status')).document.status), []);
 }
 

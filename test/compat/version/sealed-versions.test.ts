@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ownVersion } from '../../../controller/cli/own-version.ts';
+import { repository } from '../../docs/reference/extract/source-tree.ts';
+import { readSurfaceList } from '../surface-list.ts';
+import { digestOf, readSeals, sealProblem } from './sealed-versions.ts';
+
+test('the public surface has not grown under a sealed version', async () => {
+  assert.ifError(sealProblem(await readSeals(), ownVersion(), (await readSurfaceList()).keys()));
+});
+
+test('a new name needs a new version, and recording a release does not', () => {
+  const seals = { '1.0.0': digestOf(['reason A']) };
+  assert.match(sealProblem(seals, '1.0.0', ['reason A', 'reason B']) ?? '', /needs a new version/);
+  assert.equal(sealProblem(seals, '1.1.0', ['reason A', 'reason B']), undefined);
+  assert.equal(sealProblem(seals, '1.0.0', ['reason A', 'run status (healthy) exits 0']), undefined);
+});
+
+test('the lock file, the charts, the manifests and the install commands have the version of the package', async () => {
+  const artifact = /(?<=understudy(?::|_|-redis-))\d+\.\d+\.\d+/g;
+  const chart = /(?<=^(?:version|appVersion): ).*/gm;
+  for (const [file, pattern] of Object.entries({
+    'package-lock.json': /(?<="understudy-redis",\s+"version": ")[^"]+/g,
+    'deploy/helm/understudy/Chart.yaml': chart,
+    'deploy/helm/understudy-redis/Chart.yaml': chart,
+    'deploy/kubernetes/base/kustomization.yaml': /(?<=newTag: ).*/g,
+    Dockerfile: artifact,
+    'README.md': artifact,
+    'docs/kubernetes.md': artifact,
+    'docs/requirements.md': artifact,
+  })) {
+    const found = (await readFile(join(repository, file), 'utf8')).match(pattern);
+    assert.deepEqual([...new Set(found)], [ownVersion()], file);
+  }
+});
