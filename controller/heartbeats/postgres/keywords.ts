@@ -85,6 +85,6 @@ export function flawOf(keyword: string, value: string, all: ConnectionParameters
     return { what, remedy: 'Keep only what follows the =, without quotes.', isFatal: true };
   const isHost = /^(pg|db_?|postgres_)?(host_?(name)?|server|addr(ess)?)$/i.test(keyword);
   const meant = isHost ? 'host' : nearest(keyword.slice(0, 40).toLowerCase(), Object.keys(rules));
-  const remedy = meant === undefined ? 'Remove it.' : `Did you mean ${meant}?`;
+  const remedy = meant === undefined ? 'Remove it.' : `It resembles ${meant}.`;
   return { what, remedy, isFatal: hasNoServer && meant?.startsWith('host') === true };
 }

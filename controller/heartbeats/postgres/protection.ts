@@ -61,6 +61,7 @@ const file =
 const readings: Readonly<Record<string, Reading>> = {
   sslmode: mode,
   tlsmode: mode,
+  sslnegotiation: (value, all) => (/^direct$/i.test(value) ? atLeast('require', all) : {}),
   sslrootcert: file('sslrootcert'),
   sslcrl: file('sslcrl'),
   sslcrldir: file('sslcrldir'),
@@ -92,15 +93,25 @@ const readings: Readonly<Record<string, Reading>> = {
 /** These resemble the keywords above, but protect nothing. */
 const harmless = ['sslcert', 'sslkey', 'sslsni', 'sslcertmode', 'sslcompression', 'sslmaxprotocolversion'];
 
-/** The parameters to add for an entry that libpq would refuse. */
+/** The parameters to add for an entry that libpq would refuse. After a wrong separator, its value holds further entries. */
 export function protectionOf(
   keyword: string,
   value: string,
   all: ConnectionParameters,
 ): ConnectionParameters {
-  const name = keyword.toLowerCase().replace(/^(pg|amp;)|[^a-z]/g, '');
+  const added: ConnectionParameters = {};
+  for (const entry of `${keyword}=${value}`.split(/[;?](?=[\w -]+=)/)) {
+    const [name = '', ...rest] = entry.split('=');
+    Object.assign(added, readingOf(name, rest.join('='), { ...all, ...added }));
+  }
+  return added;
+}
+
+function readingOf(keyword: string, value: string, all: ConnectionParameters): ConnectionParameters {
+  const name = keyword.toLowerCase().replace(/^pg|[^a-z]/g, '');
+  // JDBC takes a bare `ssl` for true.
+  if (name === 'ssl' && all.sslmode === undefined) return mode(value || 'true', all);
   if (value === '') return {};
-  if (name === 'ssl' && all.sslmode === undefined) return mode(value, all);
   if (/^(ssl|tls)?(ca(cert)?|rootcert(ificate)?)(file)?$/.test(name)) return file('sslrootcert')(value, all);
   const meant =
     name.length < 6 ? undefined : nearest(name, [...Object.keys(readings), ...harmless, 'requiressl']);
