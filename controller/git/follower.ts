@@ -47,14 +47,16 @@ function originsOf(inForce: InForce): Origin[] {
   return (current.length > 0 ? current : all).flatMap(({ group }) => gitOriginOf(group) ?? []);
 }
 
-const branchWarnings = ({ fixedBranch, otherDefault }: Head): string[] =>
-  otherDefault === undefined
-    ? []
-    : [
-        terminalText(
-          `The controller follows ${fixedBranch}, although the repository's default branch is now ${otherDefault}. To change that, use --git-branch.`,
-        ),
-      ];
+function branchWarnings({ fixedBranch, otherDefault }: Head, inForce: InForce): string[] {
+  const former = originsOf(inForce).find((origin) => origin.fixedBranch !== fixedBranch)?.fixedBranch;
+  return [
+    fixedBranch &&
+      former &&
+      `The branch ${former} is gone, and the controller follows ${fixedBranch} as its new name.`,
+    otherDefault &&
+      `The controller follows ${fixedBranch}, although the repository's default branch is now ${otherDefault}.`,
+  ].flatMap((fact) => (fact ? terminalText(`${fact} To change that, use --git-branch.`) : []));
+}
 
 interface Content {
   readonly groups: readonly CommittedGroup[];
@@ -163,7 +165,7 @@ export class GitFollower implements SpecSource {
         kind: 'applied',
         head,
         groups: groups.map(({ group }) => group.metadata.name),
-        warnings: [...branchWarnings(fetched), ...warnings],
+        warnings: [...branchWarnings(fetched, inForce), ...warnings],
       };
     } catch (cause) {
       if (!isRejection(cause)) throw cause;

@@ -273,7 +273,7 @@ test('a renamed branch is followed, but an experiment never replaces a deleted o
   origin.git('checkout', '-b', 'experiment');
   await push({ 'one.yaml': groupText({ primary: 'c' }) });
   origin.git('branch', '-m', 'trunk', 'stable');
-  await sync();
+  assert.match(JSON.stringify(await sync()), /trunk is gone, and the controller follows stable/);
   assert.equal(report().source.branch, 'stable');
   origin.git('branch', '-D', 'stable');
   assert.match(JSON.stringify(await sync({}, start())), /stable .* is gone.*--git-branch/);
