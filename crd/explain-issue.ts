@@ -4,7 +4,7 @@ import { isDistinctive, maskValue, redacted } from './mask.ts';
 import { nearest } from './nearest-name.ts';
 import { valueAt } from './partial-check.ts';
 import { type Path, shortened } from './problem.ts';
-import { type SchemaField, schemaFieldAt } from './schema-fields.ts';
+import { type SchemaField, schemaFieldAt } from './spec/schema-fields.ts';
 
 /** One mistake, explained to a person: where it is, what is there, what would be right. */
 export interface Explanation {

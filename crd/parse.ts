@@ -6,9 +6,9 @@ import { withoutFormerNames } from './former-names.ts';
 import { mapStrings, maskText, maskValue } from './mask.ts';
 import { listAt, valueAt } from './partial-check.ts';
 import { formatPath, type Path, type Problem, sortProblems } from './problem.ts';
-import { withinBounds } from './schema-fields.ts';
 import { addressUnit } from './spec/address-spec.ts';
 import { misleadingTimes } from './spec/schedule-spec.ts';
+import { withinBounds } from './spec/schema-fields.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
 export { formatProblem } from './problem.ts';

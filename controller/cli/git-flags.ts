@@ -5,7 +5,10 @@ import { seconds } from './program-frame.ts';
 export const withGitFlags = (command: Command): Command =>
   command
     .option('--git <url>', 'take the groups from this Git repository, and keep following it')
-    .option('--git-branch <name>', "the branch to follow (default: the repository's default branch)")
+    .option(
+      '--git-branch <name>',
+      "the branch to follow (default: the repository's default branch at the first fetch)",
+    )
     .option('--git-path <path>', 'the folder or file with the groups (default: the top level)')
     .option('--git-interval <seconds>', 'time between fetches (default: 60)', seconds)
     .option('--git-ssh-key-from <file>', 'file with the private deploy key')

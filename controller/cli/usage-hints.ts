@@ -64,6 +64,10 @@ function commandHint(name: string | undefined, target: Target): string | undefin
         'To start the installed service, run: systemctl start understudy',
         `To start a controller in this terminal, run: ${operatorCommand(target, 'run')}`,
       ].join('\n');
+    case 'stop':
+      return `To have the controller leave the group alone, run: ${operatorCommand(target, 'pause')}`;
+    case 'unpause':
+      return `To end a pause, run: ${operatorCommand(target, 'resume')}`;
     case 'version':
       return 'To print the version, run: understudy --version';
     default:

@@ -108,5 +108,5 @@ export async function textIn(file: string, option: string): Promise<string> {
 export async function passwordTextIn(file: string, option: string): Promise<string> {
   const text = await textIn(file, option);
   if (!isMisread(text, true)) return text;
-  throw new UnderstudyError('BadUsage', `${option}: ${file} ${notUtf8}. Save it again as UTF-8.`);
+  throw new UnderstudyError('BadUsage', `${option}: ${file} ${notUtf8}.`);
 }

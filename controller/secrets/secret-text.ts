@@ -15,7 +15,7 @@ const notYet: readonly (readonly [RegExp, string])[] = [
   [/^(null|undefined|None)$/, 'is no password, but the word that a program writes for nothing'],
 ];
 
-export const notUtf8 = 'is not saved as UTF-8, but perhaps as Latin-1';
+export const notUtf8 = 'must be saved as UTF-8, and seems to be Latin-1';
 
 /** Keys and certificates may have comments in any encoding. A connection string gets a warning of its own. */
 export const isMisread = (text: string, isPassword: boolean): boolean =>

@@ -31,8 +31,8 @@ function faultOf(words: string): string | undefined {
   if (first instanceof Date) return undefined;
   if (first === null) return 'never comes: there is no such day';
   const fields = words.match(/\S+/g) ?? [];
-  if (words.includes(':')) return 'for 06:30 every day, write "30 6 * * *"';
-  if (/TZ=/.test(words)) return 'its time zone belongs into the field timeZone';
+  if (words.includes(':')) return 'a time of day is two fields: for 06:30, write "30 6 * * *"';
+  if (/TZ=/.test(words)) return 'its time zone belongs in the field timeZone';
   if (fields.length !== ranges.length) return `that is five fields, and it has ${fields.length}`;
   const alone = (field: string, at: number): string =>
     ranges
@@ -42,7 +42,7 @@ function faultOf(words: string): string | undefined {
   const at = fields.findIndex((field, index) => firstRun(alone(field, index)) === undefined);
   const [name, range] = ranges[at] ?? [];
   if (name === undefined) return 'its fields do not fit together';
-  return `its ${name} is "${fields[at]}", but takes ${range}, in forms such as "*", "1,3", "1-5" or "*/2"`;
+  return `its ${name} is "${fields[at]}", but takes ${range}, in forms such as "*", "*/2", "1,3" or the rising range "1-5"`;
 }
 
 const wanted = 'must be minute, hour, day, month and weekday, such as "0 6 * * SAT"';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Path } from './problem.ts';
+import type { Path } from '../problem.ts';
 
 /** One field of the schema: enough to explain to a person what belongs there. */
 export interface SchemaField {

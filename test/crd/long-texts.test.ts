@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { failoverGroupSchema } from '../../crd/failover-group.ts';
 import { mapStrings } from '../../crd/mask.ts';
 import { formatProblem, parseFailoverGroup, problemsOf } from '../../crd/parse.ts';
-import { withinBounds } from '../../crd/schema-fields.ts';
+import { withinBounds } from '../../crd/spec/schema-fields.ts';
 import { goodGroup } from './bad-groups.ts';
 
 const said = (text: string) => problemsOf(parseFailoverGroup(text, 'group.yaml')).map(formatProblem);

@@ -37,7 +37,7 @@ test('passwords that only look a little like that are passwords', () => {
 
 test('a password or token in Latin-1 is refused, but a comment beside a key is not', () => {
   const saved = (text: string) => decodeSecret(Buffer.from(text, 'latin1'));
-  assert.match(whyNoSecret(saved('grüne Wiese'), true) ?? '', /not saved as UTF-8/);
-  assert.match(whyNoSecret(saved('smtp://bot:grün@localhost'), false) ?? '', /not saved as UTF-8/);
+  assert.match(whyNoSecret(saved('grüne Wiese'), true) ?? '', /must be saved as UTF-8/);
+  assert.match(whyNoSecret(saved('smtp://bot:grün@localhost'), false) ?? '', /must be saved as UTF-8/);
   assert.equal(whyNoSecret(saved('node ssh-ed25519 AAAA Büro'), false), undefined);
 });
