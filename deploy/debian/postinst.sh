@@ -4,6 +4,8 @@ set -e
 
 [ -d /etc/understudy ] || mkdir -m 700 /etc/understudy
 [ -e /var/lib/understudy-controller ] || [ -L /var/lib/understudy-controller ] || mkdir /var/lib/understudy-controller
+# Not a conffile: setup and the guides edit it, so dpkg would stop an upgrade to ask about it.
+[ -e /etc/default/understudy ] || [ -L /etc/default/understudy ] || cp /usr/share/understudy/default /etc/default/understudy
 rm -rf /var/cache/understudy
 /usr/lib/understudy/migrate-checkout
 

@@ -7,6 +7,7 @@ rm -rf /run/understudy-secrets /var/cache/understudy /var/cache/understudy-contr
 [ "$(readlink /usr/local/bin/understudy)" != /usr/bin/understudy ] || rm /usr/local/bin/understudy
 if [ "$1" = purge ]; then
   deb-systemd-helper purge understudy.service >/dev/null || true
+  rm -f /etc/default/understudy
   rm -rf /run/understudy-controller /run/private/understudy-controller
   # Secrets, groups and backups may be the only copies.
   for folder in /etc/understudy /var/lib/understudy-controller /var/lib/understudy-state; do

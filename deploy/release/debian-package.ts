@@ -78,7 +78,7 @@ export function packagedUnit(name: string): string {
 function addService(tree: string): void {
   for (const name of ['understudy.service', 'understudy-secrets.service'])
     write(join(tree, 'lib/systemd/system', name), packagedUnit(name));
-  write(join(tree, 'etc/default/understudy'), source('deploy/debian/default'));
+  write(join(tree, 'usr/share/understudy/default'), source('deploy/debian/default'));
   write(join(tree, home, 'migrate-checkout'), source('deploy/debian/migrate-checkout.sh'), 0o755);
 }
 
@@ -119,7 +119,6 @@ function addControl(tree: string, architecture: Architecture): void {
   const kibibytes = Number.parseInt(run('du', ['-sk', '--apparent-size', tree]), 10);
   const sums = 'cd "$1" && find lib usr -type f -print0 | LC_ALL=C sort -z | xargs -0 md5sum';
   write(join(control, 'md5sums'), run('sh', ['-c', sums, 'sh', tree]));
-  write(join(control, 'conffiles'), '/etc/default/understudy\n');
   for (const name of ['postinst', 'prerm', 'postrm'])
     write(join(control, name), source(`deploy/debian/${name}.sh`), 0o755);
   write(
