@@ -16,6 +16,7 @@ import { lostLeaves } from './json-leaves.ts';
 import { installFiles } from './recording.ts';
 import { releaseFile, releasesWith } from './releases.ts';
 import { advanceOffset, readSampleData, sampleData, writeSampleData } from './sample-data.ts';
+import { assertStatusIsPrinted } from './stored/whole-status.ts';
 
 const servers = postgresForFile('directly');
 
@@ -57,7 +58,7 @@ for (const release of releasesWith('database'))
       const stored = statusIn(rows);
       assertOpenWhole(rows);
       const options = ['--database-from', database.file];
-      assert.deepEqual(lostLeaves(stored, (await group.run('status', ...options)).document.status), []);
+      await assertStatusIsPrinted(group, stored, ...options);
 
       const controller = group.startController(...options, '--identity', 'upgraded');
       const after = await until(

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { cp, readFile, rm } from 'node:fs/promises';
 import { describe, test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { GuardState } from '../../controller/redis/guard/guard-state.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
@@ -40,8 +41,8 @@ async function resume(group: Deployment): Promise<void> {
   await untilStandbyAdmits(group);
 }
 
-/** A recorded file, in which the peer's user also accepts the password with the group's mark. */
-async function migrated(group: Deployment, node: 'a' | 'b', extension: string): Promise<string> {
+/** The recorded ACL LIST, in which the peer's user also accepts the password with the group's mark. */
+async function migrated(group: Deployment, node: 'a' | 'b'): Promise<string> {
   const peer = node === 'a' ? 'b' : 'a';
   const masterauth = await until('the mark', async () => {
     const saved = await Promise.all(
@@ -51,16 +52,13 @@ async function migrated(group: Deployment, node: 'a' | 'b', extension: string): 
     return own && theirs;
   });
   const user = `user understudy-replica-${peer} `;
-  return (await read(group.path(`${node}.${extension}`))).replace(
-    user,
-    `${user}#${hash('sha256', masterauth)} `,
-  );
+  return (await read(group.path(`${node}.acl`))).replace(user, `${user}#${hash('sha256', masterauth)} `);
 }
 
 async function assertGuardIsAsRecorded(group: Deployment): Promise<void> {
   for (const node of nodes) {
     const server = group.servers[node];
-    const expected = await migrated(group, node, 'acl');
+    const expected = await migrated(group, node);
     const users = (await (await server.admin()).acl('LIST')) as string[];
     assert.deepEqual(guardLines(node, users.join('\n')), guardLines(node, expected));
   }
@@ -127,15 +125,13 @@ for (const release of releasesWith('guard'))
       await resume(group);
       await assertGuardIsAsRecorded(group);
       for (const node of nodes) {
-        const recorded = await migrated(group, node, 'conf');
-        const saved = await read(group.servers[node].configFile);
-        // A standby that was in sync before it saved its mark has also saved its peer's user, disabled.
-        const peerUser = /^user understudy-replica-a .*/m;
-        const isAdded = peerUser.test(saved) && !peerUser.test(recorded);
-        const added = isAdded
-          ? peerUser.exec(await migrated(group, node, 'acl'))?.[0].replace(' on ', ' off ')
-          : '';
-        assert.deepEqual(guardLines(node, saved), guardLines(node, `${recorded}\n${added}`));
+        const peerUser = new RegExp(`^user understudy-replica-${node === 'a' ? 'b' : 'a'} .*`, 'm');
+        const marked = peerUser.exec(await migrated(group, node))?.[0].replace(' on ', ' off ');
+        const recorded = await read(group.path(`${node}.conf`));
+        const saved = guardLines(node, await read(group.servers[node].configFile));
+        // A standby that saved its mark before it was in sync has left its peer's disabled user as it was.
+        if (node === 'b' && isDeepStrictEqual(saved, guardLines(node, recorded))) continue;
+        assert.deepEqual(saved, guardLines(node, `${recorded.replace(peerUser, '')}\n${marked}`));
       }
     });
   });

@@ -76,7 +76,7 @@ async function record(commit: string): Promise<void> {
     const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
     await seal(
       version,
-      list.keys().filter((entry) => list.get(entry) !== unreleased),
+      [...list.keys()].filter((entry) => list.get(entry) !== unreleased),
     );
   } finally {
     await rm(root, { recursive: true });

@@ -13,6 +13,7 @@ import { lostLeaves } from './json-leaves.ts';
 import { installFiles } from './recording.ts';
 import { releaseFile, releasesWith } from './releases.ts';
 import { advanceOffset } from './sample-data.ts';
+import { assertStatusIsPrinted } from './stored/whole-status.ts';
 
 const readJson = async (file: string) => JSON.parse(await readFile(file, 'utf8'));
 
@@ -44,7 +45,7 @@ for (const release of releasesWith('state-directory'))
       await rm(group.path('.stage.requests.json'));
       const { status: stored } = await readJson(group.path('state/group.status.json'));
       const { requests } = await readJson(group.path('state/.stage.requests.json'));
-      assert.deepEqual(lostLeaves(stored, (await group.run('status')).document.status), []);
+      await assertStatusIsPrinted(group, stored);
 
       group.startController('--state-dir', group.path('new-state'));
       const status = await group.untilObservedAfter(stored);

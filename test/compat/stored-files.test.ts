@@ -12,7 +12,7 @@ import { Deployment } from './deployment.ts';
 import { lostLeaves } from './json-leaves.ts';
 import { releaseFile, releases } from './releases.ts';
 import { advanceOffset, readSampleData, sampleData, writeSampleData } from './sample-data.ts';
-import { assertStatusOpensWhole } from './stored/whole-status.ts';
+import { assertStatusIsPrinted, assertStatusOpensWhole } from './stored/whole-status.ts';
 
 /** Puts the recorded files in place. Only what identifies the servers is replaced: addresses, paths and the replication ID. */
 async function install(group: Deployment, release: string, state: string): Promise<Status> {
@@ -39,7 +39,7 @@ async function install(group: Deployment, release: string, state: string): Promi
 
 async function assertOpensWhole(group: Deployment, stored: Status): Promise<void> {
   await assertStatusOpensWhole(group);
-  assert.deepEqual(lostLeaves(stored, (await group.run('status')).document.status), []);
+  await assertStatusIsPrinted(group, stored);
 }
 
 /** Starts the controller, and waits until `node` accepts writes and runs the program, with all data. */

@@ -11,7 +11,7 @@ import { installFiles } from '../recording.ts';
 import { releaseFile, releasesWith } from '../releases.ts';
 import { advanceOffset } from '../sample-data.ts';
 import { redisUnit } from './record-repair.ts';
-import { assertStatusOpensWhole } from './whole-status.ts';
+import { assertStatusIsPrinted, assertStatusOpensWhole } from './whole-status.ts';
 
 for (const release of releasesWith('after-repair'))
   describe(`after a failover and a repair by ${release}`, { concurrency: 2 }, () => {
@@ -27,7 +27,7 @@ for (const release of releasesWith('after-repair'))
       await installFiles(group, recording);
       const stored = await group.stage.status();
       await assertStatusOpensWhole(group);
-      assert.deepEqual((await group.run('events')).document.events, stored.events);
+      await assertStatusIsPrinted(group, stored);
 
       group.startController();
       await group.untilObservedAfter(stored);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { readStatusFile, writeStatusFile } from '../../../controller/stores/file/status-file.ts';
-import { statusSchema } from '../../../crd/status.ts';
+import { type Status, statusSchema } from '../../../crd/status.ts';
 import type { Deployment } from '../deployment.ts';
 import { lostLeaves } from '../json-leaves.ts';
 
@@ -15,4 +15,14 @@ export async function assertStatusOpensWhole(group: Deployment, name = 'group.st
   statusSchema.parse(record.status);
   await writeStatusFile(group.path('copy.json'), record);
   assert.deepEqual(lostLeaves(await statusIn(name), await statusIn('copy.json')), []);
+}
+
+/** Checks that the commands print every stored field. `status` leaves the events to `events`. */
+export async function assertStatusIsPrinted(
+  group: Deployment,
+  { events, ...rest }: Status,
+  ...options: readonly string[]
+): Promise<void> {
+  assert.deepEqual(lostLeaves(rest, (await group.run('status', ...options)).document.status), []);
+  if (events !== undefined) assert.deepEqual((await group.run('events', ...options)).document.events, events);
 }
