@@ -16,6 +16,6 @@ jobs:
         kind: [simulated, real, bench]
     uses: ./.github/workflows/checks.yml
     with:
-      command: .ci/soak --minutes 340 ${{ matrix.kind }}
+      command: .ci/soak --minutes 350 ${{ matrix.kind }}
       minutes: 360
       logs: soak-${{ matrix.kind }}

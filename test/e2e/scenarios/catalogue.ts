@@ -114,6 +114,8 @@ export const catalogue: readonly Row[] = [
   [store.moveToFileAndBack],
   [lifeCycle.removal, ...short],
   [lifeCycle.packageUpgrade],
+  [lifeCycle.upgradeAndDowngrade('57238ae3')],
+  [lifeCycle.upgradeAndDowngrade('4fc10a3b')],
   [lifeCycle.upgrade, 'gate deb', 'gate helm'],
 
   [reboots.rollingReboot],

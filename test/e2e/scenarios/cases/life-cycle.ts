@@ -125,6 +125,54 @@ export const packageUpgrade: Scenario<'deb'> = {
   },
 };
 
+const nodeScripts = (site: Site): Promise<string[]> =>
+  Promise.all(nodeNames.map((node) => site.on(node, 'sha256sum /usr/local/lib/understudy/understudy-node')));
+
+/** Nothing crashes here, so every acknowledged write must be kept. */
+export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
+  name: `from ${release} and back`,
+  about: 'The package of that release is upgraded and downgraded, without a restart or a lost write.',
+  on: ['deb'],
+  follows: removal,
+  async run(site, start) {
+    const { primary, standby, check } = start;
+    const { target } = site;
+    assert.ok(target.installReleasedPackage && target.upgradePackage && target.downgradePackage);
+    const checkout = await releaseCheckout(release);
+    await target.installReleasedPackage(checkout);
+    await everyFeature.run(site, start);
+    const releasedScripts = await nodeScripts(site);
+    const upgradeByPage = (): Promise<void> =>
+      site.undisturbed(primary, async () => {
+        await target.upgradePackage?.();
+        await target.updateNodes();
+        await site.settled(primary);
+      });
+
+    await upgradeByPage();
+    for (const script of await nodeScripts(site)) assert.ok(!releasedScripts.includes(script));
+    await site.switchOver(standby);
+    await check({ primary: standby });
+
+    await site.undisturbed(standby, async () => {
+      await target.downgradePackage?.(checkout);
+      await site.settled(standby);
+    });
+    assert.deepEqual(await nodeScripts(site), releasedScripts);
+    await site.switchOver(primary);
+    // A start record that was left behind would start this node as a primary.
+    await site.on(standby, 'systemctl restart redis-server');
+    assert.match(await site.lab.redis(standby, 'ROLE'), /^slave/);
+    await site.settled(primary);
+    await check({ primary });
+
+    await upgradeByPage();
+    for (const node of nodeNames) await site.configFiles.watch(node);
+    await removal.run(site, start);
+    return { primary, isUnmanaged: true };
+  },
+});
+
 /** The removal leaves hosts that a release can adopt. No release has the store of two machines. */
 export const upgrade: Scenario<ShippedWay> = {
   name: 'upgrade from c86ff7c',

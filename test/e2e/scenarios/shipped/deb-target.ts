@@ -17,12 +17,25 @@ import { type Features, type SpecFields, type Target, type TargetKind, withField
 const controller = 'ct102';
 const groupFile = '/var/lib/understudy-controller/quantshift.yaml';
 const archive = '/root/understudy-controller.tgz';
+const upgradeCommand = 'apt install ./understudy_*_$(dpkg --print-architecture).deb';
+const downgradeCommands = `older=./understudy_0.2.0_$(dpkg --print-architecture).deb
+dpkg-deb -x $older older
+older/usr/lib/understudy/deploy/understudy validate /var/lib/understudy-controller/*.yaml
+understudy pause
+systemctl stop understudy
+for node in ct100 ct101; do
+  REDISCLI_AUTH=$(cat /etc/understudy/redis-password) redis-cli -e -h $node CONFIG REWRITE
+done
+apt install --allow-downgrades -o Dpkg::Options::=--force-confold $older
+understudy setup
+understudy resume`;
 
 /** The Debian package on a third host, operated with the commands of the guides. */
 class DebTarget implements Target {
   readonly backupStore = { directory: '/var/lib/understudy-controller/backups' };
   readonly #lab: Lab;
-  #package: Promise<string> | undefined;
+  /** By checkout. */
+  readonly #packages = new Map<string, string>();
 
   constructor(lab: Lab) {
     this.#lab = lab;
@@ -146,17 +159,22 @@ class DebTarget implements Target {
 
   async installReleasedPackage(checkout: string): Promise<void> {
     await this.#replaceMachine();
-    await upload(this.#lab, controller, await buildPackage(this.#lab, checkout));
-    await this.#follow('two-hosts', '1. ');
-    await this.#on('rm understudy_*.deb');
+    await this.#installPackage(checkout);
     assert.match(await this.#follow('two-hosts', '2. '), /quantshift is protected/);
   }
 
   async upgradePackage(): Promise<void> {
     const pid = (): Promise<string> => this.#on('systemctl show -P MainPID understudy');
     const before = await pid();
-    await this.#installPackage();
+    assert.ok(guide('upgrading').includes(upgradeCommand), `docs/upgrading.md lacks: ${upgradeCommand}`);
+    await this.#uploadPackage(repository);
+    await this.#on(unattended(upgradeCommand));
     assert.notEqual(await pid(), before, 'the package has not restarted the controller');
+  }
+
+  async downgradePackage(checkout: string): Promise<void> {
+    await this.#uploadPackage(checkout);
+    await this.#on(unattended(downgradeCommands));
   }
 
   log(): Promise<string> {
@@ -194,9 +212,16 @@ class DebTarget implements Target {
     await this.#prepareMachine();
   }
 
-  async #installPackage(): Promise<void> {
-    this.#package ??= buildPackage(this.#lab);
-    await upload(this.#lab, controller, await this.#package);
+  /** The guides name the package with a wildcard, so it has to be the only one. */
+  async #uploadPackage(checkout: string): Promise<void> {
+    const file = this.#packages.get(checkout) ?? (await buildPackage(this.#lab, checkout));
+    this.#packages.set(checkout, file);
+    await this.#on('rm -f understudy_*.deb');
+    await upload(this.#lab, controller, file);
+  }
+
+  async #installPackage(checkout: string = repository): Promise<void> {
+    await this.#uploadPackage(checkout);
     await this.#follow('two-hosts', '1. ');
   }
 }
