@@ -1,8 +1,8 @@
 import { formatProblem, type Problem } from '../../crd/problem.ts';
-import { type ParsedFile, problemsOfFiles } from '../git/commit-checks.ts';
 import type { ListedDocument } from '../ports/group-access.ts';
 import { parseUnlessStray, readGroupText } from '../stores/file/group-text.ts';
 import { ignoredIn } from '../stores/file/ignored-groups.ts';
+import { type ParsedFile, problemsOfFiles } from './file-checks.ts';
 
 /** A folder may be meant for a cluster, where groups of different namespaces can share a name. */
 export async function checkFolder(

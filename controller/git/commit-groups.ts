@@ -6,11 +6,11 @@ import { formatProblem } from '../../crd/parse.ts';
 import { decodeText } from '../../crd/yaml/encoding.ts';
 import { maxBytes, tooLarge } from '../../crd/yaml/limits.ts';
 import { readYaml } from '../../crd/yaml/yaml-source.ts';
+import { type ParsedFile, problemsOfFiles } from '../access/file-checks.ts';
 import { terminalText } from '../ports/terminal-text.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { isGroupFileName, parseUnlessStray } from '../stores/file/group-text.ts';
 import { type IgnoredGroup, ignoredAmong, searchedEndings } from '../stores/file/ignored-groups.ts';
-import { type ParsedFile, problemsOfFiles } from './commit-checks.ts';
 import type { Head, Repository, TreeEntry } from './repository.ts';
 
 /** A group as a commit defines it. */

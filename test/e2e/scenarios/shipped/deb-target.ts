@@ -18,17 +18,6 @@ const controller = 'ct102';
 const groupFile = '/var/lib/understudy-controller/quantshift.yaml';
 const archive = '/root/understudy-controller.tgz';
 const upgradeCommand = 'apt install ./understudy_*_$(dpkg --print-architecture).deb';
-const downgradeCommands = `older=./understudy_0.2.0_$(dpkg --print-architecture).deb
-dpkg-deb -x $older older
-older/usr/lib/understudy/deploy/understudy validate /var/lib/understudy-controller/*.yaml
-understudy pause
-systemctl stop understudy
-for node in ct100 ct101; do
-  REDISCLI_AUTH=$(cat /etc/understudy/redis-password) redis-cli -e -h $node CONFIG REWRITE
-done
-apt install --allow-downgrades -o Dpkg::Options::=--force-confold $older
-understudy setup
-understudy resume`;
 
 /** The Debian package on a third host, operated with the commands of the guides. */
 class DebTarget implements Target {
@@ -174,7 +163,7 @@ class DebTarget implements Target {
 
   async downgradePackage(checkout: string): Promise<void> {
     await this.#uploadPackage(checkout);
-    await this.#on(unattended(downgradeCommands));
+    await this.#follow('upgrading', 'Downgrade');
   }
 
   log(): Promise<string> {
