@@ -28,25 +28,29 @@ export async function applyDocuments(
 ): Promise<Applied[]> {
   const database = requiredDatabase(databaseFrom);
   const documents = await documentsAt(resolve(file));
-  return withTable(database, async (table) => {
-    const rows = await rowsIfAny(table);
-    for (const { group } of documents) checkNotFromGit(rows, group.metadata.name);
-    checkServersFree(
-      groupsInForce(rows),
-      documents.map(({ group }) => group),
-    );
-    const results: Applied[] = [];
-    for (const { text, group } of documents) {
-      const { name } = group.metadata;
-      const before = specValueOf(rowOf(rows, name, 'spec')).document;
-      const isChanged = isDryRun ? before !== text : await applyDocument(table, text);
-      results.push({
-        name,
-        change: before === undefined ? 'created' : isChanged ? 'configured' : 'unchanged',
-      });
-    }
-    return results;
-  }, warn);
+  return withTable(
+    database,
+    async (table) => {
+      const rows = await rowsIfAny(table);
+      for (const { group } of documents) checkNotFromGit(rows, group.metadata.name);
+      checkServersFree(
+        groupsInForce(rows),
+        documents.map(({ group }) => group),
+      );
+      const results: Applied[] = [];
+      for (const { text, group } of documents) {
+        const { name } = group.metadata;
+        const before = specValueOf(rowOf(rows, name, 'spec')).document;
+        const isChanged = isDryRun ? before !== text : await applyDocument(table, text);
+        results.push({
+          name,
+          change: before === undefined ? 'created' : isChanged ? 'configured' : 'unchanged',
+        });
+      }
+      return results;
+    },
+    warn,
+  );
 }
 
 /** The stored YAML. With a `problem`, it is this machine's copy. Throws UnderstudyError. */

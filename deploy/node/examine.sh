@@ -13,7 +13,7 @@ examine() { # REDISUNIT PEER...
   data=$(sed -n 's/^data //p' "$root/etc/understudy/$group.conf" 2>/dev/null)
   [ -z "$data" ] || printf 'data-disk %s\n' "$(stat -f -c '%a %b' "$root$data")"
   printf 'handover %s\n' "$(systemd show --property=LoadState,ActiveState --value -- "understudy-handover-$group.service" | tr '\n' ' ')"
-  [ "$mode" = piped ] || printf 'script %s\n' "$(sha256sum <"$installed" | cut -c1-16)"
+  [ "$mode" = piped ] || { find_version && printf 'script %s\n' "$script_version"; }
   if command -v apt-cache >/dev/null; then
     printf 'package %s\n' "$(apt-cache policy redis-server 2>/dev/null | sed -n 's/^ *\(Installed\|Candidate\): //p' | tr '\n' ' ')"
   fi

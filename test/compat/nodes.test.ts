@@ -84,10 +84,7 @@ for (const release of releases)
       const host = await connect(context, machine);
       assert.equal((await observe(host)).isOutdated, true);
       await installThisVersion(machine);
-      await until('the new script', async () => {
-        const view = await host.observe();
-        return view.state === 'answers' && view.isOutdated === undefined;
-      });
+      assert.equal((await observe(await connect(context, machine))).isOutdated, undefined);
     });
 
     test('arms, renews and removes its lease', async (context) => {

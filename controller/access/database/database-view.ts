@@ -1,6 +1,6 @@
 import { connectionWarning } from '../../heartbeats/postgres/connection-string.ts';
-import type { GroupChoice } from '../../ports/group-access.ts';
 import { nodeElectionTimes } from '../../leadership/succession.ts';
+import type { GroupChoice } from '../../ports/group-access.ts';
 import { Database, DatabaseFault } from '../../stores/postgres/database.ts';
 import { type GroupRows, readGroupRows } from '../../stores/postgres/group-rows.ts';
 import { membersIn } from '../../stores/postgres/roster.ts';
@@ -19,7 +19,11 @@ async function openTable(file: string, warn: GroupChoice['warn']): Promise<Table
   return new Table(database);
 }
 
-export async function withTable<T>(file: string, use: (table: Table) => Promise<T>, warn?: GroupChoice['warn']): Promise<T> {
+export async function withTable<T>(
+  file: string,
+  use: (table: Table) => Promise<T>,
+  warn?: GroupChoice['warn'],
+): Promise<T> {
   const table = await openTable(file, warn);
   try {
     return await use(table);
@@ -40,7 +44,10 @@ export class DatabaseView {
   }
 
   /** Throws UnderstudyError if there is neither a database nor a copy. */
-  static async open(file: string, { stateDir, warn }: Pick<GroupChoice, 'stateDir' | 'warn'> = {}): Promise<DatabaseView> {
+  static async open(
+    file: string,
+    { stateDir, warn }: Pick<GroupChoice, 'stateDir' | 'warn'> = {},
+  ): Promise<DatabaseView> {
     const view = new DatabaseView(await openTable(file, warn));
     try {
       await view.refresh();

@@ -25,7 +25,7 @@ check_data() { # PID: $data, a line when it is another one
 script_version=''
 find_version() {
   [ "$mode" = forced ] || script_version=piped
-  [ -n "$script_version" ] || script_version=$(sha256sum <"$0" | cut -c1-16)
+  [ -n "$script_version" ] || script_version=$(sha256sum 2>/dev/null <"$root$installed" | cut -c1-16)
 }
 
 # What changes only through systemd or with a file of list_sources.
@@ -104,8 +104,8 @@ uptime $up
 epoch $epoch_here
 disk $free
 cpu $cpu
-script $script_version
 lease $lease
+script $script_version
 ${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
   unsent=${unsent}keeps-mark$newline$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks
 }

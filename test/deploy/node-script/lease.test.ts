@@ -82,8 +82,8 @@ onShells('observe', (stage) => {
     const lines = ended.stdout.split('\n');
     assert.deepEqual(lines.slice(1, 4), [`boot ${bootId}`, 'uptime 1000.00', 'epoch 7']);
     assert.match(lines[4] ?? '', /^disk \d+$/);
-    assert.deepEqual(lines.slice(5, 8), ['cpu 42', 'lease absent - -', 'keeps-mark']);
-    assert.deepEqual(lines.slice(8, 12), ['unit 0', `Id=${redis}`, 'LoadState=loaded', 'ActiveState=active']);
+    assert.deepEqual(lines.slice(5, 9), ['cpu 42', 'lease absent - -', 'script piped', 'keeps-mark']);
+    assert.deepEqual(lines.slice(9, 13), ['unit 0', `Id=${redis}`, 'LoadState=loaded', 'ActiveState=active']);
     const second = lines.indexOf('unit 1');
     assert.deepEqual(lines.slice(second + 1, second + 3), [`Id=${unit}`, 'LoadState=not-found']);
     assert.equal(lines.filter((line) => line.startsWith('Id=')).length, 2);
