@@ -128,6 +128,8 @@ export const packageUpgrade: Scenario<'deb'> = {
 const nodeScripts = (site: Site): Promise<string[]> =>
   Promise.all(nodeNames.map((node) => site.on(node, 'sha256sum /usr/local/lib/understudy/understudy-node')));
 
+const needsSetup = /another\s+version.*understudy setup/s;
+
 /** Nothing crashes here, so every acknowledged write must be kept. */
 export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
   name: `from ${release} and back`,
@@ -145,8 +147,11 @@ export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
     const upgradeByPage = (): Promise<void> =>
       site.undisturbed(primary, async () => {
         await target.upgradePackage?.();
+        await site.settled(primary);
+        assert.match(await site.understudy('status'), needsSetup);
         await target.updateNodes();
         await site.settled(primary);
+        assert.doesNotMatch(await site.understudy('status'), needsSetup);
       });
 
     await upgradeByPage();
