@@ -117,7 +117,8 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   const isNameless = !namesRecorded(past, data);
   // It has restarted too, so either may have lost the last writes.
   const lead = isNameless || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
-  if (lead !== 0) return lead > 0;
+  // The two estimates may rest on different measures, but an empty AOF holds nothing by any.
+  if (lead !== 0) return lead > 0 && !(data.keys === 0 && data.aofBytes === 0);
   if (isNameless) return isFuller;
   // The primary has restarted more than once from an RDB, and offsets continue through those.
   // safeguard: further-offset
