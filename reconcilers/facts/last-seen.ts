@@ -26,6 +26,12 @@ export function sightAheadOf(status: Status, node: string, copy: History): LastS
   return sight !== undefined && isShortOf(copy, sight) ? sight : undefined;
 }
 
+/** The last probe of a primary, with the writes until its demotion. Only that node shows them, and its resync may be near. */
+export function sightAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
+  if (lastSeen === undefined || replica === undefined || !isShortOf(lastSeen, replica)) return lastSeen;
+  return { ...lastSeen, offset: replica.offset };
+}
+
 /** Whether the probe is later than that of the recorded primary: then a loss of its data is not recorded either. */
 const isUnrecorded = (status: Status, { time }: Pick<LastSeen, 'time'>): boolean =>
   time > (status.primaryLastSeen?.time ?? '');

@@ -3,7 +3,7 @@ import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, highestEpoch } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
-import { endedHistories, heldByReplicas } from '../facts/last-seen.ts';
+import { endedHistories, heldByReplicas, sightAtDemotion } from '../facts/last-seen.ts';
 import { epochOf } from '../facts/situation.ts';
 import type { Change } from './change.ts';
 import { unreplicatedSeconds } from './loss-bound.ts';
@@ -38,11 +38,9 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   const old = nodeOf(group, change.from);
   // If the primary came back without its data, the loss is counted from its position before the restart.
   const restarted = change.how === 'promote' && old.primary !== undefined;
-  const seen = latestSight(
-    group,
-    change.from,
-    restarted ? endedHistories(group, old.name)[0] : old.memory.lastSeen,
-  );
+  const last =
+    change.kind === 'Failover' && change.from !== change.to ? sightAtDemotion(old) : old.memory.lastSeen;
+  const seen = latestSight(group, change.from, restarted ? endedHistories(group, old.name)[0] : last);
   // A controller that started later has seen only the restarted primary, not the data that was lost. So the record counts.
   // Where that does not tell either, its replicas show what it had.
   const before = earlier?.from === change.from ? earlier.lastSeen : undefined;

@@ -155,3 +155,11 @@ test('a failover that Redis refuses for the epoch of a controller that is gone g
   assert.equal(group.status.currentPrimary, 'b');
   assert.equal(group.status.epoch, epoch + 6);
 });
+
+test('the loss of a demoted primary counts from where its history ends, not from its last probe', () => {
+  const redis = replicaOf('ct102', { link: 'down', offset: 9_000 });
+  const lastSeen = { replicationId: redis.replicationId, offset: 7_000, time: ago(1) };
+  const group = groupOf({ nodes: { ct100: { redis, memory: { lastSeen } } } });
+  const opened = openTransition(group, { ...failover, cause: 'PrimaryDemoted' }, 'Promote');
+  assert.equal(opened.lastSeen?.offset, 9_000);
+});
