@@ -101,7 +101,11 @@ export const readBackup = (
 export const readLaterWrites = (store: BackupStore, { id }: Backup): AsyncGenerator<Buffer> =>
   unpacked(store, partNames(id).writes);
 
-async function* unpacked(store: BackupStore, name: string, sha256?: string): AsyncGenerator<Buffer> {
+export async function* unpacked(
+  store: Pick<BackupStore, 'place' | 'read'>,
+  name: string,
+  sha256?: string,
+): AsyncGenerator<Buffer> {
   const file = `${store.place.replace(/\/$/, '')}/${name}`;
   let isEmpty = true;
   const hash = createHash('sha256');

@@ -1,5 +1,6 @@
 import { wordsOf } from '../ports/error-code.ts';
 import type { TaskContext } from '../ports/task.ts';
+import type { BackupStore } from './backup-store.ts';
 import { backupsIn } from './backups.ts';
 import { inStore } from './in-store.ts';
 import { joinParts } from './join-parts.ts';
@@ -37,25 +38,29 @@ export async function manualBackup(
       from,
       signal,
     });
-    warnings.push(...(await joinBackups(context, to)).warnings);
+    warnings.push(...(await joinAll(context, store)));
     return { place: store.place, backup, warnings };
   });
 }
 
-/** A backup that stays in two parts can still be restored, so a failure is only a warning. */
+type JoinContext = Pick<TaskContext, 'group' | 'secrets' | 'say'> & { readonly signal?: AbortSignal };
+
 export async function joinBackups(
-  context: Pick<TaskContext, 'group' | 'secrets' | 'say'> & { readonly signal?: AbortSignal },
+  context: JoinContext,
   to: string | undefined,
 ): Promise<Pick<BackupResult, 'warnings'>> {
-  const { group, secrets, signal } = context;
+  const { group, secrets } = context;
+  return { warnings: await inStore({ group, secrets, to }, (store) => joinAll(context, store)) };
+}
+
+/** A backup that stays in two parts can still be restored, so a failure is only a warning. */
+async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
   const warnings: string[] = [];
-  await inStore({ group, secrets, to }, async (store) => {
-    for (const parts of (await backupsIn(store).catch(() => [])).filter(hasTwoParts)) {
-      context.say(`joining the two parts of ${parts.id}`);
-      await joinParts({ store, signal }, parts).catch((cause: unknown) =>
-        warnings.push(`${parts.id} can be restored, but stays in two parts. ${wordsOf(cause)}`),
-      );
-    }
-  });
-  return { warnings };
+  for (const parts of (await backupsIn(store).catch(() => [])).filter(hasTwoParts)) {
+    context.say(`joining the two parts of ${parts.id}`);
+    await joinParts({ store, signal: context.signal }, parts).catch((cause: unknown) =>
+      warnings.push(`${parts.id} can be restored, but stays in two parts. ${wordsOf(cause)}`),
+    );
+  }
+  return warnings;
 }

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { posix } from 'node:path';
 import { promisify } from 'node:util';
 import type { SFTPWrapper } from 'ssh2';
@@ -42,7 +43,7 @@ export class SshStore implements BackupStore {
   async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
     const files = await this.#open();
     const target = posix.join(this.#directory, name);
-    const part = `${target}.part`;
+    const part = `${target}.${randomUUID().slice(0, 8)}.part`;
     try {
       await this.#makeFolder(files);
       await upload(files, part, content);

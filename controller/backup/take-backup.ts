@@ -91,7 +91,7 @@ async function unusedSecond(store: BackupStore): Promise<number> {
 }
 
 /** Checks the RDB while it packs and stores it. */
-export async function upload(
+async function upload(
   { store, signal }: Pick<BackupTerms, 'store' | 'signal'>,
   name: string,
   { content, close }: Pick<RdbStream, 'content' | 'close'>,
