@@ -35,9 +35,14 @@ const isOptional = (value: string): boolean =>
   /^(0|false|off|no|none|disabled?|allow|prefer(red)?)$/i.test(value);
 const isOn = (value: string): boolean => /^(1|true|on|yes|enabled?|mandatory|required?)$/i.test(value);
 
+const rankOf = (sslmode = ''): number => sslModes.indexOf(sslmode);
+
 function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParameters {
-  const rank = sslModes.indexOf(requestedSslMode(all) ?? 'prefer');
-  return rank < sslModes.indexOf(sslmode) ? { sslmode } : {};
+  const rank = rankOf(requestedSslMode(all) ?? 'prefer');
+  if (rank >= 0) return rank < rankOf(sslmode) ? { sslmode } : {};
+  // An invalid mode must not hide what the rest of the string, or the environment, asks for.
+  const hidden = [all.ssl, undefined].map((ssl) => requestedSslMode({ ...all, sslmode: undefined, ssl }));
+  return { sslmode: sslModes[Math.max(...[sslmode, ...hidden].map(rankOf))] };
 }
 
 /** A string that turns TLS off has no certificate to verify. */
@@ -46,8 +51,7 @@ const verified = (sslmode: string, all: ConnectionParameters): ConnectionParamet
 
 /** A value that nobody knows gets the strictest mode. */
 const mode: Reading = (value, all) => {
-  if (isOptional(value))
-    return sslModes.includes(requestedSslMode(all) ?? 'prefer') ? {} : { sslmode: 'prefer' };
+  if (isOptional(value)) return rankOf(requestedSslMode(all)) < 0 ? atLeast('prefer', all) : {};
   if (isOn(value) || /^(no|skip).?verify$/i.test(value)) return atLeast('require', all);
   return atLeast(/^verify.?ca$/i.test(value) ? 'verify-ca' : 'verify-full', all);
 };
