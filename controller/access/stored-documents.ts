@@ -32,7 +32,12 @@ export async function applyDocuments(
     database,
     async (table) => {
       const rows = await rowsIfAny(table);
-      for (const { group } of documents) checkNotFromGit(rows, group.metadata.name);
+      const storedText = (name: string): string | undefined =>
+        specValueOf(rowOf(rows, name, 'spec')).document;
+      for (const { file, text, group } of documents) {
+        checkNotFromGit(rows, group.metadata.name);
+        if (text !== storedText(group.metadata.name)) validGroup(text, file, { isNew: true });
+      }
       checkServersFree(
         groupsInForce(rows),
         documents.map(({ group }) => group),
@@ -40,7 +45,7 @@ export async function applyDocuments(
       const results: Applied[] = [];
       for (const { text, group } of documents) {
         const { name } = group.metadata;
-        const before = specValueOf(rowOf(rows, name, 'spec')).document;
+        const before = storedText(name);
         const isChanged = isDryRun ? before !== text : await applyDocument(table, text);
         results.push({
           name,
@@ -68,7 +73,7 @@ async function documentsAt(path: string) {
     const text = await readGroupText(file).catch((cause: unknown) =>
       Promise.reject(unreadablePath(file, cause)),
     );
-    const group = validGroup(text, file, { isNew: true });
+    const group = validGroup(text, file);
     checkPortable(group, file);
     return { file, text, group };
   });
