@@ -3,7 +3,7 @@ import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
 import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { firstSteps } from '../../render/first-steps.ts';
-import { groupFilesIn, readGroupText, unreadablePath } from '../../stores/file/group-text.ts';
+import { declaresGroup, groupFilesIn, readGroupText, unreadablePath } from '../../stores/file/group-text.ts';
 import { localFile } from '../../stores/file/options-for-file.ts';
 
 const mostListed = 10;
@@ -20,7 +20,7 @@ export async function missingGroupAdvice(): Promise<string> {
   const lines: string[] = [];
   for (const file of await groupFilesIn('.').catch(() => [])) {
     const text = await readGroupText(file).catch(() => '');
-    if (/\bkind["']?:\s*["']?FailoverGroup\b/.test(text))
+    if (declaresGroup(text))
       lines.push(`The current folder has a group file. To use it, add: ${commandLine(['--file', file])}`);
   }
   const more = lines.length > mostListed ? [`It has ${lines.length - mostListed} more.`] : [];
