@@ -15,6 +15,7 @@ import {
   mayBeFlushed,
   type Server,
 } from './history.ts';
+import { hasLostMostKeys } from './restart.ts';
 import { holdsDeletions, mayLoseData } from './resync-risk.ts';
 import type { Run } from './run.ts';
 import { writtenSinceStart } from './verdict.ts';
@@ -117,8 +118,7 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   const isNameless = !namesRecorded(past, data);
   // It has restarted too, so either may have lost the last writes.
   const lead = isNameless || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
-  // The two estimates may rest on different measures, but an empty AOF holds nothing by any.
-  if (lead !== 0) return lead > 0 && !(data.keys === 0 && data.aofBytes === 0);
+  if (lead !== 0) return lead > 0;
   if (isNameless) return isFuller;
   // The primary has restarted more than once from an RDB, and offsets continue through those.
   // safeguard: further-offset
@@ -132,24 +132,38 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   return true;
 }
 
+type Held = History & Pick<LastSeen, 'keys' | 'persistentKeys' | 'aofBytes'>;
+
+const lastProbe = ({ ledger, recordedId = '', recorded }: Past): LastSeen | undefined =>
+  entryOf(ledger, recordedId)?.last ?? recorded;
+
 /** An estimate of how much the data lacks of what the recorded primary last had. */
-function lackOf({ ledger, recordedId = '', recorded }: Past, data: History): number | undefined {
-  const seen = entryOf(ledger, recordedId)?.last ?? recorded;
-  return seen && missingBytes(ledger, seen, data);
+function lackOf(past: Past, data: Held): number | undefined {
+  const seen = lastProbe(past);
+  return seen && missingBytes(past.ledger, seen, data);
+}
+
+/** Whether its few keys come from a loss. Data that is not behind the last probe may hold later deletions. */
+function isDepleted(past: Past, data: Held): boolean {
+  const seen = lastProbe(past);
+  if (data.keys === 0 && data.aofBytes === 0) return true;
+  return seen !== undefined && lackOf(past, data) !== 0 && hasLostMostKeys(seen, data);
 }
 
 /** How much less `one` lacks than `other`; 0 if that is unknown. */
-export function leadInBytes(past: Past, one: History, other: History): number {
+export function leadInBytes(past: Past, one: Held, other: Held): number {
   const [own, others] = [lackOf(past, one), lackOf(past, other)];
-  return own === undefined || others === undefined ? 0 : others - own;
+  if (own === undefined || others === undefined || own === others) return 0;
+  const [ahead, behind] = own < others ? [one, other] : [other, one];
+  // One estimate may count bytes of a stream and the other those of a file. Keys are the same measure on both.
+  return isDepleted(past, ahead) && hasMoreKeys(behind, ahead, 2) ? own - others : others - own;
 }
 
 /** Whether every node has restarted as a replica, as with old config files, and this one seems to have lost the least. */
 export function hasLostLeast(past: Past, own: Server, all: readonly Standby[]): boolean {
-  const missing = (data: Server | undefined): number | undefined =>
-    data && hasOnlyItsDisk(data) ? lackOf(past, data) : undefined;
-  const least = missing(own);
-  return least !== undefined && all.every(({ data }) => least <= (missing(data) ?? -1));
+  const isRanked = (data: Server | undefined): data is Server =>
+    data !== undefined && hasOnlyItsDisk(data) && lackOf(past, data) !== undefined;
+  return isRanked(own) && all.every(({ data }) => isRanked(data) && leadInBytes(past, own, data) >= 0);
 }
 
 /** The recorded primary, after a restart or behind a fence. */
