@@ -18,7 +18,7 @@ export function summaryOf(incident: Incident, context: Context): Pick<Notice, 't
       ({ node, comparison }) => node === name && (comparison?.time ?? incident.since) >= incident.since,
     );
   const left = findings
-    .filter(({ acknowledged }) => acknowledged !== true)
+    .filter((one) => one.acknowledged !== true || (isLost && isAftermath(one)))
     .filter((one) =>
       isAftermath(one) ? isAlarming(one) || hasNewSnapshot(one.subject) : one.reason === Reason.FailedOver,
     );

@@ -64,3 +64,13 @@ test('a second outage during an incident is not held back', async () => {
     severity: 'critical',
   });
 });
+
+test('a summary of lost writes names their snapshot, even if the spec acknowledges snapshots', async () => {
+  const group = await cutOff(30);
+  group.edit({ acknowledge: [{ reason: 'DataPreserved' }] });
+  isolate(group.world, 'a', false);
+  await runLoop(group, 400);
+  const text = sentTo(group, 'changes').at(-1)?.text ?? '';
+  assert.match(text, /writes lost.*understudy restore/s);
+  assert.doesNotMatch(text, /No snapshot/);
+});
