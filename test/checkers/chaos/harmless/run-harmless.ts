@@ -64,6 +64,7 @@ export async function runHarmless(options: HarmlessOptions): Promise<HarmlessRes
       lengthMs: (least, most) => Math.round(chance.between(least, most)),
     };
     controller.start();
+    await untilConfigured(scene);
     await untilFenced(scene);
     await eventually('the programs to run', async () => workload.programsRun());
     const haproxy = startHaproxy(stage.folder);
@@ -106,6 +107,15 @@ async function playEpisodes(
   }
   return played;
 }
+
+/** Settings arrive one by one, and some affect only the clients that connect later. */
+const untilConfigured = ({ controller }: Scene): Promise<unknown> =>
+  eventually('the settings of the primary', async () =>
+    (controller.process?.lines ?? []).some(
+      ({ action, node, outcome }) =>
+        action === 'applyConfig' && node === managed.primary && outcome === 'done',
+    ),
+  );
 
 /** The managed primary depends on its standby, as it does on an ordinary day. */
 const untilFenced = (scene: Scene): Promise<unknown> =>
