@@ -31,6 +31,8 @@ export class WriteTrial {
   readonly #held: HeldConnection;
   readonly #writers = new HeldWriters();
   #block: WriteBlock | undefined;
+  /** The write fence under which that was found. */
+  #fence: string | undefined;
   /** Trials in a row without an answer. */
   #unanswered = 0;
   #last: Deadline | undefined;
@@ -53,8 +55,10 @@ export class WriteTrial {
     }
     const isSuspect = this.#block !== undefined || this.#unanswered > 0 || view.diskFailing;
     const isDue = (this.#last?.left ?? 0) <= (isSuspect ? restMs - troubleMs : 0);
-    if (isDue && !this.#isRunning) void this.#run();
-    return this.#block === undefined || view.writeBlock !== undefined
+    const fence = view.config['min-replicas-to-write'];
+    if (isDue && !this.#isRunning) void this.#run(fence);
+    const isOutdated = this.#block === 'replicas' && this.#fence !== fence;
+    return this.#block === undefined || isOutdated || view.writeBlock !== undefined
       ? view
       : { ...view, writeBlock: this.#block };
   }
@@ -70,7 +74,7 @@ export class WriteTrial {
     this.#held.close();
   }
 
-  async #run(): Promise<void> {
+  async #run(fence: string | undefined): Promise<void> {
     const generation = this.#generation;
     this.#isRunning = true;
     this.#last = new Deadline(restMs);
@@ -78,6 +82,7 @@ export class WriteTrial {
     const result = opened.kind === 'open' ? await this.#try(opened.connection) : undefined;
     this.#isRunning = false;
     if (generation !== this.#generation) return;
+    this.#fence = fence;
     this.#unanswered = result === 'late' ? this.#unanswered + 1 : 0;
     // A timeout closes the connection. So before the second one the server has answered a login: the network is not at fault.
     if (result === 'late') this.#block = this.#unanswered > 1 ? 'pause' : undefined;

@@ -18,7 +18,7 @@ async function primaryFor(t: TestContext, ...rights: string[]) {
     username: 'understudy',
     password: new Secret('secret'),
     connectionName: 'understudy:writes',
-    managedSettings: [],
+    managedSettings: ['min-replicas-to-write'],
     triesWrites: true,
     connectTimeoutMs: 10_000,
     commandTimeoutMs: 10_000,
@@ -48,6 +48,16 @@ describe('the probe of a primary', { concurrency: true }, () => {
     });
     assert.equal(await admin.dbsize(), 0);
     assert.equal((await info(admin, 'persistence')).rdb_changes_since_last_save, '0');
+  });
+
+  test('reports no refusal from before the write fence was lifted', async (t) => {
+    const { node, finds } = await primaryFor(t, 'allkeys');
+    await node.setConfig({ 'min-replicas-to-write': '1001' });
+    await finds('replicas');
+    await node.setConfig({ 'min-replicas-to-write': '0' });
+    const view = await node.observe();
+    assert.ok(view.state === 'answers' && view.role === 'primary');
+    assert.equal(view.writeBlock, undefined);
   });
 
   test('finds a pause by a waiting writer, if its own user may not write', async (t) => {
