@@ -77,9 +77,12 @@ export async function removeBackup(store: BackupStore, backup: Backup): Promise<
   await store.remove(dataName(id));
 }
 
+/** Also deletes the partial file of a join that was killed. */
 export async function removeParts(store: BackupStore, id: string): Promise<void> {
   const names = await store.names();
   for (const name of Object.values(partNames(id))) if (names.includes(name)) await store.remove(name);
+  for (const name of names)
+    if (name.startsWith(`${dataName(id)}.`) && name.endsWith('.part')) await store.remove(name);
 }
 
 /** Deletes expired backups, and the partial files of killed ones. */

@@ -64,6 +64,13 @@ test('a join that is overtaken replaces nothing, even in a store that would let 
   await assertJoined();
 });
 
+test('a join deletes the partial file of one that was killed', async (t) => {
+  const { store, parts, assertJoined } = await inParts(t);
+  await store.write('x.rdb.gz.0badf00d.part', oneChunk('half'));
+  await joinParts({ store }, parts);
+  await assertJoined();
+});
+
 test('a damaged file of an earlier join costs no part, and the next join succeeds', async (t) => {
   const { store, parts, assertJoined } = await inParts(t);
   await store.write('x.rdb.gz', Readable.from([gzipSync('REDIS0010')]));
