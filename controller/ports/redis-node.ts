@@ -1,4 +1,4 @@
-import type { Outcome } from '../../reconcilers/action.ts';
+import type { KeptSubscribers, Outcome } from '../../reconcilers/action.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Position } from '../../reconcilers/plan/hand-over.ts';
 import type { SignOfLife } from './sign-of-life.ts';
@@ -39,8 +39,11 @@ export interface RedisNodePort {
    * `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
    */
   promote(pauseMs?: number): Promise<Outcome>;
-  /** CLIENT KILL TYPE normal, then TYPE pubsub; the calling connection stays. */
-  dropClients(): Promise<Outcome>;
+  /**
+   * Disconnects the clients, apart from the caller and the subscribers to keep. `detail.subscribers`: how many a demoted
+   * primary had, if any.
+   */
+  dropClients(keep?: KeptSubscribers): Promise<Outcome>;
   /** Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one. */
   dropLink?(): Promise<Outcome>;
   /** Closes the connection of the replica at this `ip:port`, if there is one. */
