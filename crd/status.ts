@@ -15,6 +15,7 @@ import { backupsStatus } from './spec/backup-spec.ts';
 import { drillsStatus } from './spec/drill-spec.ts';
 import { repairsStatus } from './spec/repair-spec.ts';
 import { addressesSchema } from './status/address-status.ts';
+import { integritySchema, serverSchema } from './status/integrity-status.ts';
 
 /** The steps a change of primary goes through; `status.transition.step` names the next one to do. */
 const transitionSteps = ['StopUnits', 'Fence', 'HandOver', 'Promote', 'StartUnits', 'Repoint'] as const;
@@ -185,32 +186,6 @@ const preservedSchema = z
   })
   .describe('A preserved snapshot of diverged data');
 
-const runId = z.string().describe('run_id of the Redis process');
-
-const integritySchema = z
-  .strictObject({
-    fault: z
-      .enum(['RejectedWrites', 'MissingKeys'])
-      .optional()
-      .describe('Why the replica lacks data despite its offset. A full resync clears it'),
-    runId,
-    errorReplies: z.int().min(0).describe('Its unexpected_error_replies that are accounted for'),
-    evictedKeys: z.int().min(0).optional().describe('Its evicted_keys that are accounted for'),
-    evictedAs: z
-      .enum(['primary', 'replica'])
-      .optional()
-      .describe('The role in which it evicted keys. Only the evictions of a replica are a fault'),
-    link: z
-      .strictObject({
-        runId,
-        primaryRunId: z.string().describe('run_id of its primary'),
-        fullResyncs: z.int().min(0).describe('sync_full of its primary'),
-      })
-      .optional()
-      .describe('Its last replication link, used to detect a full resync'),
-  })
-  .describe('Whether the node applied every write. Absent when nothing suggests otherwise');
-
 export const defaultReplicaPriority = 100;
 
 const nodeFields = z.strictObject({
@@ -247,6 +222,7 @@ const nodeFields = z.strictObject({
     .optional()
     .describe('Its Redis is not run by spec.redis.unit, or was not when last seen'),
   addresses: addressesSchema.optional(),
+  server: serverSchema.optional(),
   integrity: integritySchema.optional(),
   lease: leaseSchema.optional(),
   units: z.array(unitStatusSchema).optional().describe('The units of the group on this node'),
@@ -488,7 +464,6 @@ export type TransitionKind = (typeof transitionKinds)[number];
 export type TransitionStep = (typeof transitionSteps)[number];
 export type TransitionRecord = z.infer<typeof transitionRecordSchema>;
 export type NodeStatus = z.infer<typeof nodeStatusSchema>;
-export type Integrity = z.infer<typeof integritySchema>;
 export type Fence = z.infer<typeof fenceSchema>;
 export type FencingProof = (typeof fencingProofs)[number];
 export type FailedAttempt = z.infer<typeof attemptSchema>;

@@ -81,6 +81,8 @@ export type Effect =
       readonly onlyIfPrimaryUnreachable?: boolean;
       /** The data that the node is promoted for. With another history, or with less of this one, it is not promoted. */
       readonly expectedData?: Omit<History, 'loaded'>;
+      /** The replica's `errorReplies` at the last probe. With more, it has rejected a write since, and is not promoted. */
+      readonly knownErrorReplies?: number;
     }
   | {
       readonly kind: 'repoint';
@@ -114,6 +116,14 @@ export type Effect =
       readonly to: string;
       /** If the replica lacks more than this by now, the link stays: the backlog might not suffice. */
       readonly maxLagBytes: number;
+    }
+  /** Makes a replica that lacks data, or may, copy all of it from its primary `to`. */
+  | {
+      readonly kind: 'resyncReplica';
+      readonly node: string;
+      readonly to: string;
+      /** The history of both. If either has another one by now, nothing is done. */
+      readonly replicationId: string;
     }
   | {
       readonly kind: 'startUnits';

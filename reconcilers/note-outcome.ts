@@ -135,6 +135,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'readdress':
     case 'reconnectReplica':
     case 'resumeWrites':
+    case 'resyncReplica':
     case 'rotatePassword':
     case 'saveSnapshot':
     case 'setGuard':

@@ -5,7 +5,7 @@ import { handOver } from './hand-over.ts';
 import { disconnectClients, rotatePassword, setPasswordHash } from './passwords.ts';
 import { preserve } from './preserve.ts';
 import { readdress } from './readdress.ts';
-import { reconnectReplica, resumeWrites, saveSnapshot } from './repairs.ts';
+import { reconnectReplica, resumeWrites, resyncReplica, saveSnapshot } from './repairs.ts';
 import { loadBackup, promoteRestored } from './restore.ts';
 import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
 import { fence, moveAddress, noFence, noHost, startUnits, stopUnits } from './units.ts';
@@ -37,6 +37,8 @@ export async function executeAction(
       return withNode(reach, action.to, (to) => repoint(node, to, { ...action, epoch }));
     case 'reconnectReplica':
       return withNode(reach, action.to, (to) => reconnectReplica(node, to, { ...action, epoch }));
+    case 'resyncReplica':
+      return withNode(reach, action.to, (to) => resyncReplica(node, to, { ...action, epoch }));
     case 'readdress':
       return withNode(reach, action.to, (to) => readdress(reach, node, to, { ...action, epoch }));
     case 'startUnits':

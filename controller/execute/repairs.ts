@@ -1,5 +1,5 @@
 import { type EffectOf, type Outcome, refused } from '../../reconcilers/action.ts';
-import { isStalled } from '../../reconcilers/facts/replication/replication-link.ts';
+import { isStalled, needsEveryReplica } from '../../reconcilers/facts/replication/replication-link.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
 import { done, inOrder } from './outcomes.ts';
@@ -27,6 +27,27 @@ export async function reconnectReplica(
   if (dropped.kind !== 'done' || dropped.detail?.address === undefined) return dropped;
   // The primary learns of the close only after TCP's backoff, and would count the replica twice until then.
   return (await to.redis.dropReplica?.(String(dropped.detail.address))) ?? done;
+}
+
+/** Forces a full resync, if the replica is still connected to the primary that was checked, and that can do without it. */
+export async function resyncReplica(
+  node: GroupNode,
+  to: GroupNode,
+  { replicationId, epoch }: Pick<EffectOf<'resyncReplica'>, 'replicationId'> & { readonly epoch: number },
+): Promise<Outcome> {
+  const claimed = await inOrder([() => node.redis.claim(epoch), () => to.redis.claim(epoch)]);
+  if (claimed.kind !== 'done') return claimed;
+  const [view, source] = await Promise.all([node.redis.observe(), to.redis.observe()]);
+  if (source.state !== 'answers' || source.role !== 'primary' || source.replicationId !== replicationId)
+    return refused(Reason.RoleChanged, `${to.name} has changed since it was checked.`);
+  const isLinked = view.state === 'answers' && view.role === 'replica' && view.link === 'up';
+  if (!isLinked || view.replicationId !== replicationId)
+    return refused(Reason.RoleChanged, `${node.name} no longer replicates from ${to.name}.`);
+  if (needsEveryReplica(source))
+    return refused(Reason.RoleChanged, `${to.name} would refuse writes without ${node.name}.`);
+  const host = view.isPinned === true ? (view.linkIp ?? view.of.host) : view.of.host;
+  const outcome = await node.redis.resyncFrom?.({ host, port: view.of.port });
+  return outcome ?? refused('NotSupported', 'It cannot force a full resync.');
 }
 
 /** Ends what holds a primary's writes, if it still does. A FAILOVER that has demoted the node may have promoted another. */

@@ -46,6 +46,8 @@ export interface RedisNodePort {
   dropClients(keep?: KeptSubscribers): Promise<Outcome>;
   /** Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one. */
   dropLink?(): Promise<Outcome>;
+  /** Makes a replica of this primary copy all data again. Refused when the connection is not the one of the last look. */
+  resyncFrom?(primary: Endpoint): Promise<Outcome>;
   /** Closes the connection of the replica at this `ip:port`, if there is one. */
   dropReplica?(address: string): Promise<Outcome>;
   /** CONFIG REWRITE; refused with reason NoConfigFile when the server was started without one. */

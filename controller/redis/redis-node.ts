@@ -22,7 +22,7 @@ import { historyOfInfo, parseInfo } from './probe/info.ts';
 import { Look } from './probe/look.ts';
 import { WriteTrial } from './probe/write-trial.ts';
 import { RedisReason } from './refusals.ts';
-import { dropLink, killReplica } from './replication-link.ts';
+import { dropLink, forceResync, killReplica } from './replication-link.ts';
 import { Demotion, killClients, LastLook, pauseCommands } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import { type Connection, foreignView, garbledView } from './transport/connection.ts';
@@ -231,6 +231,10 @@ export class RedisNode implements Required<RedisNodePort> {
 
   dropLink(): Promise<Outcome> {
     return dropLink((commands) => this.#send(commands, 'onlyAsLookedAt'));
+  }
+
+  resyncFrom(primary: Endpoint): Promise<Outcome> {
+    return forceResync((commands) => this.#send(commands, 'onlyAsLookedAt'), primary);
   }
 
   dropReplica(address: string): Promise<Outcome> {

@@ -58,6 +58,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   preserve: { onNode: role, is: [] },
   readdress: { onNode: [], anywhere: intact, is: [] },
   reconnectReplica: { onNode: role, is: [] },
+  resyncReplica: { onNode: [], anywhere: intact, is: [] },
   resumeWrites: { onNode: role, is: [] },
   saveSnapshot: { onNode: role, is: [] },
   expectAddress: { onNode: role, is: [] },

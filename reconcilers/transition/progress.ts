@@ -91,6 +91,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'reconnectReplica':
     case 'rehearse':
     case 'resumeWrites':
+    case 'resyncReplica':
     case 'rotatePassword':
     case 'saveSnapshot':
     case 'setGuard':

@@ -1,4 +1,4 @@
-import type { Integrity } from '../../../crd/status.ts';
+import type { Integrity } from '../../../crd/status/integrity-status.ts';
 import type { PrimaryView, ReplicaView, ServerView } from '../observation.ts';
 
 /**

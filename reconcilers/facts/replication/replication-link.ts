@@ -57,3 +57,11 @@ export function isStalled(
   const isBehind = isShortOf({ replicationId, offset }, primary);
   return link === 'up' && lastIoSeconds >= stalledSeconds && isBehind;
 }
+
+/** Whether the primary would refuse writes with one replica less (redis.conf: min-replicas-to-write). */
+export function needsEveryReplica({ config, replicas }: PrimaryView): boolean {
+  const good = replicas.filter(
+    ({ state, lagSeconds }) => state === 'online' && lagSeconds <= acknowledgedWithinSeconds,
+  );
+  return Number(config['min-replicas-to-write'] ?? 0) > Math.max(0, good.length - 1);
+}

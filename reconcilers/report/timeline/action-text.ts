@@ -19,6 +19,8 @@ export function actionText(action: Action): string {
       return `Have ${action.node} reach its primary ${action.to} at ${action.host}.`;
     case 'reconnectReplica':
       return `Close ${action.node}'s stalled replication link, so that it reconnects to ${action.to}.`;
+    case 'resyncReplica':
+      return `Force a full resync of ${action.node} from ${action.to}.`;
     case 'startUnits':
       return `Start ${action.units.join(', ')} on ${action.node}${proofText(action)}.`;
     case 'stopUnits':

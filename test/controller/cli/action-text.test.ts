@@ -37,6 +37,7 @@ const actions: { readonly [Kind in Action['kind']]: readonly [Extract<Action, { 
   persistRole: [{ kind: 'persistRole', node: 'ct100' }, /next start/],
   preserve: [{ kind: 'preserve', node: 'ct100', step: 'copy', data }, /copy of ct100's saved data/],
   readdress: [{ kind: 'readdress', node: 'ct101', to: 'ct100', host: '10.92.3.27' }, /at 10\.92\.3\.27/],
+  resyncReplica: [{ kind: 'resyncReplica', node: 'ct101', to: 'ct100', replicationId: 'a' }, /full resync/],
   reconnectReplica: [{ kind: 'reconnectReplica', node: 'ct101', to: 'ct100', maxLagBytes: 1 }, /stalled/],
   resumeWrites: [{ kind: 'resumeWrites', node: 'ct100', heldBy: 'pause' }, /CLIENT UNPAUSE/],
   saveSnapshot: [{ kind: 'saveSnapshot', node: 'ct100' }, /BGSAVE/],
