@@ -123,7 +123,10 @@ export async function repoint(
     return refused(Reason.RoleChanged, `${to.name} is not a primary.`);
   const unseen = await holdsUnseen(node, leading.kind === 'done' ? leading.value : undefined, terms);
   if (unseen.kind !== 'done') return unseen;
-  const release = [() => node.redis.resumeWrites(), () => node.redis.dropClients()];
+  const { keepSubscribers } = terms;
+  const [resume, drop] = [() => node.redis.resumeWrites(), () => node.redis.dropClients(keepSubscribers)];
+  // An interrupted handover may have left writers waiting in its pause, and they would get READONLY.
+  const release = keepSubscribers === undefined ? [resume, drop] : [drop, resume];
   return inOrder([
     ...(terms.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
     ...(terms.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),

@@ -4,6 +4,7 @@ import type { ContentComparison, SnapshotReport } from '../lineage/content.ts';
 import type { Server } from '../lineage/history.ts';
 import type { Journal } from '../lineage/journal.ts';
 import type { Finding } from '../reasons.ts';
+import type { ClientView } from './clients/client-view.ts';
 import type { GuardView } from './replication/resync-guard.ts';
 import type { LastDue } from './schedule-in-force.ts';
 import type { Absence } from './time/watched-time.ts';
@@ -29,7 +30,7 @@ export interface Validity {
 }
 
 /** The data of a Redis that answers. Offsets compare only within one replication id. */
-export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'> {
+export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientView {
   readonly runId: string;
   /** The address at which the probe reached it, if the spec has a host name. */
   readonly ip?: string;
@@ -97,8 +98,6 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'> {
   readonly configFile?: string;
   /** Current values of the settings that the controller asked for. */
   readonly config: Readonly<Record<string, string>>;
-  /** Its ACL users, each with a digest of its rules and passwords; undefined where the server does not say. */
-  readonly users?: Readonly<Record<string, string>>;
   /**
    * Whether it would log in to a primary with the group's password (masterauth, masteruser). undefined: the
    * group has no password, or the server does not say.

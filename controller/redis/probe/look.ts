@@ -1,6 +1,7 @@
 import type { RedisData, RedisView } from '../../../reconcilers/facts/observation.ts';
 import { type Answer, type Command, list, textOf } from '../answers.ts';
 import { GuardProbe } from '../guard/guard-probe.ts';
+import { listUsers } from '../guard/guard-state.ts';
 import type { ReplicationLogin } from '../guard/guard-users.ts';
 import type { NodePassword } from '../node-password.ts';
 import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
@@ -144,7 +145,8 @@ export class Look {
   settle(connection: object, commands: readonly Command[], answers: readonly Answer[]): readonly Answer[] {
     if (commands === briefOnly) return answers;
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
-    if (commands.includes(UserList.question)) this.#users.take(answerTo(UserList.question));
+    const users = answerTo(UserList.question) ?? answerTo(listUsers);
+    if (users !== undefined) this.#users.take(users);
     const trials = CommandTrial.questions.map(answerTo);
     if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.known, trials);
     this.#guard?.take(connection, answerTo);
