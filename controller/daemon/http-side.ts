@@ -4,6 +4,7 @@ import type { Masker } from '../ports/secret.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { passwordTextIn } from '../secrets/resolve-secret.ts';
 import type { Directory } from '../serve/clients/directory.ts';
+import type { Listen } from '../serve/clients/listening.ts';
 import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
 import type { PageRequests } from '../serve/page/page-server.ts';
 import type { Metrics } from '../telemetry/metrics.ts';
@@ -28,6 +29,7 @@ interface HttpTerms {
   readonly directory: Directory;
   /** Hears of a certificate that browsers will refuse. */
   readonly warn: (detail: string) => void;
+  readonly listen?: Listen;
   /** Absent: the page can only be read. */
   readonly requests?: (feed: GroupFeed) => PageRequests;
 }
@@ -74,7 +76,7 @@ export async function httpSide(options: HttpOptions, terms: HttpTerms): Promise<
         httpCertFrom === undefined
           ? undefined
           : await certificateIn(httpCertFrom, { option: '--http-cert-from', warn });
-      served ??= await serveHttp(http, answers, certificate);
+      served ??= await serveHttp(http, answers, certificate, terms.listen);
       // A token that cannot be read is told now, not only to the first who logs in.
       if (httpTokenFrom !== undefined) await tokenIn(httpTokenFrom);
       return served.port;

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { derive, nodeOf } from '../../reconcilers/facts/derive.ts';
 import { preferredStandby } from '../../reconcilers/primary/choose-successor.ts';
+import type { Finding } from '../../reconcilers/reasons.ts';
 import type { ControllerEvent } from '../loop/controller.ts';
 import type { GroupChoice } from '../ports/group-access.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
@@ -10,6 +11,7 @@ import type { FindDocument, GroupFeed } from '../serve/page/group-feed.ts';
 import { describeFault } from '../telemetry/event-log.ts';
 import type { Log } from '../telemetry/log.ts';
 import { certificateLog } from './certificate-file.ts';
+import { HeldPorts } from './held-ports.ts';
 import type { HttpOptions } from './http-side.ts';
 import type { SentinelOptions } from './sentinel-side.ts';
 
@@ -32,6 +34,8 @@ export interface Ports {
   /** Shows a follower's own probe. */
   show(key: string, look: Look): void;
   setLeading(isLeading: boolean): void;
+  /** For doctor. */
+  findings(): readonly Finding[];
   close(): Promise<void>;
 }
 
@@ -48,24 +52,41 @@ export function checkPortOptions(options: PortOptions): void {
 
 /** Loads only what the options ask for. */
 export async function openPorts(options: PortOptions, terms: PortTerms): Promise<Ports> {
-  const http = await httpFor(options, terms);
-  if (http !== undefined) await openPort(http.side, 'page and metrics', terms);
-  const sentinel = await sentinelFor(options, terms, http?.side.feed);
-  if (sentinel !== undefined) await openPort(sentinel.side, 'sentinel', terms);
+  const held = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), terms.log);
+  const http = await httpFor(options, terms, held);
+  const sentinel = await sentinelFor(options, terms, held, http?.side.feed);
+  const opening: Promise<void>[] = [];
+  for (const { side, address, what } of [http ?? [], sentinel ?? []].flat()) {
+    const open = (): Promise<number> =>
+      side.open().catch(async (cause: unknown) => {
+        await held.releaseUnused(address);
+        throw cause;
+      });
+    // The connections that have waited go on waiting until there is an answer for them.
+    if (held.isWaiting(address))
+      opening.push(terms.directory.whenRead().then(() => openPort({ open }, what, terms)));
+    else await openPort({ open }, what, terms);
+  }
+  void Promise.all([terms.directory.whenRead(), ...opening]).then(() => held.markServed());
   return {
     note: (event) => (http?.side ?? sentinel?.feed)?.note(event),
     show: (key, look) => (http?.side.feed ?? sentinel?.feed)?.show(key, look),
     setLeading: (isLeading) => {
       if (http !== undefined) http.metrics.leading = isLeading;
     },
+    findings: () => sentinel?.side.findings() ?? [],
     close: async () => {
-      await http?.side.close();
-      await sentinel?.side.close();
+      await Promise.all(opening);
+      await Promise.all([http?.side.close(), sentinel?.side.close()]);
     },
   };
 }
 
-async function httpFor({ http, httpTokenFrom, httpCertFrom, httpHost }: PortOptions, terms: PortTerms) {
+async function httpFor(
+  { http, httpTokenFrom, httpCertFrom, httpHost }: PortOptions,
+  terms: PortTerms,
+  held: HeldPorts,
+) {
   if (http === undefined) return undefined;
   const [{ httpSide }, { Metrics }, { pageRequests }] = await Promise.all([
     import('./http-side.ts'),
@@ -80,14 +101,20 @@ async function httpFor({ http, httpTokenFrom, httpCertFrom, httpHost }: PortOpti
       metrics,
       masker: terms.log.masker,
       warn: certificateLog(terms.log),
+      listen: held.listener(http),
       requests: (feed) => pageRequests(feed, terms.choiceOf),
     },
   );
-  return { side, metrics };
+  return { side, metrics, address: http, what: 'page and metrics' };
 }
 
 /** `shared`: the web UI keeps the last probe of each group already. */
-async function sentinelFor(options: PortOptions, terms: PortTerms, shared: GroupFeed | undefined) {
+async function sentinelFor(
+  options: PortOptions,
+  terms: PortTerms,
+  held: HeldPorts,
+  shared: GroupFeed | undefined,
+) {
   const { sentinel } = options;
   if (sentinel === undefined) return undefined;
   const [{ sentinelSide }, { pageRequests }, { GroupFeed }] = await Promise.all([
@@ -107,7 +134,12 @@ async function sentinelFor(options: PortOptions, terms: PortTerms, shared: Group
   const warn = certificateLog(terms.log);
   return {
     feed,
-    side: sentinelSide({ ...options, sentinel }, { directory: terms.directory, failover, warn }),
+    address: sentinel,
+    what: 'sentinel',
+    side: sentinelSide(
+      { ...options, sentinel },
+      { directory: terms.directory, failover, warn, listen: held.listener(sentinel) },
+    ),
   };
 }
 

@@ -98,7 +98,8 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     clock,
     notifier: new Notifier(clock, secrets),
     commandTimeoutMs,
-    performTask: (task, context) => performTask(task, context, { stateDir: async () => dirs.current }),
+    performTask: (task, context) =>
+      performTask(task, context, { stateDir: async () => dirs.current, portFindings: ports.findings }),
     findingSources: [
       skippedFileFindings,
       settingFindings(log, options.slips),

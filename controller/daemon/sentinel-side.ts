@@ -1,7 +1,9 @@
 import { shellWord } from '../../reconcilers/facts/shell-word.ts';
+import type { Finding } from '../../reconcilers/reasons.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { passwordTextIn, withoutNewline } from '../secrets/resolve-secret.ts';
 import type { Directory, ListedGroup } from '../serve/clients/directory.ts';
+import { type Listen, splitAddress } from '../serve/clients/listening.ts';
 import type { SentinelDesk } from '../serve/sentinel/commands.ts';
 import { Peers } from '../serve/sentinel/peers.ts';
 import { SentinelServer } from '../serve/sentinel/server.ts';
@@ -23,18 +25,16 @@ interface SentinelTerms {
   readonly failover: (group: ListedGroup) => Promise<void>;
   /** Hears of a certificate that clients will refuse. */
   readonly warn: (detail: string) => void;
+  readonly listen?: Listen;
 }
 
 export interface SentinelSide {
   /** Begins to listen, and gives the port. Throws UnderstudyError; it may be called again then. */
   open(): Promise<number>;
+  /** For doctor. */
+  findings(): readonly Finding[];
   close(): Promise<void>;
 }
-
-const place = (text: string): { host: string; port: number } => {
-  const at = text.lastIndexOf(':');
-  return { host: text.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(text.slice(at + 1)) };
-};
 
 /** Clients judge by it what a server can do. */
 const version = '7.0.15';
@@ -46,13 +46,28 @@ async function passwordIn(file: string): Promise<string> {
   throw new UnderstudyError('BadUsage', message);
 }
 
+function singleSentinel({ sentinelPeers = [] }: SentinelOptions): Finding {
+  const [why, remedy] =
+    sentinelPeers.length === 0
+      ? [
+          'no other is named in --sentinel-peers',
+          'Run a second controller with a database as store, and list both in --sentinel-peers and in the clients.',
+        ]
+      : [`no peer answers (${sentinelPeers.join(', ')})`, 'Start the controller there, with --sentinel.'];
+  return {
+    reason: 'single-sentinel',
+    subject: '--sentinel',
+    message: `Sentinel clients depend on this controller alone, because ${why}. While it is stopped or its machine is down, they cannot open new connections to Redis. ${remedy}`,
+  };
+}
+
 /** Everything that speaks the protocol of Sentinels. */
 export function sentinelSide(
   options: SentinelOptions,
-  { directory, failover, warn }: SentinelTerms,
+  { directory, failover, warn, listen }: SentinelTerms,
 ): SentinelSide {
   const { sentinel, sentinelPasswordFrom: passwordFile, sentinelCertFrom: certificateFile } = options;
-  const peers = new Peers((options.sentinelPeers ?? []).map(place));
+  const peers = new Peers((options.sentinelPeers ?? []).map(splitAddress));
   let server: SentinelServer | undefined;
   return {
     open: async () => {
@@ -64,11 +79,12 @@ export function sentinelSide(
       await password();
       const desk: SentinelDesk = { directory, version, peers: () => peers.answering, password, failover };
       const next = new SentinelServer(desk, certificate);
-      const { host, port } = place(sentinel);
-      const opened = await next.listen(host, port);
+      const { host, port } = splitAddress(sentinel);
+      const opened = await next.listen(host, port, listen);
       server = next;
       return opened;
     },
+    findings: () => (peers.answering.length === 0 ? [singleSentinel(options)] : []),
     close: async () => {
       peers.close();
       await server?.close();

@@ -5,6 +5,7 @@ import type { Certificate } from '../ports/certificate.ts';
 import { UnderstudyError } from '../ports/understudy-error.ts';
 import { limitConnections } from '../serve/clients/connection-limit.ts';
 import type { HealthAnswer } from '../serve/clients/health.ts';
+import { closeGracefully, type Listen, listenOn, splitAddress } from '../serve/clients/listening.ts';
 
 // An import would evaluate every export, and WebSocket loads undici: 9 MB.
 const { createServer } = process.getBuiltinModule('node:http');
@@ -34,9 +35,9 @@ export async function serveHttp(
   place: string,
   answers: Answers,
   certificate?: Certificate,
+  listen: Listen = listenOn,
 ): Promise<Listening> {
-  const at = place.lastIndexOf(':');
-  const [host, port] = [place.slice(0, at).replace(/^\[|\]$/g, ''), Number(place.slice(at + 1))];
+  const { host, port } = splitAddress(place);
   // Without a host Node listens on ::, which takes IPv4 too, and on 0.0.0.0 where the machine has no IPv6.
   const address = host === '::' ? { port } : { host, port };
   const policy = { listensOn: host, names: answers.hostNames ?? [], isTls: certificate !== undefined };
@@ -47,14 +48,13 @@ export async function serveHttp(
     });
   });
   limitConnections(server, mostConnections);
-  await listening(server, address, place);
+  await listen(server, address).catch((cause: NodeJS.ErrnoException) => {
+    const message = `--http ${place}: cannot listen there (${cause.code ?? 'unknown error'}). Choose another address or port.`;
+    throw new UnderstudyError('BadUsage', message, { cause });
+  });
   return {
     port: (server.address() as AddressInfo).port,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
+    close: () => closeGracefully(server, () => server.closeAllConnections()),
   };
 }
 
@@ -113,16 +113,6 @@ async function answer(
       if ((await page?.(request, response)) !== true)
         plain(404, 'not found: use /, /healthz, /readyz or /metrics');
   }
-}
-
-function listening(server: Server, at: { host?: string; port: number }, place: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', (cause: NodeJS.ErrnoException) => {
-      const message = `--http ${place}: cannot listen there (${cause.code ?? 'unknown error'}). Choose another address or port.`;
-      reject(new UnderstudyError('BadUsage', message, { cause }));
-    });
-    server.listen(at, () => resolve());
-  });
 }
 
 // A web site can point its own name at this machine, and then read the web UI through a visitor's browser (DNS rebinding).

@@ -17,7 +17,7 @@ save() {
 # The checksums are those of the units that checkouts have shipped, without comments.
 is_unedited() {
   case $(grep -v '^#' "$1" | cksum) in
-    '3178818622 1236' | '3092688654 1365') return 0 ;;
+    '3178818622 1236' | '3092688654 1365' | '2538168825 1612') return 0 ;;
   esac
   cmp -s "$1" "$root/opt/understudy/deploy/systemd/${1##*/}" ||
     cmp -s "$1" "$root/usr/lib/understudy/deploy/systemd/${1##*/}"

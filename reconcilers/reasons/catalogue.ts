@@ -213,6 +213,7 @@ export const catalogue = {
   "refused-login": {"severity":"warning","advice":"safe"},
   "open-secret": {"severity":"warning","advice":"safe"},
   "unreadable-secret": {"severity":"warning"},
+  "single-sentinel": {"severity":"info"},
   "mail-without-tls": {"severity":"warning"},
   "postgres-unverified": {"severity":"warning"},
   "backup-store": {"severity":"warning"},

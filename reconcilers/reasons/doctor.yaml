@@ -36,6 +36,11 @@ reasons:
     meaning: A secret that the spec names cannot be read.
     remedy: Fix the source named in the message.
     repaired: { ground: reach }
+  single-sentinel:
+    severity: info
+    meaning: The controller serves the Sentinel protocol, and no peer does. Clients cannot find the primary while it is stopped or its machine is down.
+    remedy: Run [two controllers](../two-machines.md), and list both in `--sentinel-peers` and in the clients.
+    repaired: { ground: reach }
   mail-without-tls:
     severity: warning
     meaning: The SMTP password is sent without TLS if the server offers no STARTTLS.

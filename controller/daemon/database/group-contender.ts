@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Finding } from '../../../reconcilers/reasons.ts';
 import { commandTimeoutMs, connectGroups, controllerPrefix } from '../../connect-group.ts';
 import { Election, type ElectionEvent, logElection, type Term } from '../../leadership/election.ts';
 import { runTerm } from '../../leadership/run-term.ts';
@@ -37,6 +38,7 @@ export interface ContenderOptions {
   readonly identity?: string | undefined;
   readonly over: (connect: ConnectGroup) => ConnectGroup;
   readonly findingSources: readonly FindingSource[];
+  readonly portFindings: () => readonly Finding[];
   readonly specSource?: SpecSource | undefined;
   readonly hasDatabase: () => boolean;
   readonly flapping: () => string | undefined;
@@ -148,7 +150,7 @@ export class GroupContender {
   }
 
   async #lead(term: Term): Promise<void> {
-    const { mirror, log, probeMs, over, note, findingSources, specSource } = this.#options;
+    const { mirror, log, probeMs, over, note, findingSources, portFindings, specSource } = this.#options;
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
     const seen = this.#look?.situation.observation.nodes ?? [];
     [this.#leadership, this.#look] = ['leading', undefined];
@@ -191,7 +193,7 @@ export class GroupContender {
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#sightings.memory(now),
       connect: expectingSilence(over(logins.connect), seen),
-      performTask: (task, context) => performTask(task, context, { over, ...shared }),
+      performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
       tell: (event) => {
         // First, since clients wait for it.

@@ -36,6 +36,9 @@ export interface DatabaseRunOptions extends Omit<RunOptions, 'file'> {
   readonly over?: (connect: ConnectGroup) => ConnectGroup;
 }
 
+/** How long (ms) clients wait for the first read of the database. */
+const firstPollMs = 500;
+
 /** Contends for every group of a database until SIGTERM. It starts without the database, too. Throws UnderstudyError. */
 export async function runWithDatabase(options: DatabaseRunOptions): Promise<void> {
   checkPortOptions(options);
@@ -101,6 +104,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   const shared: ContenderOptions = {
     ...{ mirror, store, find, log, probeMs, identity, over, note },
     findingSources: [settingFindings(log, slips), ...(await certificateFindings(options))],
+    portFindings: ports.findings,
     specSource: follower,
     hasDatabase: () => watch.isHere,
     flapping: () => outage.flapping,
@@ -118,8 +122,8 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     firstRead.resolve();
     if (!ending.signal.aborted) watch.note(fault);
   });
-  // The copy on disk is enough, and the database may be slow to fail.
-  if (store.keys().length > 0) firstRead.resolve();
+  // The database may be slow to fail. The copy on disk will do then, but it lacks a failover during the restart.
+  if (store.keys().length > 0) setTimeout(firstRead.resolve, firstPollMs).unref();
   log.write('info', 'started', {
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
   });

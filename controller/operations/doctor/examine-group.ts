@@ -33,6 +33,7 @@ export async function examineGroup(
   context: Context,
   isControllerRunning: boolean = context.runBy === 'controller',
   controllerAdvice: ControllerAdvice = fileAdvice(context.group.metadata.name),
+  portFindings: readonly Finding[] = [],
 ): Promise<Examination> {
   const { group: document, status } = context;
   let all: readonly GroupNode[];
@@ -73,7 +74,7 @@ export async function examineGroup(
   ]);
   // The controller has probed again in the meantime.
   const { findings } = accountOf({ ...look, recorded: context.latestStatus?.() ?? status });
-  return examine(patient, findings, [...secretFindings, ...storeFindings]);
+  return examine(patient, findings, [...secretFindings, ...storeFindings, ...portFindings]);
 }
 
 /** Lists the backup store, which tries its address, host key and credentials before a backup needs them. */

@@ -1,4 +1,5 @@
 import type { Task } from '../../../crd/requests/task-request.ts';
+import type { Finding } from '../../../reconcilers/reasons.ts';
 import type { ConnectGroup } from '../../loop/connected-groups.ts';
 import type { ControllerAdvice, GroupAccess } from '../../ports/group-access.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
@@ -13,6 +14,8 @@ export interface LocalOptions extends Pick<GroupAccess, 'stateDir' | 'databaseFo
   readonly isControllerRunning?: boolean;
   readonly controllerAdvice?: ControllerAdvice;
   readonly hasPeers?: boolean | undefined;
+  /** What doctor says about the controller's own ports. */
+  readonly portFindings?: () => readonly Finding[];
   /** Restricts the hosts that may be connected to. */
   readonly over?: (connect: ConnectGroup) => ConnectGroup;
 }
@@ -29,9 +32,9 @@ const performers = {
     const { dismissSnapshots } = await import('../../backup/dismiss-snapshots.ts');
     return dismissSnapshots(context, snapshots);
   },
-  async doctor(_task, context, { isControllerRunning, controllerAdvice }) {
+  async doctor(_task, context, { isControllerRunning, controllerAdvice, portFindings }) {
     const { examineGroup } = await import('../doctor/examine-group.ts');
-    return examineGroup(context, isControllerRunning, controllerAdvice);
+    return examineGroup(context, isControllerRunning, controllerAdvice, portFindings?.());
   },
   async notifyTest({ sink }, context) {
     const { testSinks } = await import('../../notify/test-sinks.ts');

@@ -7,6 +7,7 @@ import { codeOf } from '../../ports/error-code.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { requests } from '../../redis/transport/resp-request.ts';
 import { limitConnections } from '../clients/connection-limit.ts';
+import { closeGracefully, graceMs, type Listen, listenOn } from '../clients/listening.ts';
 import type { SentinelClient } from './client-command.ts';
 import { answerCommand, isLockedOut, type SentinelDesk } from './commands.ts';
 import { matchesGlob } from './glob.ts';
@@ -29,6 +30,9 @@ const isTooLong = (channel: string): boolean => channel.length > longestChannel;
 
 interface Connected extends SentinelClient {
   readonly socket: Socket;
+  /** Monotonic, in ms. */
+  readonly connectedAt: number;
+  isAnswering: boolean;
 }
 
 /** Answers as a Redis Sentinel does, from what the controller knows: programs that are set up for Sentinel follow as they are. */
@@ -37,6 +41,7 @@ export class SentinelServer {
   readonly #clients = new Set<Connected>();
   readonly #listener: Listener;
   #lastId = 0;
+  #isClosing = false;
 
   constructor(desk: SentinelDesk, certificate?: Certificate) {
     this.#desk = desk;
@@ -44,9 +49,9 @@ export class SentinelServer {
   }
 
   /** Resolves with the port once it listens. Throws UnderstudyError. */
-  async listen(host: string, port: number): Promise<number> {
+  async listen(host: string, port: number, listen?: Listen): Promise<number> {
     try {
-      const opened = await this.#listener.listen(host, port);
+      const opened = await this.#listener.listen(host, port, listen);
       this.#desk.directory.onMove((move) => this.#announce(moveNews(move)));
       this.#desk.directory.onReplicaChange((change) => this.#announce(replicaNews(change)));
       return opened;
@@ -57,13 +62,23 @@ export class SentinelServer {
   }
 
   close(): Promise<void> {
-    return this.#listener.close();
+    this.#isClosing = true;
+    const closed = this.#listener.close();
+    for (const client of this.#clients) this.#leaveIfClosing(client);
+    return closed;
+  }
+
+  /** Libraries replace a connection that closes between two commands, but report one that closes before a reply. */
+  #leaveIfClosing({ socket, connectedAt, isAnswering }: Connected): void {
+    if (this.#isClosing && !isAnswering && performance.now() - connectedAt > graceMs) socket.destroySoon();
   }
 
   async #serve(socket: Socket): Promise<void> {
     const client: Connected = {
       id: ++this.#lastId,
       socket,
+      connectedAt: performance.now(),
+      isAnswering: false,
       address: `${socket.remoteAddress}:${socket.remotePort}`,
       muted: 0,
       protocol: 2,
@@ -79,9 +94,12 @@ export class SentinelServer {
           socket.end('+OK\r\n');
           return;
         }
+        client.isAnswering = true;
         for (const reply of await this.#answers(client, words))
           if (client.muted === 0 || Object.hasOwn(Object(reply), 'push')) this.#send(client, reply);
         client.muted = Math.max(0, client.muted - 1);
+        client.isAnswering = false;
+        this.#leaveIfClosing(client);
         // Requests that have arrived already would follow without a pause, and keep the controller from its own work.
         await nextTurn();
         // It may also leave without having read everything.
@@ -173,20 +191,15 @@ export class Listener {
   }
 
   /** Resolves with the port once it listens. */
-  listen(host: string, port: number): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen({ host, port }, () => {
-        // Connections that are open keep the certificate that they began with.
-        this.#certificate?.watch((pem) => this.#secure?.setSecureContext({ cert: pem, key: pem }));
-        resolve((this.#server.address() as AddressInfo).port);
-      });
-    });
+  async listen(host: string, port: number, listen: Listen = listenOn): Promise<number> {
+    await listen(this.#server, { host, port });
+    // Connections that are open keep the certificate that they began with.
+    this.#certificate?.watch((pem) => this.#secure?.setSecureContext({ cert: pem, key: pem }));
+    return (this.#server.address() as AddressInfo).port;
   }
 
   close(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#server.close(() => resolve());
+    return closeGracefully(this.#server, () => {
       for (const socket of this.#sockets) socket.destroy();
     });
   }

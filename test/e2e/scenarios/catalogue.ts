@@ -7,6 +7,7 @@ import { doctor } from './cases/doctor.ts';
 import * as drills from './cases/drills.ts';
 import { followedRepository } from './cases/git.ts';
 import * as heartbeats from './cases/heartbeats.ts';
+import { heldPorts } from './cases/held-ports.ts';
 import * as hosts from './cases/hosts.ts';
 import { incidents, slowLoad } from './cases/incidents.ts';
 import * as installer from './cases/interrupted-install.ts';
@@ -105,6 +106,7 @@ export const catalogue: readonly Row[] = [
   [changes.addedNode],
   [changes.rebuiltNode],
   [changes.removedNode],
+  [heldPorts, 'gate deb'],
   [lifeCycle.passwordChange, ...short, ...shortOnTwo],
   [data.restore, ...short, 'variant'],
   [manualTakeOver, 'gate deb'],

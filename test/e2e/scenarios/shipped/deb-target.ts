@@ -110,6 +110,7 @@ class DebTarget implements Target {
   async remove(): Promise<void> {
     await this.#follow('upgrading', 'Uninstall');
     assert.equal(await this.#on("find /etc/systemd /usr /run/systemd/units -name '*understudy*'"), '');
+    assert.equal(await this.#on("ss -Hltn '( sport = 8080 or sport = 26379 )'"), '');
     assert.equal(await this.#on('ls /etc/understudy'), 'database-url\npage-token\nwebhook-url');
   }
 
