@@ -9,6 +9,8 @@ export class ChaosController {
   process: ControllerProcess | undefined;
   /** The exit code or signal of each process that exited by itself. */
   readonly deaths: string[] = [];
+  /** Listening sockets that each process inherits, as from systemd. */
+  sockets: readonly { readonly fd: number }[] = [];
   readonly #stage: ChaosStage;
   readonly #isTwin: boolean;
   readonly #env: NodeJS.ProcessEnv;
@@ -23,12 +25,15 @@ export class ChaosController {
     if (this.process !== undefined) return;
     const stage = this.#stage;
     const { file, prefix } = this.#isTwin ? secondName(stage) : { file: stage.groupFile, prefix: [] };
+    const fds = this.sockets.map(({ fd }) => fd);
+    const inherit =
+      fds.length === 0 ? [] : ['sh', '-c', `LISTEN_PID=$$ LISTEN_FDS=${fds.length} exec "$@"`, 'sh'];
     const started = new ControllerProcess(stage.runArguments(file), {
-      wrap: (argv) => stage.enter([...prefix, ...argv]),
+      wrap: (argv) => stage.enter([...prefix, ...inherit, ...argv]),
       env: this.#env,
       logFile: join(stage.folder, 'controller.log'),
       // A group of its own: Ctrl-C in the terminal is for the chaos, which then ends things in order.
-      spawn: { detached: true },
+      spawn: { detached: true, stdio: ['ignore', 'pipe', 'pipe', ...fds] },
     });
     this.process = started;
     void started.ended.then(({ code, signal }) => {

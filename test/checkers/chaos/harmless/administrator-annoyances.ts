@@ -11,10 +11,11 @@ import {
   onBothSides,
   onPrimaries,
   type Scene,
+  settingOf,
   withSetting,
 } from './annoyance.ts';
 import { disconnected } from './line.ts';
-import { managed, remoteAddress } from './twin-stage.ts';
+import { managed, remoteAddress, twin } from './twin-stage.ts';
 
 /** Long enough for the controller to read everything once. */
 const outlastProbes = (scene: Scene): Promise<void> => last(scene, 6_000, 8_000);
@@ -88,6 +89,42 @@ const editSpec = (name: string, change: (spec: Scene['stage']['ordinarySpec']) =
   },
 });
 
+const megabyte = 1024 * 1024;
+const fill = "for _, key in ipairs(KEYS) do redis.call('SET', key, string.rep('x', 100000), 'EX', 600) end";
+
+/** Memory runs short under the spec's limit, so an administrator raises it on both nodes, and the data outgrows the old one. */
+async function raiseMaxmemory(scene: Scene): Promise<void> {
+  const { stage, workload } = scene;
+  const { ordinarySpec } = stage;
+  const used = await onBothSides(scene, async ({ primary }) =>
+    Number((await stage.info(primary)).used_memory),
+  );
+  const limit = Math.max(...used) + 16 * megabyte;
+  const limitOf = (machine: string): Promise<number> => settingOf(scene, machine, 'maxmemory').then(Number);
+  const config = { maxmemory: String(limit) };
+  await stage.ask({ spec: { ...ordinarySpec, redis: { ...ordinarySpec.redis, config } } });
+  for (const node of stage.nodes)
+    await eventually(`the spec's limit on ${node}`, async () => (await limitOf(node)) === limit);
+  await outlastProbes(scene);
+  const keys = Array.from({ length: 400 }, (_, at) => `cached:${at}`);
+  await onBothSides(scene, async ({ name, primary, standby }) => {
+    const raised = String(limit + 200 * megabyte);
+    await call(scene, standby, 'CONFIG', 'SET', 'maxmemory', raised);
+    await call(scene, primary, 'CONFIG', 'SET', 'maxmemory', raised);
+    await call(scene, primary, 'EVAL', fill, String(keys.length), ...keys);
+    workload.receipts[name].expect(keys);
+  });
+  demand(Number((await stage.info(twin.primary)).used_memory) > limit, 'the data outgrew the limit');
+  await outlastProbes(scene);
+  await workload.audit();
+  await stage.ask({ spec: ordinarySpec });
+  await last(scene, 3_000, 3_000);
+  await onBothSides(scene, async ({ primary, standby }) => {
+    await call(scene, primary, 'DEL', ...keys);
+    for (const machine of [primary, standby]) await call(scene, machine, 'CONFIG', 'SET', 'maxmemory', '0');
+  });
+}
+
 /** The program exits with 0 after each batch. In the managed group, the controller has to start it again. */
 const finishBatches = (scene: Scene): Promise<unknown> =>
   onBothSides(scene, async ({ primary }) => {
@@ -133,6 +170,7 @@ export const administratorAnnoyances: readonly Annoyance[] = [
     name: 'aof-off-and-on',
     play: (scene) => withSetting(scene, 'primary', ['appendonly', 'no'], () => outlastProbes(scene)),
   },
+  { name: 'maxmemory-raised-by-hand', store: 'file', play: raiseMaxmemory },
   revoke('acl-without-info', '-info'),
   revoke('acl-without-config', '-config', '-client'),
   onHosts('bot-killed', 'systemctl kill --signal=KILL bot', 'killed'),

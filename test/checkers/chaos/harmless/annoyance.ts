@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../support/redis/until.ts';
 import type { ChaosController } from '../chaos-controller.ts';
+import type { Interval } from './oracle.ts';
 import type { Side, TwinStage } from './twin-stage.ts';
 import type { Workload } from './workload.ts';
 
@@ -12,6 +13,8 @@ export interface Scene {
   readonly stage: TwinStage;
   readonly controller: ChaosController;
   readonly workload: Workload;
+  /** The changes of primary that the present annoyance has requested. */
+  readonly moves: Interval[];
   /** A length (ms) between the two, by the seed. */
   readonly lengthMs: (least: number, most: number) => number;
 }
@@ -23,9 +26,6 @@ export interface Annoyance {
   readonly play: (scene: Scene) => Promise<unknown>;
   /** The harm that it must do to the twin, as further evidence of its effect. */
   readonly causes?: string;
-  readonly losesStandby?: true;
-  /** It blocks the primary for longer than the write fence lets a standby go unheard. */
-  readonly outlastsFence?: true;
   /** The store that it needs. Absent: any. */
   readonly store?: Store;
 }
@@ -70,6 +70,8 @@ export const untilManaged = ({ controller }: Scene): Promise<unknown> =>
 /** Lets the annoyance last. */
 export const last = ({ lengthMs }: Scene, least: number, most: number): Promise<void> =>
   delay(lengthMs(least, most));
+
+export const outlastLease = (scene: Scene): Promise<void> => last(scene, 7_000, 12_000);
 
 export async function settingOf(scene: Scene, machine: string, name: string): Promise<string> {
   return ((await call(scene, machine, 'CONFIG', 'GET', name)) as string[])[1] ?? '';

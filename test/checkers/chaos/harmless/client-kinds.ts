@@ -1,4 +1,5 @@
 import type { Line } from './line.ts';
+import { newsChannel, type Receipts } from './receipts.ts';
 
 export interface ClientKind {
   readonly name: string;
@@ -10,15 +11,16 @@ export interface ClientKind {
   readonly isFleeting?: boolean;
   /** It connects from the address whose network an annoyance takes away. */
   readonly isRemote?: boolean;
+  /** Its user and password. Absent: the default user. */
+  readonly login?: readonly [string, string];
   /** Sent once on each connection. */
   readonly greeting?: readonly string[];
   /** One round. Returns whether it did what this kind is there for. */
-  readonly work: (line: Line, round: number) => Promise<boolean>;
+  readonly work: (line: Line, round: number, receipts: Receipts) => Promise<boolean>;
 }
 
 /** Their CLIENT LIST takes over 5 s on the link of a distant controller. */
 export const idleClients = 2_000;
-export const newsChannel = 'news';
 
 const ping = async (line: Line): Promise<boolean> => (await line.call('PING')) !== null;
 
@@ -35,9 +37,18 @@ export const clientKinds: readonly ClientKind[] = [
         String(500 + (round % 20) * 500),
       );
       if (round % 4 === 0) await line.call('LPUSH', 'jobs', String(round));
-      if (round % 4 === 2) await line.call('PUBLISH', newsChannel, String(round));
       return true;
     },
+  },
+  {
+    name: 'bookkeeper',
+    paceMs: 100,
+    work: (line, _, receipts) => receipts.book((...words) => line.call(...words)).then(() => true),
+  },
+  {
+    name: 'publisher',
+    paceMs: 20,
+    work: (line, _, receipts) => receipts.publish((...words) => line.call(...words)).then(() => true),
   },
   {
     name: 'blocked worker',
@@ -59,3 +70,13 @@ export const clientKinds: readonly ClientKind[] = [
     work: async (line) => (await line.call('INCR', 'visits')) !== null,
   },
 ];
+
+export const isSubscriber = ({ greeting }: ClientKind): boolean => greeting?.[0] === 'SUBSCRIBE';
+
+/** It runs only during the annoyances that create its user. */
+export const application = {
+  name: 'application',
+  paceMs: 100,
+  login: ['shop', 'new-password'],
+  work: async (line) => (await line.call('INCR', 'orders')) !== null,
+} as const satisfies ClientKind;

@@ -1,7 +1,8 @@
 import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
 import type { ClientKind } from './client-kinds.ts';
 import { disconnected, Failure, Line } from './line.ts';
-import type { Harm } from './oracle.ts';
+import { type Harm, turnedAway } from './oracle.ts';
+import type { Receipts } from './receipts.ts';
 import type { Route } from './routes.ts';
 import { clientAddress, remoteAddress } from './twin-stage.ts';
 
@@ -12,25 +13,30 @@ const batch = 100;
 /** Connections of a crowd that take part in a round. */
 const sample = 10;
 
+/** What the clients of one side share. */
+interface Surroundings {
+  readonly password: string;
+  readonly receipts: Receipts;
+  readonly record: (harm: Harm) => void;
+}
+
 /** One kind of client on one route. It works in rounds, records what goes wrong, and reconnects in its next round. */
 export class Client {
   readonly kind: ClientKind;
   readonly route: Route;
   /** Rounds that did what its kind is there for. */
   useful = 0;
-  readonly #password: string;
-  readonly #record: (harm: Harm) => void;
+  readonly #surroundings: Surroundings;
   #lines: Line[] = [];
   #rounds = 0;
   /** When its connections were last known to be open. */
   #aliveAt = 0;
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(kind: ClientKind, route: Route, password: string, record: (harm: Harm) => void) {
+  constructor(kind: ClientKind, route: Route, surroundings: Surroundings) {
     this.kind = kind;
     this.route = route;
-    this.#password = password;
-    this.#record = record;
+    this.#surroundings = surroundings;
   }
 
   get hasOpenLines(): boolean {
@@ -65,7 +71,7 @@ export class Client {
       const causes = await causesOf(Array.from({ length: count }, () => this.#open()));
       // A server at its limit of clients says so and resets the connection. Either may arrive first.
       for (const cause of causes)
-        this.#note('error', [disconnected, 'ERR'].includes(cause) ? 'turned away' : cause, from);
+        this.#note('error', [disconnected, 'ERR'].includes(cause) ? turnedAway : cause, from);
       if (causes.length > 0) return false;
       this.#aliveAt = from;
     }
@@ -74,9 +80,12 @@ export class Client {
 
   async #open(): Promise<void> {
     const localAddress = this.kind.isRemote ? remoteAddress : clientAddress;
-    const line = new Line({ ...(await this.route.find()), localAddress });
+    const { password, receipts } = this.#surroundings;
+    const line = new Line({ ...(await this.route.find()), localAddress }, (message) =>
+      receipts.hear(this.route.name, message),
+    );
     try {
-      await this.#timed(line.call('AUTH', this.#password));
+      await this.#timed(line.call('AUTH', ...(this.kind.login ?? [password])));
       if (this.kind.greeting !== undefined) await line.call(...this.kind.greeting);
       this.#lines.push(line);
     } catch (error) {
@@ -92,14 +101,14 @@ export class Client {
     const works = this.#lines
       .filter((line, at) => at < sample || line.isClosed)
       .map(async (line) => {
-        if (await this.kind.work(line, this.#rounds)) this.useful += 1;
+        if (await this.kind.work(line, this.#rounds, this.#surroundings.receipts)) this.useful += 1;
       });
     const causes = await this.#timed(causesOf(works));
     for (const cause of causes)
       if (cause === disconnected) this.#note('interruption', cause, this.#aliveAt);
       else this.#note('error', cause, from);
     // The whole crowd reconnects, so that one loss counts once.
-    if (causes.includes(disconnected)) this.close();
+    if (causes.includes(disconnected) || causes.includes('READONLY')) this.close();
     this.#aliveAt = from;
     return causes.length === 0;
   }
@@ -113,7 +122,7 @@ export class Client {
 
   #note(type: Harm['type'], cause: string, from: number): void {
     const { side, name: route } = this.route;
-    this.#record({ side, type, victim: this.kind.name, route, cause, from, to: monotonicMs() });
+    this.#surroundings.record({ side, type, victim: this.kind.name, route, cause, from, to: monotonicMs() });
   }
 }
 

@@ -15,7 +15,8 @@ const names = annoyances.map(({ name }) => name);
 export const harmlessUsage = `npm run chaos -- --harmless [--minutes M] [--seed N] [--store file|database] [--only NAME,...] [--break NAME] [--json] [--keep]
 (root) One workload and the same annoyances for a managed group and for an unmanaged twin, on lab hosts. Exit code 2: the
 group's clients or programs fared worse than the twin's. 1: an annoyance or a client had no effect. The decisive
-annoyances come first, however short M is. The group is in a file for three quarters of M, and then in a database.
+annoyances come first, however short M is. The group is in a file for three quarters of M, and then in a database. From
+M = 10 on, the run also plays those that applications have met, and upgrades Redis at the end of the file's time.
 --break runs a faulty controller: ${harmfulBreaks.map(({ name }) => name).join(', ')}.
 --only plays just these annoyances: ${names.join(', ')}.`;
 
@@ -49,7 +50,7 @@ function sharesOf(
 async function startAgainInOwnNetwork(say: (line: string) => void): Promise<void> {
   await new Lab({ say }).build();
   const bootstrap = join(import.meta.dirname, '../../../../deploy/bootstrap.sh');
-  if ((await hand(['sh', bootstrap, 'haproxy', 'nftables', 'postgresql'])) !== 0)
+  if ((await hand(['sh', bootstrap, 'haproxy', 'nftables', 'postgresql', 'redis-8'])) !== 0)
     throw new Error(`${bootstrap} failed`);
   process.execve?.('/usr/bin/env', ['env', 'UNDERSTUDY_OWN_NETWORK=1', 'unshare', '--net', ...process.argv]);
 }

@@ -10,16 +10,13 @@ import {
   demand,
   eventually,
   last,
+  outlastLease,
   type Scene,
-  settingOf,
   untilManaged,
 } from './annoyance.ts';
 import { whileSavesFail } from './redis-annoyances.ts';
-import { outlastRefusal, whileStandbyIsStopped } from './standby-annoyances.ts';
+import { whileStandbyIsStopped } from './standby-annoyances.ts';
 import { managed } from './twin-stage.ts';
-
-/** Longer than the lease. */
-const outlastLease = (scene: Scene): Promise<void> => last(scene, 7_000, 12_000);
 
 /** Disturbs the controller's connections through these doors while the work runs. */
 export async function disturbing(
@@ -83,12 +80,6 @@ const whileActionFails: During = (scene, work) => {
   });
 };
 
-const untilUnfenced = (scene: Scene): Promise<unknown> =>
-  eventually(
-    'the write fence to be lifted',
-    async () => (await settingOf(scene, managed.primary, 'min-replicas-to-write')) === '0',
-  );
-
 /** The twin has no controller, so for it these are a quiet time, or only the other half of a combination. */
 export const controllerAnnoyances: readonly Annoyance[] = [
   {
@@ -112,15 +103,14 @@ export const controllerAnnoyances: readonly Annoyance[] = [
   },
   { name: 'controller-distant', play: (scene) => whileDistant(scene, () => outlastLease(scene)) },
   {
-    // A new controller has to claim the primary before it can lift the fence.
+    // Without a replica, the watchdog depends on the new controller.
     name: 'controller-distant-and-standby-stopped',
-    losesStandby: true,
     play: (scene) =>
       whileDistant(scene, async () => {
         await restartController(scene, 'SIGKILL', 0);
         await untilManaged(scene);
         await delay(allowances['distant-controller-start'].boundMs);
-        await whileStandbyIsStopped(scene, () => outlastRefusal(scene));
+        await whileStandbyIsStopped(scene, () => outlastLease(scene));
       }),
   },
   {
@@ -131,13 +121,9 @@ export const controllerAnnoyances: readonly Annoyance[] = [
   {
     // Without a replica, only the controller's renewals keep the lease alive.
     name: 'action-fails-and-standby-stopped',
-    losesStandby: true,
     play: (scene) =>
-      whileStandbyIsStopped(scene, async () => {
-        await untilUnfenced(scene);
-        await onLink({ delayMs: 75 })(scene, () =>
-          whileActionFails(scene, () => last(scene, 20_000, 24_000)),
-        );
-      }),
+      whileStandbyIsStopped(scene, () =>
+        onLink({ delayMs: 75 })(scene, () => whileActionFails(scene, () => last(scene, 20_000, 24_000))),
+      ),
   },
 ];

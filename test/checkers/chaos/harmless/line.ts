@@ -38,12 +38,19 @@ function parse(text: string, at: number): readonly [Reply, number] | undefined {
 export class Line {
   /** Pub/Sub messages so far. */
   messages = 0;
+  /** False as long as nobody has accepted the connection. */
+  wasOpen = false;
+  readonly #hear: ((message: Reply) => void) | undefined;
   readonly #socket: Socket;
   #unread = '';
   #answer: ((reply: Reply) => void) | undefined;
 
-  constructor(options: TcpNetConnectOpts) {
+  constructor(options: TcpNetConnectOpts, hear?: (message: Reply) => void) {
+    this.#hear = hear;
     this.#socket = connect({ ...options, noDelay: true }).setEncoding('latin1');
+    this.#socket.on('connect', () => {
+      this.wasOpen = true;
+    });
     this.#socket.on('error', () => undefined);
     this.#socket.on('close', () => this.#answer?.(new Failure(disconnected)));
     this.#socket.on('data', (text: string) => this.#read(text));
@@ -79,8 +86,10 @@ export class Line {
     for (let found = parse(this.#unread, 0); found !== undefined; found = parse(this.#unread, 0)) {
       const [reply, next] = found;
       this.#unread = this.#unread.slice(next);
-      if (Array.isArray(reply) && reply[0] === 'message') this.messages += 1;
-      else this.#answer?.(reply);
+      if (Array.isArray(reply) && reply[0] === 'message') {
+        this.messages += 1;
+        this.#hear?.(reply[2]);
+      } else this.#answer?.(reply);
     }
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientTimeoutMs, type Harm, recountMs, refusalBoundMs, violationsOf } from './oracle.ts';
+import { clientTimeoutMs, type Harm, refusalMs, violationsOf } from './oracle.ts';
 
 const window = { from: 10_000, to: 30_000 };
 
@@ -18,10 +18,13 @@ const lost = (change: Partial<Harm> = {}): Harm =>
   error('disconnected', 15_000, { type: 'interruption', ...change });
 const wait = (ms: number): Harm => error('slow reply', 15_000, { type: 'wait', to: 15_000 + ms });
 const ofTwin = (harm: Harm): Harm => ({ ...harm, side: 'twin' });
-const judge = (...harms: Harm[]): string[] =>
-  violationsOf({ window, losesStandby: false, outlastsFence: false, harms });
-const judgeAlone = (...harms: Harm[]): string[] =>
-  violationsOf({ window, losesStandby: true, outlastsFence: false, harms });
+const gone = (cause: string, victim: string): Harm => error(cause, 15_000, { type: 'loss', victim });
+const judge = (...harms: Harm[]): string[] => violationsOf({ window, moves: [], harms });
+/** With a requested move at the usual time of a harm. Gives the causes. */
+const judgeMove = (...harms: Harm[]): string[] =>
+  violationsOf({ window, moves: [{ from: 14_000, to: 16_000 }], harms }).map((words) =>
+    words.replace(/:.*/, ''),
+  );
 
 test('one error that the twin did not have is a violation, which names the cause, the client and its route', () => {
   assert.deepEqual(judge(error('no primary named', 15_000, { victim: 'newcomer', route: 'Sentinel' })), [
@@ -57,10 +60,10 @@ test('each route may lose a connection as often as the same client of the twin, 
   assert.match(judge(ofTwin(lost()), lost({ victim: 'subscriber' })).join(), /^disconnected: subscriber/);
 });
 
-test('a stopped program and a replaced primary are violations, also without a standby', () => {
+test('a stopped program and a replaced primary are violations', () => {
   const harms = [lost({ victim: 'bot', cause: 'stopped' }), lost({ victim: 'primary', cause: 'replaced' })];
   assert.deepEqual(
-    judgeAlone(...harms).map((words) => words.split(':')[0]),
+    judge(...harms).map((words) => words.split(':')[0]),
     ['stopped', 'replaced'],
   );
 });
@@ -71,25 +74,46 @@ test("a reply is a violation when it takes a client's timeout longer than the tw
   assert.deepEqual(judge(ofTwin(wait(2_000)), wait(clientTimeoutMs + 2_000)), []);
 });
 
-test('writes may be refused when the standby is lost, up to the bound', () => {
-  const refusals = (ms: number): Harm[] => [error('NOREPLICAS', 15_000), error('NOREPLICAS', 15_001 + ms)];
-  assert.deepEqual(judgeAlone(...refusals(refusalBoundMs)), []);
-  assert.match(judgeAlone(...refusals(refusalBoundMs + 1)).join(), /^writes were refused for 5001 ms/);
+test('one refused write is a violation', () => {
+  assert.match(judge(error('NOREPLICAS')).join(), /^NOREPLICAS/);
 });
 
-test('no write may be refused while the standby is there, or before it is lost', () => {
-  assert.equal(judge(error('NOREPLICAS')).length, 1);
-  assert.equal(judgeAlone(error('NOREPLICAS', 9_000)).length, 1);
+test('a refusal lasts from the first reply to the last request', () => {
+  assert.equal(
+    refusalMs([error('NOREPLICAS', 15_000), error('NOREPLICAS', 17_001), error('OOM', 20_000)]),
+    2_000,
+  );
 });
 
-test('after a command that outlasts the write fence, writes may be refused only until Redis counts its replicas again', () => {
-  const judgeBlocked = (harm: Harm): string[] =>
-    violationsOf({ window, losesStandby: false, outlastsFence: true, harms: [harm] });
-  assert.deepEqual(judgeBlocked(error('NOREPLICAS', window.to + recountMs)), []);
-  assert.equal(judgeBlocked(error('NOREPLICAS', window.to + recountMs + 1)).length, 1);
-  assert.equal(judgeBlocked(error('READONLY', window.to)).length, 1);
+test('a lost write or key is a violation unless the twin lost one too', () => {
+  const [write, key] = [gone('lost write', 'bookkeeper'), gone('lost key', 'data')];
+  assert.equal(judge(write, key).length, 2);
+  assert.deepEqual(judge(ofTwin(write), write, write), []);
+  assert.match(judge(ofTwin(write), key).join(), /^lost key/);
 });
 
-test('a lost standby allows no other error', () => {
-  assert.match(judgeAlone(error('READONLY')).join(), /^READONLY/);
+test("a missed message is a violation unless the twin's subscriber was disconnected", () => {
+  const missed = gone('missed message', 'subscriber');
+  assert.match(judge(missed).join(), /^missed message/);
+  assert.match(judge(ofTwin(lost()), missed).join(), /^missed message/);
+  assert.deepEqual(judge(ofTwin(lost({ victim: 'subscriber' })), missed), []);
+});
+
+test("a requested move may close each writer's connection and stop each program, once and while it lasts", () => {
+  const stopped = lost({ victim: 'bot', cause: 'stopped' });
+  const newcomer = error('turned away', 15_000, { victim: 'newcomer' });
+  assert.deepEqual(judgeMove(lost(), lost({ route: 'HAProxy' }), newcomer, stopped), []);
+  assert.deepEqual(judgeMove(lost(), lost(), stopped, { ...stopped }), ['disconnected', 'stopped']);
+  assert.deepEqual(judgeMove(lost({ from: 17_000, to: 17_100 })), ['disconnected']);
+});
+
+test('a requested move may cost nothing else', () => {
+  const harms = [
+    lost({ victim: 'subscriber' }),
+    gone('missed message', 'subscriber'),
+    gone('lost write', 'bookkeeper'),
+    lost({ victim: 'bot', cause: 'killed' }),
+    ...['READONLY', 'NOREPLICAS', 'WRONGPASS', 'no primary named'].map((cause) => error(cause)),
+  ];
+  for (const harm of harms) assert.deepEqual(judgeMove(harm), [harm.cause]);
 });

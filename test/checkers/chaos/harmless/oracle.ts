@@ -1,4 +1,7 @@
 import { allowances } from '../../excuses/allowances.ts';
+import { clientKinds, isSubscriber } from './client-kinds.ts';
+import { disconnected } from './line.ts';
+import { missedMessage } from './receipts.ts';
 
 /** The managed group, or its unmanaged twin. */
 export type SideName = 'managed' | 'twin';
@@ -14,9 +17,10 @@ export interface Harm extends Interval {
   readonly side: SideName;
   /**
    * `error`: a reply or a failed connection attempt, which any client may meet. `interruption`: a lost connection, a
-   * stopped program or a changed role, which is counted. `wait`: a slow reply.
+   * stopped program or a changed role, which is counted. `wait`: a slow reply. `loss`: a write, key or message
+   * that was acknowledged and is gone.
    */
-  readonly type: 'error' | 'interruption' | 'wait';
+  readonly type: 'error' | 'interruption' | 'wait' | 'loss';
   /** The kind of client, or the program. */
   readonly victim: string;
   /** How the client finds the primary. The twin's clients all connect directly. */
@@ -29,13 +33,12 @@ export interface Harm extends Interval {
 export interface Episode {
   /** From before the annoyance begins on either side until it is undone on both. */
   readonly window: Interval;
-  readonly losesStandby: boolean;
-  readonly outlastsFence: boolean;
+  /** Each requested change of primary, until the programs and all clients work on the new one. */
+  readonly moves: readonly Interval[];
   readonly harms: readonly Harm[];
 }
 
-export const refusalBoundMs: number = allowances['standby-lost-refusal'].boundMs;
-export const recountMs: number = allowances['blocked-primary-refusal'].boundMs;
+export const turnedAway = 'turned away';
 export const clientTimeoutMs: number = allowances['slower-reply'].boundMs;
 
 const lengthOf = ({ from, to }: Interval): number => to - from;
@@ -53,25 +56,26 @@ export function refusalMs(harms: readonly Harm[]): number {
 
 const isRefusal = ({ side, cause }: Harm): boolean => side === 'managed' && cause === 'NOREPLICAS';
 
+const subscribers = clientKinds.filter(isSubscriber).map(({ name }) => name);
+
+/** A requested move stops each program, and closes the connection of each client that is no subscriber. */
+const isCostOfMove = ({ side, victim, cause }: Harm): boolean =>
+  side === 'managed' &&
+  (cause === 'stopped' || ([disconnected, turnedAway].includes(cause) && !subscribers.includes(victim)));
+
+/** Takes away one such harm for each victim and move. */
+function withoutCostOf(harms: readonly Harm[], move: Interval): readonly Harm[] {
+  const costs = harms.filter((harm) => isCostOfMove(harm) && overlaps(harm, move));
+  const firsts = new Set([...Map.groupBy(costs, nameOf).values()].map(([first]) => first));
+  return harms.filter((harm) => !firsts.has(harm));
+}
+
 /** What the managed side has suffered and the twin has not. */
-export function violationsOf({ window, losesStandby, outlastsFence, harms }: Episode): string[] {
-  const isAllowed = (harm: Harm): boolean =>
-    isRefusal(harm) &&
-    harm.to >= window.from &&
-    (losesStandby || (outlastsFence && harm.from <= window.to + recountMs));
-  const judged = harms.filter((harm) => !isAllowed(harm));
+export function violationsOf({ window, moves, harms }: Episode): string[] {
+  const judged = moves.reduce(withoutCostOf, harms);
   const during = judged.filter((harm) => overlaps(harm, window));
   const outside = judged.filter((harm) => !overlaps(harm, window));
-  const refusedMs = refusalMs(harms.filter(isAllowed));
-  return [
-    ...unmatched(during),
-    ...unmatched(outside).map((words) => `${words}, outside the annoyance`),
-    ...(refusedMs > refusalBoundMs
-      ? [
-          `writes were refused for ${Math.round(refusedMs)} ms without the standby; the bound is ${refusalBoundMs} ms`,
-        ]
-      : []),
-  ];
+  return [...unmatched(during), ...unmatched(outside).map((words) => `${words}, outside the annoyance`)];
 }
 
 function unmatched(harms: readonly Harm[]): string[] {
@@ -90,6 +94,10 @@ function isWorse(own: readonly Harm[], twin: readonly Harm[]): boolean {
   const alike = twin.filter(({ type, cause }) => type === first?.type && cause === first.cause);
   // Scheduling decides which clients meet an error, and how often.
   if (first?.type === 'error') return alike.length === 0;
+  // It also decides whether anything is published while a subscriber reconnects.
+  if (first?.cause === missedMessage)
+    return !twin.some(({ victim, cause }) => victim === first.victim && cause === disconnected);
+  if (first?.type === 'loss') return alike.length === 0;
   if (first?.type === 'wait')
     return Math.max(...own.map(lengthOf)) > Math.max(0, ...alike.map(lengthOf)) + clientTimeoutMs;
   return own.length > alike.filter(({ victim }) => victim === first?.victim).length;

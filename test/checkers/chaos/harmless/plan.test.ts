@@ -4,21 +4,40 @@ import type { Store } from './annoyance.ts';
 import { harmfulBreaks } from './breaks.ts';
 import { annoyances, openings, plannedAnnoyances } from './plan.ts';
 
-function namesOf(seed: number, store: Store, count: number): string[] {
-  const plan = plannedAnnoyances(seed, store);
-  return [
-    ...openings[store],
-    ...Array.from({ length: count - openings[store].length }, () => plan.next().value.name),
-  ];
+/** The time is up after so many annoyances. */
+function namesOf(seed: number, store: Store, count: number, minutes = 15): string[] {
+  const names: string[] = [];
+  for (const { name } of plannedAnnoyances({ seed, store, minutes }, () => names.length < count))
+    names.push(name);
+  return names;
 }
 
 test('the first rounds with both stores play every annoyance once', () => {
   const ofDatabase = annoyances.filter(({ store }) => store === 'database').length;
   const played = [
-    ...namesOf(7, 'file', annoyances.length - ofDatabase),
+    ...namesOf(7, 'file', annoyances.length - ofDatabase - 1),
     ...namesOf(7, 'database', ofDatabase),
   ];
   assert.deepEqual(played.sort(), [...new Set(annoyances.map(({ name }) => name))].sort());
+});
+
+test('a long run plays what has harmed applications even when its time is up, and the upgrade last', () => {
+  assert.deepEqual(namesOf(7, 'file', 0).slice(openings.file.length), [
+    'standby-stopped',
+    'standby-killed',
+    'controller-restarted',
+    'maxmemory-raised-by-hand',
+    'user-only-on-primary',
+    'password-only-on-primary',
+    'switchover-and-back',
+    'idle-worker-and-controller-away',
+    'redis-upgraded',
+  ]);
+  assert.equal(namesOf(7, 'file', 200).indexOf('redis-upgraded'), 200);
+});
+
+test('a short run plays only its opening', () => {
+  assert.deepEqual(namesOf(7, 'file', 0, 0.15), openings.file);
 });
 
 test('the seed decides the order', () => {

@@ -2,9 +2,12 @@ import { Chance } from '../../simulator/chance.ts';
 import { administratorAnnoyances } from './administrator-annoyances.ts';
 import type { Annoyance, Store } from './annoyance.ts';
 import { controllerAnnoyances } from './controller-annoyances.ts';
+import { idleWorker } from './idle-worker.ts';
+import { moveAnnoyances } from './move-annoyances.ts';
 import { redisAnnoyances } from './redis-annoyances.ts';
 import { standbyAnnoyances } from './standby-annoyances.ts';
 import { storeAnnoyances } from './store-annoyances.ts';
+import { redisUpgrade } from './upgrade.ts';
 
 export const annoyances: readonly Annoyance[] = [
   ...redisAnnoyances,
@@ -12,6 +15,9 @@ export const annoyances: readonly Annoyance[] = [
   ...controllerAnnoyances,
   ...storeAnnoyances,
   ...administratorAnnoyances,
+  ...moveAnnoyances,
+  idleWorker,
+  redisUpgrade,
 ];
 
 /** Every run plays these, however short it is. */
@@ -27,19 +33,46 @@ export const openings: Readonly<Record<Store, readonly string[]>> = {
   database: ['database-down'],
 };
 
+/** What has harmed real applications. A long run plays these next, however slow the machine is. */
+const ofApplications: readonly string[] = [
+  'standby-stopped',
+  'standby-killed',
+  'controller-restarted',
+  'maxmemory-raised-by-hand',
+  'user-only-on-primary',
+  'password-only-on-primary',
+  'switchover-and-back',
+  idleWorker.name,
+];
+/** The file's share of a run of 10 minutes. */
+const longMinutes = 7.5;
+
 export const named = (names: readonly string[]): Annoyance[] =>
   names.flatMap((name) => annoyances.filter((one) => one.name === name));
 
+interface Terms {
+  readonly seed: number;
+  readonly store: Store;
+  readonly minutes: number;
+}
+
 /**
- * What follows the opening, without end, and the same for the same seed. Each annoyance comes once before any comes
- * again. With a database, its own come first.
+ * The annoyances with one store, in the same order for the same seed. Each comes once before any comes again. With a
+ * database, its own come first. The upgrade cannot be undone, so it comes when the time is up.
  */
-export function* plannedAnnoyances(seed: number, store: Store): Generator<Annoyance, never> {
+export function* plannedAnnoyances(
+  { seed, store, minutes }: Terms,
+  hasTime: () => boolean,
+): Generator<Annoyance> {
+  const isLong = store === 'file' && minutes >= longMinutes;
+  const required = named([...openings[store], ...(isLong ? ofApplications : [])]);
+  yield* required;
   const chance = new Chance(seed, `annoyances with a ${store}`);
-  const possible = annoyances.filter((one) => (one.store ?? store) === store);
-  const first = possible.filter(
-    (one) => !openings[store].includes(one.name) && (store === 'file' || one.store === store),
-  );
-  for (let left = first; ; left = [...possible])
-    while (left.length > 0) yield* left.splice(chance.below(left.length), 1);
+  const possible = annoyances.filter((one) => (one.store ?? store) === store && one !== redisUpgrade);
+  const left = possible.filter((one) => !required.includes(one) && (store === 'file' || one.store === store));
+  while (hasTime()) {
+    if (left.length === 0) left.push(...possible);
+    yield* left.splice(chance.below(left.length), 1);
+  }
+  if (isLong) yield redisUpgrade;
 }

@@ -29,7 +29,7 @@ export class ProgramWatch {
   /** Runs that have ended by themselves, by program. */
   readonly batches = new Map<string, number>();
   readonly #side: SideName;
-  readonly #isStandby: boolean;
+  #isStandby: boolean;
   readonly #running = new Set<string>();
   readonly #doneAt = new Map<string, number>();
   #read = 0;
@@ -41,6 +41,17 @@ export class ProgramWatch {
 
   get haveAllStarted(): boolean {
     return programs.every(({ name }) => this.#running.has(name) || this.#doneAt.has(name));
+  }
+
+  /** The programs move here by request. */
+  promote(): void {
+    this.#isStandby = false;
+  }
+
+  /** They have left, so none is expected to start again. */
+  demote(): void {
+    this.#isStandby = true;
+    this.#doneAt.clear();
   }
 
   /** The harm in the lines that are new. They were written within the interval. */

@@ -13,8 +13,8 @@ import {
   untilInfo,
   withSetting,
 } from './annoyance.ts';
-import { newsChannel } from './client-kinds.ts';
 import { disconnected } from './line.ts';
+import { newsChannel } from './receipts.ts';
 
 const megabyte = 1024 * 1024;
 
@@ -98,7 +98,6 @@ export const redisAnnoyances: readonly Annoyance[] = [
   {
     name: 'very-slow-command',
     causes: 'slow reply',
-    outlastsFence: true,
     play: (scene) => block(scene, scene.lengthMs(4_000, 10_000)),
   },
   {

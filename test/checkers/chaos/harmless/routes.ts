@@ -1,7 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Endpoint } from '../../../../controller/ports/redis-node.ts';
 import { allowances } from '../../excuses/allowances.ts';
-import { Failure, Line } from './line.ts';
+import { disconnected, Failure, Line } from './line.ts';
 import type { SideName } from './oracle.ts';
 import { clientAddress, groupName, proxyEndpoint, sentinelEndpoint, type TwinStage } from './twin-stage.ts';
 
@@ -12,26 +11,29 @@ export interface Route {
   readonly find: () => Promise<Endpoint>;
 }
 
-/** Like a library, it waits while the port is closed, as it is during a restart of the controller. */
-async function askSentinel(): Promise<Endpoint> {
-  const { boundMs } = allowances['sentinel-port-closed'];
-  for (const deadline = performance.now() + boundMs; performance.now() < deadline; await delay(100)) {
-    const line = new Line({ ...sentinelEndpoint, localAddress: clientAddress });
-    const reply = await line
-      .call('SENTINEL', 'get-master-addr-by-name', groupName)
-      .catch((error: Error) => error);
-    const wasClosed = line.isClosed;
-    line.close();
-    if (Array.isArray(reply)) return { host: String(reply[0]), port: Number(reply[1]) };
-    if (!wasClosed) throw new Failure('no primary named');
-  }
-  throw new Failure('no Sentinel port');
+/** A refused connection is an error, also while the controller restarts. */
+async function askSentinel(repeats: number = allowances['sentinel-query-cut'].times): Promise<Endpoint> {
+  const line = new Line({ ...sentinelEndpoint, localAddress: clientAddress });
+  const reply = await line
+    .call('SENTINEL', 'get-master-addr-by-name', groupName)
+    .catch((error: Error) => error);
+  line.close();
+  if (Array.isArray(reply)) return { host: String(reply[0]), port: Number(reply[1]) };
+  if (!line.wasOpen) throw new Failure('no Sentinel port');
+  if (!(reply instanceof Error) || reply.message !== disconnected) throw new Failure('no primary named');
+  if (repeats === 0) throw new Failure('Sentinel query cut');
+  return askSentinel(repeats - 1);
 }
 
-export const routesOf = (stage: TwinStage): Route[] => [
+/** A fixed address cannot follow a requested move, so the group's direct clients ask the Sentinel port while `isAway`. */
+export const routesOf = (stage: TwinStage, isAway: () => boolean): Route[] => [
   ...stage.sides.map(
-    ({ name, primary }): Route => ({ side: name, name: 'direct', find: async () => stage.endpoint(primary) }),
+    ({ name: side, primary }): Route => ({
+      side,
+      name: 'direct',
+      find: async () => (side === 'managed' && isAway() ? askSentinel() : stage.endpoint(primary)),
+    }),
   ),
-  { side: 'managed', name: 'Sentinel', find: askSentinel },
+  { side: 'managed', name: 'Sentinel', find: () => askSentinel() },
   { side: 'managed', name: 'HAProxy', find: async () => proxyEndpoint },
 ];

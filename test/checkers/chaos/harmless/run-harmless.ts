@@ -3,12 +3,20 @@ import { join } from 'node:path';
 import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
 import { Chance } from '../../simulator/chance.ts';
 import { ChaosController } from '../chaos-controller.ts';
-import { type Annoyance, eventually, type Scene, type Store, settingOf, untilManaged } from './annoyance.ts';
+import {
+  type Annoyance,
+  eventually,
+  onBothSides,
+  type Scene,
+  type Store,
+  untilManaged,
+} from './annoyance.ts';
 import { DatabaseTwinStage } from './database-twin-stage.ts';
 import { startHaproxy } from './haproxy.ts';
-import { type Harm, refusalMs, violationsOf } from './oracle.ts';
-import { named, openings, plannedAnnoyances } from './plan.ts';
-import { managed, TwinStage } from './twin-stage.ts';
+import { holdPort } from './held-ports.ts';
+import { type Harm, refusalMs, type SideName, violationsOf } from './oracle.ts';
+import { named, plannedAnnoyances } from './plan.ts';
+import { httpEndpoint, managed, sentinelEndpoint, TwinStage } from './twin-stage.ts';
 import { Workload } from './workload.ts';
 
 export interface HarmlessOptions {
@@ -61,20 +69,25 @@ export async function runHarmless(options: HarmlessOptions): Promise<HarmlessRes
       stage,
       controller,
       workload,
+      moves: [],
       lengthMs: (least, most) => Math.round(chance.between(least, most)),
     };
+    const ports = await Promise.all([sentinelEndpoint, httpEndpoint].map((port) => holdPort(stage, port)));
+    cleanUps.push(...ports.map((port) => () => port.close()));
+    controller.sockets = ports;
     controller.start();
     await untilConfigured(scene);
-    await untilFenced(scene);
     await eventually('the programs to run', async () => workload.programsRun());
     const haproxy = startHaproxy(stage.folder);
     cleanUps.unshift(() => haproxy.kill('SIGKILL'));
     await eventually('every client to work', () => workload.check());
+    // The first message may have come before the first subscriber.
+    await workload.audit();
     // HAProxy takes every server for up until its agent has answered.
     workload.harms.splice(
       0,
       Number.POSITIVE_INFINITY,
-      ...workload.harms.filter(({ route }) => route !== 'HAProxy'),
+      ...workload.harms.filter(({ route, type }) => route !== 'HAProxy' && type !== 'loss'),
     );
     workload.start();
     return { folder: stage.folder, played: await playEpisodes(scene, options), counts: workload.counts() };
@@ -95,10 +108,11 @@ async function playEpisodes(
 ): Promise<Played[]> {
   const began = monotonicMs();
   const clock = (): string => `${((monotonicMs() - began) / 1_000).toFixed(1).padStart(6)} s`;
-  const [required, planned] = [named(only ?? openings[store]), plannedAnnoyances(seed, store)];
+  const hasTime = (): boolean => monotonicMs() - began < minutes * 60_000;
   const played: Played[] = [];
-  while (required.length > 0 || (only === undefined && monotonicMs() - began < minutes * 60_000)) {
-    const annoyance = required.shift() ?? planned.next().value;
+  for (const annoyance of only === undefined
+    ? plannedAnnoyances({ seed, store, minutes }, hasTime)
+    : named(only)) {
     tell(`${clock()}  ${annoyance.name}`);
     const episode = await playEpisode(scene, annoyance);
     played.push(episode);
@@ -117,12 +131,9 @@ const untilConfigured = ({ controller }: Scene): Promise<unknown> =>
     ),
   );
 
-/** The managed primary depends on its standby, as it does on an ordinary day. */
-const untilFenced = (scene: Scene): Promise<unknown> =>
-  eventually(
-    'the write fence',
-    async () => (await settingOf(scene, managed.primary, 'min-replicas-to-write')) === '1',
-  );
+/** Without the watchdog, Redis would have to fence itself, and would refuse writes when it loses its standby. */
+const untilWatched = ({ stage }: Scene): Promise<unknown> =>
+  eventually('the watchdog to hold the lease', () => stage.isWatched(managed.primary));
 
 async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> {
   const { stage, workload, controller } = scene;
@@ -130,21 +141,25 @@ async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> 
   const attempt = (what: string, work: Promise<unknown>): Promise<unknown> =>
     work.catch((error: Error) => failures.push(`${what}: ${error.message}`));
   await attempt('it could not begin', untilManaged(scene));
-  if (annoyance.losesStandby) await attempt('it could not begin', untilFenced(scene));
+  await attempt('it could not begin', untilWatched(scene));
+  const before = await rolesOf(scene);
   const from = monotonicMs();
   await attempt('it did not take effect', annoyance.play(scene));
   const window = { from, to: monotonicMs() };
-  const hasMoved = async (): Promise<boolean> => (await movedPrimaries(scene, from)).length > 0;
+  const moves = scene.moves.splice(0);
+  const replaced = async (): Promise<Harm[]> =>
+    replacedPrimaries(await rolesOf(scene), moves.length > 0 ? undefined : before, from);
   const isOver = async (): Promise<boolean> =>
-    ((await workload.check()) && (await isAsBefore(scene))) || hasMoved();
+    ((await workload.check()) && (await isAsBefore(scene))) || (await replaced()).length > 0;
   await attempt('no recovery', eventually('both sides to work as before', isOver));
-  const moves = await movedPrimaries(scene, from);
-  if (moves.length > 0) failures.push('the run ends here, since a primary was replaced');
-  const harms = [...workload.harms.splice(0), ...moves];
-  const { name, causes, losesStandby = false, outlastsFence = false } = annoyance;
+  await attempt('no audit', workload.audit());
+  const replacements = await replaced();
+  if (replacements.length > 0) failures.push('the run ends here, since a primary was replaced');
+  const harms = [...workload.harms.splice(0), ...replacements];
+  const { name, causes } = annoyance;
   if (causes !== undefined && !harms.some(({ side, cause }) => side === 'twin' && cause === causes))
     failures.push(`it did not take effect: the twin had no "${causes}"`);
-  const episode = { window, losesStandby, outlastsFence, harms };
+  const episode = { window, moves, harms };
   appendFileSync(
     join(stage.folder, 'episodes.jsonl'),
     `${JSON.stringify({ name, ended: new Date(), ...episode })}\n`,
@@ -169,22 +184,35 @@ async function isAsBefore({ stage }: Scene): Promise<boolean> {
   return (await Promise.all(links)).every((link) => link === 'up');
 }
 
-/** A promotion leaves a previous replication ID, so a move that was reversed shows too. */
-async function movedPrimaries({ stage }: Scene, from: number): Promise<Harm[]> {
-  const harms: Harm[] = [];
-  for (const { name: side, primary } of stage.sides) {
-    const { role, second_repl_offset: promotedAt } = await stage
-      .info(primary)
-      .catch((): Record<string, string> => ({}));
-    if (role !== 'master' || promotedAt !== '-1')
-      harms.push({
-        side,
-        type: 'interruption',
-        victim: 'primary',
-        cause: 'replaced',
-        from,
-        to: monotonicMs(),
-      });
-  }
-  return harms;
+interface Role {
+  readonly side: SideName;
+  readonly isPrimary: boolean;
+  /** A promotion leaves the offset at which the previous replication ID ended, so a move that was reversed shows too. */
+  readonly promotedAt: string | undefined;
 }
+
+/** Of the node on each side that is meant to be primary. */
+const rolesOf = (scene: Scene): Promise<Role[]> =>
+  onBothSides(scene, async ({ name: side, primary }) => {
+    const info = await scene.stage.info(primary).catch((): Record<string, string> => ({}));
+    return { side, isPrimary: info.role === 'master', promotedAt: info.second_repl_offset };
+  });
+
+/** `before` is absent if the annoyance has moved the primary away and back by request. */
+const replacedPrimaries = (
+  roles: readonly Role[],
+  before: readonly Role[] | undefined,
+  from: number,
+): Harm[] =>
+  roles
+    .filter(
+      ({ isPrimary, promotedAt }, at) => !isPrimary || (before && before[at]?.promotedAt !== promotedAt),
+    )
+    .map(({ side }) => ({
+      side,
+      type: 'interruption',
+      victim: 'primary',
+      cause: 'replaced',
+      from,
+      to: monotonicMs(),
+    }));

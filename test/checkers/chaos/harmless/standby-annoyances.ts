@@ -8,6 +8,7 @@ import {
   last,
   onBothSides,
   onPrimaries,
+  outlastLease,
   type Scene,
   untilInfo,
   withSetting,
@@ -30,9 +31,6 @@ const untilLagging = (scene: Scene): Promise<unknown> =>
 
 const startStandbys = (scene: Scene): Promise<unknown> =>
   onBothSides(scene, ({ standby }) => scene.stage.startRedis(standby));
-
-/** Longer than a refusal of writes may last. */
-export const outlastRefusal = (scene: Scene): Promise<void> => last(scene, 7_000, 10_000);
 
 export const whileStandbyIsStopped: During = async (scene, work) => {
   await onBothSides(scene, ({ standby }) => scene.stage.stopRedis(standby));
@@ -57,7 +55,7 @@ async function partition(scene: Scene): Promise<void> {
     onBothSides(scene, ({ primary, standby }) => scene.stage.weather(standby, primary, { cut }));
   await set(true);
   await untilLagging(scene);
-  await outlastRefusal(scene);
+  await outlastLease(scene);
   await set(false);
 }
 
@@ -71,15 +69,23 @@ const overflowBuffer = (scene: Scene): Promise<unknown> =>
     }),
   );
 
-const losses: readonly Annoyance[] = [
-  { name: 'standby-stopped', play: (scene) => whileStandbyIsStopped(scene, () => outlastRefusal(scene)) },
+export const standbyAnnoyances: readonly Annoyance[] = [
+  { name: 'standby-stopped', play: (scene) => whileStandbyIsStopped(scene, () => outlastLease(scene)) },
+  {
+    name: 'standby-killed',
+    play: async (scene) => {
+      await signalStandbys(scene, 'KILL');
+      await outlastLease(scene);
+      await startStandbys(scene);
+    },
+  },
   { name: 'standby-cannot-start', play: crashWithBrokenConfig },
   {
     name: 'standby-hangs',
     play: async (scene) => {
       await signalStandbys(scene, 'STOP');
       await untilLagging(scene);
-      await outlastRefusal(scene);
+      await outlastLease(scene);
       await signalStandbys(scene, 'CONT');
     },
   },
@@ -94,5 +100,3 @@ const losses: readonly Annoyance[] = [
       ),
   },
 ];
-
-export const standbyAnnoyances: readonly Annoyance[] = losses.map((one) => ({ ...one, losesStandby: true }));

@@ -1,11 +1,19 @@
 import { run } from '../../../e2e/lab/command.ts';
 import type { Weather } from '../../../support/network/passage.ts';
 import { stageAs } from '../chaos-stage.ts';
-import { type Annoyance, type During, eventually, last, onPrimaries, type Scene } from './annoyance.ts';
+import {
+  type Annoyance,
+  type During,
+  eventually,
+  last,
+  onPrimaries,
+  outlastLease,
+  type Scene,
+} from './annoyance.ts';
 import { disturbing, restartController } from './controller-annoyances.ts';
 import { DatabaseTwinStage } from './database-twin-stage.ts';
 import { whileSavesFail } from './redis-annoyances.ts';
-import { outlastRefusal, whileStandbyIsStopped } from './standby-annoyances.ts';
+import { whileStandbyIsStopped } from './standby-annoyances.ts';
 
 const warnLevel = 40;
 
@@ -80,8 +88,7 @@ export const storeAnnoyances: readonly Annoyance[] = [
   {
     name: 'controller-disk-full-and-standby-stopped',
     store: 'file',
-    losesStandby: true,
-    play: (scene) => whileDiskIsFull(scene, () => whileStandbyIsStopped(scene, () => outlastRefusal(scene))),
+    play: (scene) => whileDiskIsFull(scene, () => whileStandbyIsStopped(scene, () => outlastLease(scene))),
   },
   ...ofDatabase.map((one): Annoyance => ({ ...one, store: 'database' })),
 ];

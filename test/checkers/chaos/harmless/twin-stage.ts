@@ -1,4 +1,5 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Endpoint } from '../../../../controller/ports/redis-node.ts';
 import { attempt, run } from '../../../e2e/lab/command.ts';
@@ -15,8 +16,9 @@ export const clientAddress = '10.92.3.100';
 export const remoteAddress = '10.92.3.101';
 export const sentinelEndpoint: Endpoint = { host: controllerAddress, port: 26_379 };
 export const proxyEndpoint: Endpoint = { host: clientAddress, port: 6_380 };
-const httpPort = 8_080;
+export const httpEndpoint: Endpoint = { host: controllerAddress, port: 8_080 };
 const redisPort = 6_379;
+const redis8 = join(import.meta.dirname, '../../../../.cache/conda/redis-8');
 
 export interface Side {
   readonly name: SideName;
@@ -25,7 +27,7 @@ export interface Side {
 }
 
 export const managed: Side = { name: 'managed', primary: 'a', standby: 'b' };
-const twin: Side = { name: 'twin', primary: 'twin-a', standby: 'twin-b' };
+export const twin: Side = { name: 'twin', primary: 'twin-a', standby: 'twin-b' };
 
 /** What an operator has chosen for a busy cache, on top of Debian's file. */
 const redisConf = `save 3600 1
@@ -80,7 +82,8 @@ export class TwinStage extends LabStage {
   }
 
   protected get flags(): readonly string[] {
-    const ports = ['--sentinel', String(sentinelEndpoint.port), '--http', `${controllerAddress}:${httpPort}`];
+    const address = ({ host, port }: Endpoint): string => `${host}:${port}`;
+    const ports = ['--sentinel', address(sentinelEndpoint), '--http', address(httpEndpoint)];
     return [...ports, '--state-dir', join(this.folder, 'state')];
   }
 
@@ -90,6 +93,31 @@ export class TwinStage extends LabStage {
 
   programLog(machine: string): string {
     return readFileSync(this.root(machine, programLog), 'utf8');
+  }
+
+  /** Whether the installed node script's watchdog runs there, and holds a lease that the controller renews. */
+  async isWatched(node: string): Promise<boolean> {
+    const state = await readFile(this.root(node, `/run/understudy/${groupName}/state`), 'utf8').catch(
+      () => '',
+    );
+    return (
+      state.trim() === 'armed' && this.pidOf(node, `understudy-lease-${groupName}.service`) !== undefined
+    );
+  }
+
+  /** It runs from the next start. This build cannot notify systemd, and the unit may execute only below /usr/lib. */
+  async installRedis8(machine: string): Promise<void> {
+    const home = '/usr/lib/redis-8';
+    for (const file of ['bin/redis-server', 'lib/libssl.so.3', 'lib/libcrypto.so.3'])
+      await cp(join(redis8, file), this.root(machine, join(home, file)));
+    writeFileSync(
+      this.root(machine, `/etc/systemd/system/${redisUnit}.d/redis-8.conf`),
+      '[Service]\nType=exec\n',
+    );
+    await this.run(
+      machine,
+      `ln -sf ${home}/bin/redis-server /usr/bin/redis-server && systemctl daemon-reload`,
+    );
   }
 
   protected override async prepare(machine: string): Promise<void> {

@@ -1,11 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { monotonicMs } from '../../../../controller/demo/traffic/monotonic.ts';
+import { until } from '../../../support/redis/until.ts';
 import { Client } from './client.ts';
-import { clientKinds } from './client-kinds.ts';
-import type { Harm } from './oracle.ts';
+import { type ClientKind, clientKinds, isSubscriber } from './client-kinds.ts';
+import type { Harm, SideName } from './oracle.ts';
 import { ProgramWatch, programs } from './programs.ts';
-import { routesOf } from './routes.ts';
-import type { TwinStage } from './twin-stage.ts';
+import { Receipts } from './receipts.ts';
+import { type Route, routesOf } from './routes.ts';
+import { managed, type TwinStage } from './twin-stage.ts';
 
 const watchMs = 250;
 /** After a round that failed (ms). */
@@ -16,18 +18,25 @@ export class Workload {
   readonly clients: readonly Client[];
   /** Since the last episode was judged. */
   readonly harms: Harm[] = [];
+  readonly receipts: Readonly<Record<SideName, Receipts>>;
   readonly #stage: TwinStage;
+  readonly #routes: readonly Route[];
   readonly #watches = new Map<string, ProgramWatch>();
   #watchedAt = monotonicMs();
+  #auditedAt = monotonicMs();
+  /** The managed primary, and the node that it is moving to by request. */
+  #primary = managed.primary;
+  #target = managed.primary;
   #timer: NodeJS.Timeout | undefined;
   #isOver = false;
 
   constructor(stage: TwinStage) {
     this.#stage = stage;
-    const record = (harm: Harm): void => void this.harms.push(harm);
-    this.clients = routesOf(stage).flatMap((route) =>
-      clientKinds.map((kind) => new Client(kind, route, stage.password, record)),
-    );
+    this.#routes = routesOf(stage, () => [this.#primary, this.#target].includes(managed.standby));
+    const receiptsOf = (side: SideName): Receipts =>
+      new Receipts(this.#routes.filter((route) => route.side === side).map(({ name }) => name));
+    this.receipts = { managed: receiptsOf('managed'), twin: receiptsOf('twin') };
+    this.clients = clientKinds.flatMap((kind) => this.#clientsOf(kind));
     for (const { name, primary, standby } of stage.sides)
       for (const machine of [primary, standby])
         this.#watches.set(machine, new ProgramWatch(name, { isStandby: machine === standby }));
@@ -35,8 +44,7 @@ export class Workload {
 
   start(): void {
     this.#timer = setInterval(() => this.#watchPrograms(), watchMs);
-    for (const client of this.clients)
-      if (client.kind.paceMs !== undefined) void this.#keepBusy(client, client.kind.paceMs);
+    for (const client of this.clients) void this.#keepBusy(client, () => this.#isOver);
   }
 
   stop(): void {
@@ -53,7 +61,53 @@ export class Workload {
 
   programsRun(): boolean {
     this.#watchPrograms();
-    return this.#stage.sides.every(({ primary }) => this.#watches.get(primary)?.haveAllStarted);
+    return this.#primaries().every(([, primary]) => this.#watches.get(primary)?.haveAllStarted);
+  }
+
+  /** Resolves when the group's programs and clients work on this node. */
+  async follow(node: string): Promise<void> {
+    const [left, target] = [this.#watches.get(this.#primary), this.#watches.get(node)];
+    this.#target = node;
+    target?.promote();
+    const patience = { timeoutMs: 60_000, everyMs: 200 };
+    await until(`the programs to run on ${node}`, async () => target?.haveAllStarted, patience);
+    this.#watchPrograms();
+    left?.demote();
+    this.#primary = node;
+    await until(`the clients to work on ${node}`, () => this.check(), patience);
+  }
+
+  /** Records as harm what was acknowledged and is gone. */
+  async audit(): Promise<void> {
+    const from = this.#auditedAt;
+    this.#auditedAt = monotonicMs();
+    // The reply to a subscriber's PING comes after the messages that were sent before it.
+    const subscribers = this.clients.filter(({ kind }) => isSubscriber(kind) && kind.paceMs !== undefined);
+    for (const [side, primary] of this.#primaries()) {
+      const own = subscribers.filter(({ route }) => route.side === side);
+      const losses = await this.#stage.admin(primary, (admin) =>
+        this.receipts[side].audit(
+          (command, ...words) => admin.call(command, ...words),
+          () => Promise.all(own.map((client) => client.round())),
+        ),
+      );
+      for (const loss of losses) this.harms.push({ side, type: 'loss', ...loss, from, to: monotonicMs() });
+    }
+  }
+
+  /** Adds a kind of client on every route while the work runs. */
+  async withClients(kind: ClientKind, work: () => Promise<unknown>): Promise<void> {
+    const clients = this.#clientsOf(kind);
+    const rounds = await Promise.all(clients.map((client) => client.round()));
+    let isDone = false;
+    const busy = clients.map((client) => this.#keepBusy(client, () => isDone || this.#isOver));
+    try {
+      if (!rounds.every(Boolean)) throw new Error(`the ${kind.name} does not work`);
+      await work();
+    } finally {
+      isDone = true;
+      await Promise.all(busy);
+    }
   }
 
   /** Runs the work while no newcomer is connected. Chance would decide on which side it hits one. */
@@ -75,8 +129,22 @@ export class Workload {
     return Object.fromEntries([...ofClients, ...ofPrograms]);
   }
 
-  async #keepBusy(client: Client, paceMs: number): Promise<void> {
-    while (!this.#isOver) await delay((await client.round()) ? paceMs : Math.max(paceMs, retryMs));
+  #clientsOf(kind: ClientKind): Client[] {
+    const { password } = this.#stage;
+    const record = (harm: Harm): void => void this.harms.push(harm);
+    return this.#routes.map(
+      (route) => new Client(kind, route, { password, receipts: this.receipts[route.side], record }),
+    );
+  }
+
+  #primaries(): (readonly [SideName, string])[] {
+    return this.#stage.sides.map(({ name, primary }) => [name, name === 'managed' ? this.#primary : primary]);
+  }
+
+  async #keepBusy(client: Client, isDone: () => boolean): Promise<void> {
+    const { paceMs } = client.kind;
+    if (paceMs === undefined) return;
+    while (!isDone()) await delay((await client.round()) ? paceMs : Math.max(paceMs, retryMs));
     client.close();
   }
 
