@@ -3853,6 +3853,33 @@ spec:
                           resolvesAlike:
                             description: It reaches its primary at the same address as the controller does
                             type: boolean
+                      server:
+                        description: Its Redis process as last seen. After a restart, this shows whether it could have dropped writes
+                        type: object
+                        required:
+                          - runId
+                          - version
+                        properties:
+                          runId:
+                            description: run_id of the Redis process
+                            type: string
+                          version:
+                            description: The server and its version
+                            type: string
+                          modules:
+                            description: Its loaded modules
+                            type: array
+                            items:
+                              description: Name of a module
+                              type: string
+                          commands:
+                            description: How many commands it has
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          evicts:
+                            description: It would evict keys as a replica
+                            type: boolean
                       integrity:
                         description: Whether the node applied every write. Absent when nothing suggests otherwise
                         type: object
@@ -3861,11 +3888,12 @@ spec:
                           - errorReplies
                         properties:
                           fault:
-                            description: Why the replica lacks data despite its offset. A full resync clears it
+                            description: "Why the replica lacks data despite its offset. Unverified: it may, because a server that could drop writes has restarted. A full resync clears it"
                             type: string
                             enum:
                               - RejectedWrites
                               - MissingKeys
+                              - Unverified
                           runId:
                             description: run_id of the Redis process
                             type: string
@@ -3885,6 +3913,11 @@ spec:
                             enum:
                               - primary
                               - replica
+                          resyncs:
+                            description: Full resyncs that this process has needed for missing data
+                            type: integer
+                            format: int64
+                            minimum: 1
                           link:
                             description: Its last replication link, used to detect a full resync
                             type: object
@@ -4209,6 +4242,11 @@ spec:
                       type: integer
                       format: int64
                       minimum: 1
+                    disconnectedSubscribers:
+                      description: Subscribers that lost their connection in a planned change, and may have missed messages
+                      type: integer
+                      format: int64
+                      minimum: 1
                     preservedBytes:
                       description: Size of the preserved snapshot
                       type: integer
@@ -4433,6 +4471,11 @@ spec:
                         type: boolean
                       lostKeys:
                         description: Keys lost when the primary restarted without most of its data
+                        type: integer
+                        format: int64
+                        minimum: 1
+                      disconnectedSubscribers:
+                        description: Subscribers that lost their connection in a planned change, and may have missed messages
                         type: integer
                         format: int64
                         minimum: 1

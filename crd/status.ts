@@ -100,6 +100,11 @@ const transitionRecordSchema = z.strictObject({
     .min(1)
     .optional()
     .describe('Keys lost when the primary restarted without most of its data'),
+  disconnectedSubscribers: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('Subscribers that lost their connection in a planned change, and may have missed messages'),
   preservedBytes: bytes.optional().describe('Size of the preserved snapshot'),
   preserved: z
     .string()

@@ -29,6 +29,7 @@ export async function handOver(reach: Reach, from: GroupNode, to: GroupNode, ter
     () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
   if (claimed.kind !== 'done') return claimed;
+  await from.redis.surveyClients?.();
   const outcome = await swapRoles(reach, from, to, terms);
   if (terms.holdsWrites !== true) return outcome;
   if (outcome.kind === 'done') await untilContinued(reach, from, outcome.promoted);
@@ -46,6 +47,7 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Te
   const { knownErrorReplies, knownEvictedKeys } = terms;
   step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
   let promoted: History | undefined;
+  let detail: Details | undefined;
   while (!isEnd(step.next)) {
     const { stage, polls } = step.state;
     if (stage === 'drain' || (stage === 'poll' && polls > busyPolls)) await reach.clock.sleep(1);
@@ -54,17 +56,30 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Te
     if (step.next.run === 'dropClients') reach.promoted?.(to.name);
     const reply = await run(step.next, from, to, {
       linkMs,
+      keep: terms.keepSubscribers,
       pauseMs: terms.holdsWrites === true ? holdMs : undefined,
     });
     promoted ??= reply.promoted;
+    if (step.next.run === 'dropClients' && reply.kind === 'done') {
+      detail = reply.detail;
+      await dropLatecomers(reach, from, terms);
+    }
     step = advanceHandOver({ ...step.state, reserveMs: reserveMs() }, reply, reach.clock.now());
   }
   if (step.next.kind !== 'done') return step.next;
   return {
     kind: 'done',
-    detail: { writeGapMs: step.next.writeGapMs, polls: step.next.polls },
+    detail: { ...detail, writeGapMs: step.next.writeGapMs, polls: step.next.polls },
     ...(promoted && { promoted }),
   };
+}
+
+/** Writers that a proxy sends back to the old primary wait in its pause, and would get READONLY at its end. */
+async function dropLatecomers(reach: Reach, { redis }: GroupNode, terms: Terms): Promise<void> {
+  const lagMs = reach.proxyLagMs?.() ?? 0;
+  if (lagMs === 0) return;
+  await reach.clock.sleep(lagMs);
+  await redis.dropClients(terms.keepSubscribers);
 }
 
 /** A replica takes its primary's replication ID when it continues the stream. */
@@ -92,12 +107,20 @@ async function prepare(to: GroupNode, terms: Terms): Promise<Outcome> {
 
 const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;
 
+type Details = NonNullable<Extract<Outcome, { kind: 'done' }>['detail']>;
+
+interface RunTerms {
+  readonly linkMs: number;
+  readonly pauseMs: number | undefined;
+  readonly keep: Terms['keepSubscribers'];
+}
+
 async function run(
   command: HandOverCommand,
   from: GroupNode,
   to: GroupNode,
-  { linkMs, pauseMs }: { readonly linkMs: number; readonly pauseMs: number | undefined },
-): Promise<HandOverReply & { readonly promoted?: History }> {
+  { linkMs, pauseMs, keep }: RunTerms,
+): Promise<HandOverReply & { readonly promoted?: History; readonly detail?: Details }> {
   const node = command.node === 'from' ? from : to;
   switch (command.run) {
     case 'pauseWrites':
@@ -113,7 +136,7 @@ async function run(
     case 'resumeWrites':
       return node.redis.resumeWrites();
     case 'dropClients':
-      return node.redis.dropClients();
+      return node.redis.dropClients(keep);
   }
 }
 

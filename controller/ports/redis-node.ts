@@ -25,6 +25,8 @@ export interface RedisNodePort {
   observe(mayRecall?: boolean): Promise<RedisView>;
   claim(epoch: number): Promise<Outcome>;
   position(): Promise<Reply<ReplicationPosition>>;
+  /** A hint that a handover is about to pause writes here: finds out which clients its demotion must disconnect first. */
+  surveyClients?(): Promise<void>;
   /** CLIENT PAUSE ms WRITE. Gives the node's position after it, in the same round trip, since writers are waiting. */
   pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>>;
   /** CLIENT UNPAUSE, or FAILOVER ABORT if a FAILOVER holds the writes. */
@@ -90,6 +92,7 @@ export const redisReads = [
   'position',
   'savedFile',
   'signOfLife',
+  'surveyClients',
   'expectRoleChange',
   'allowanceMs',
   'onLost',

@@ -22,23 +22,43 @@ export interface ListedClient {
   readonly idleSeconds: number;
 }
 
-/**
- * The connections with a name that begins like a controller's. A CLIENT LIST has a line for each connection,
- * `id=3 addr=… name=… …` (https://redis.io/docs/latest/commands/client-list/). A name holds no spaces.
- */
+/** A line of CLIENT LIST, `id=3 addr=… name=… …` (https://redis.io/docs/latest/commands/client-list/). */
+export type ClientLine = string;
+
+export const linesOf = (answer: Answer | undefined): ClientLine[] =>
+  textOf(answer)
+    .split('\n')
+    .filter((line) => line.startsWith('id='));
+
+/** Empty if the server does not have the field. No value holds a space. */
+export function fieldOf(line: ClientLine, name: string): string {
+  const at = line.indexOf(` ${name}=`);
+  if (at < 0) return '';
+  const end = line.indexOf(' ', at + 1);
+  return line.slice(at + name.length + 2, end < 0 ? undefined : end);
+}
+
+export const idOf = (line: ClientLine): number => Number(line.slice('id='.length, line.indexOf(' ')));
+
+/** b: blocked, or held by a pause. P: subscribed. t: tracks keys. M and S: a replication link. */
+export const hasFlag = (line: ClientLine, flags: RegExp): boolean => flags.test(fieldOf(line, 'flags'));
+
+export const killById = (id: number): Command => ['client', 'KILL', 'ID', id];
+
+/** Runs commands whose reply may be long, without holding up the lasting connection. undefined: no answer in time. */
+export type Lister = (
+  commands: readonly Command[],
+  timeoutMs: number,
+) => Promise<readonly Answer[] | undefined>;
+
+/** The connections with a name that begins like a controller's. */
 export function controllersIn(answer: Answer | undefined): ListedClient[] {
-  const lines = textOf(answer).split('\n');
-  return lines
+  return linesOf(answer)
     .filter((line) => line.includes(' name=understudy:'))
-    .map((line) => {
-      const fields = line.split(' ');
-      const field = (name: string): string =>
-        fields.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1) ?? '';
-      return {
-        id: Number(field('id')),
-        name: field('name'),
-        address: field('addr'),
-        idleSeconds: Number(field('idle')),
-      };
-    });
+    .map((line) => ({
+      id: idOf(line),
+      name: fieldOf(line, 'name'),
+      address: fieldOf(line, 'addr'),
+      idleSeconds: Number(fieldOf(line, 'idle')),
+    }));
 }

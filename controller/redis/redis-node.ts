@@ -1,11 +1,12 @@
-import { type Outcome, refused, unknown } from '../../reconcilers/action.ts';
+import { type KeptSubscribers, type Outcome, refused, unknown } from '../../reconcilers/action.ts';
 import type { RedisData, RedisView } from '../../reconcilers/facts/observation.ts';
 import { redisTrouble } from '../../reconcilers/facts/why-silent.ts';
 import type { History } from '../../reconcilers/lineage/history.ts';
 import type { Endpoint, RedisNodePort, ReplicationPosition, Reply } from '../ports/redis-node.ts';
 import type { SignOfLife } from '../ports/sign-of-life.ts';
 import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
-import type { ListedClient } from './client-list.ts';
+import { fewClients, type ListedClient } from './client-list.ts';
+import { Demotion } from './clients/demotion.ts';
 import { ControllerList } from './controller-list.ts';
 import { EpochClaim, failureOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
@@ -23,7 +24,7 @@ import { Look } from './probe/look.ts';
 import { WriteTrial } from './probe/write-trial.ts';
 import { RedisReason } from './refusals.ts';
 import { dropLink, forceResync, killReplica } from './replication-link.ts';
-import { Demotion, killClients, LastLook, pauseCommands } from './role-change.ts';
+import { LastLook, pauseCommands } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
 import { type Connection, foreignView, garbledView } from './transport/connection.ts';
 import type { Deadline } from './transport/deadline.ts';
@@ -38,7 +39,11 @@ export class RedisNode implements Required<RedisNodePort> {
   readonly #held: HeldConnection;
   readonly #claim: EpochClaim;
   readonly #controllers: ControllerList;
-  readonly #demotion = new Demotion();
+  readonly #demotion = new Demotion({
+    send: (commands) => this.#send(commands),
+    list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
+    onKilled: () => this.#controllers.noteClientsKilled(),
+  });
   readonly #lastLook = new LastLook();
   readonly #commandTimeoutMs: number;
   readonly #connectTimeoutMs: number;
@@ -51,6 +56,7 @@ export class RedisNode implements Required<RedisNodePort> {
   readonly #link: LinkAddress;
   #reached: Pick<RedisData, 'ip' | 'isBehindProxy'> | undefined;
   #isGuarded = false;
+  #clients = 0;
 
   constructor(options: RedisNodeOptions) {
     this.#options = options;
@@ -83,13 +89,13 @@ export class RedisNode implements Required<RedisNodePort> {
   /** Looks in one round trip over the lasting connection. If that ends meanwhile, it connects and asks again. */
   async observe(mayRecall = false): Promise<RedisView> {
     const seen = await this.#link.notedIn(await this.#observe(mayRecall));
-    const view =
-      seen.state === 'answers' && this.#reached !== undefined ? { ...seen, ...this.#reached } : seen;
+    let view = seen.state === 'answers' && this.#reached !== undefined ? { ...seen, ...this.#reached } : seen;
     if (view.state === 'answers') {
-      this.#demotion.note(view);
       this.#isGuarded = view.guard?.isOn === true;
+      this.#clients = view.clients ?? 0;
+      const subscribers = this.#demotion.note(view);
+      if (subscribers !== undefined) view = { ...view, subscribers };
     }
-    if (this.#demotion.isKillDue) void this.dropClients();
     return this.#writes?.notedIn(view) ?? view;
   }
 
@@ -175,13 +181,15 @@ export class RedisNode implements Required<RedisNodePort> {
     const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1);
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
-    const reply = await opened.connection.run([...positionQuestions, ['info', 'stats']], deadline.left);
+    const own: Command[] = [...positionQuestions, ['info', 'stats']];
+    const reply = await opened.connection.run([...own, ...this.#demotion.questions], deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
     this.#lastLook.over(opened.connection);
     const answers = reply.kind === 'answered' ? reply.answers : [];
-    this.#demotion.notePosition(answers);
-    return positionIn(answers);
+    this.#demotion.take(answers.slice(own.length));
+    this.#demotion.notePosition(answers.slice(0, own.length));
+    return positionIn(answers.slice(0, own.length));
   }
 
   /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
@@ -192,9 +200,26 @@ export class RedisNode implements Required<RedisNodePort> {
     return replyOf(await opened.connection.run(commands, deadline.left));
   }
 
+  /** A long reply gets a connection of its own, so that no probe waits behind it. */
+  async #list(commands: readonly Command[], timeoutMs: number): Promise<readonly Answer[] | undefined> {
+    const reply =
+      this.#clients <= fewClients
+        ? await this.query(commands)
+        : replyOf(await this.#held.once(commands, timeoutMs));
+    return reply.kind === 'done' ? reply.value : undefined;
+  }
+
+  surveyClients(): Promise<void> {
+    // The programs are down meanwhile.
+    return this.#demotion.survey(this.#commandTimeoutMs / 2);
+  }
+
   async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
-    const reply = await this.#send([...pauseCommands(milliseconds), ...positionQuestions], 'looksAtIt');
-    return reply.kind === 'done' ? positionIn(reply.value.slice(1)) : reply;
+    const own = [...pauseCommands(milliseconds), ...positionQuestions];
+    const reply = await this.#send([...own, ...this.#demotion.questions], 'looksAtIt');
+    if (reply.kind !== 'done') return reply;
+    this.#demotion.take(reply.value.slice(own.length));
+    return positionIn(reply.value.slice(1, own.length));
   }
 
   async resumeWrites(heldBy?: 'pause' | 'failover'): Promise<Outcome> {
@@ -212,6 +237,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   async promote(pauseMs?: number): Promise<Outcome> {
+    this.#demotion.notePromotion();
     const reply = await this.#changeRole([...pauseCommands(pauseMs), ['replicaof', 'NO', 'ONE']]);
     return reply.kind === 'done' ? { kind: 'done', ...(reply.value && { promoted: reply.value }) } : reply;
   }
@@ -222,11 +248,8 @@ export class RedisNode implements Required<RedisNodePort> {
     return { kind: 'done', value: historyOfInfo(parseInfo(textOf(reply.value.at(-1)))) };
   }
 
-  async dropClients(): Promise<Outcome> {
-    if (this.#demotion.defersKill()) return { kind: 'done' };
-    const outcome = await this.#change(killClients, ['client', 'KILL', 'TYPE', 'pubsub']);
-    if (outcome.kind === 'done') this.#controllers.noteClientsKilled();
-    return outcome;
+  dropClients(keep?: KeptSubscribers): Promise<Outcome> {
+    return this.#demotion.dropClients(keep);
   }
 
   dropLink(): Promise<Outcome> {

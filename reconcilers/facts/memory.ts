@@ -28,6 +28,8 @@ export interface Progress {
   readonly unitsStoppedAt?: number;
   readonly unitsStartedAt?: number;
   readonly writeGapMs?: number;
+  /** How many the old primary had at the handover. */
+  readonly subscribers?: number;
   /** Why it cannot be finished, as an action refused it. */
   readonly refusal?: { readonly reason: string; readonly message: string };
   /** Fences that were tried and did not end as done. */

@@ -233,17 +233,24 @@ export function lossTexts(record: TransitionRecord): string[] {
   const unknown = isUnknown
     ? ['it is not known how many writes were lost: no controller saw what the old primary wrote last']
     : [];
-  const lines = record.lostBytes === undefined ? unknown : [lostText(record)];
+  const lines = [...(record.lostBytes === undefined ? unknown : [lostText(record)]), ...missedTexts(record)];
   if (record.preserved === undefined) return lines;
   const size = record.preservedBytes === undefined ? '' : ` (${formatBytes(record.preservedBytes)})`;
   return [...lines, `a snapshot of the old primary is kept at ${record.preserved}${size}`];
+}
+
+function missedTexts({ disconnectedSubscribers: count }: TransitionRecord): string[] {
+  if (count === undefined) return [];
+  const who = count === 1 ? '1 subscriber' : `${formatCount(count)} subscribers`;
+  return [`${who} had to reconnect, and may have missed messages`];
 }
 
 function lostText(record: TransitionRecord): string {
   const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
   const bytes = `${formatCount(lostBytes)} bytes of writes`;
   if (lostKeys !== undefined) return `about ${formatCount(lostKeys)} keys lost (at least ${bytes})`;
-  if (lostBytesExact !== false) return lostBytes === 0 ? 'nothing lost' : `${bytes} lost`;
+  const nothing = record.disconnectedSubscribers === undefined ? 'nothing lost' : 'no writes lost';
+  if (lostBytesExact !== false) return lostBytes === 0 ? nothing : `${bytes} lost`;
   const known = lostBytes === 0 ? 'nothing known to be lost' : `at least ${bytes} lost`;
   if (kind !== 'Failover') return known;
   if (lostBytesKnown !== true) return lostBytes === 0 ? known : `up to about ${bytes} may be lost (estimate)`;

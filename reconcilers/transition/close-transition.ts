@@ -12,6 +12,7 @@ import { withoutReturn } from './failed-attempt.ts';
 import { withRecord } from './history.ts';
 import { countedLosses } from './lost-writes.ts';
 import { isOnTrial } from './roll-back.ts';
+import { awaitsSubscribers, disconnectedSubscribers, subscriberTerms } from './subscribers.ts';
 
 /** The steps that remain of a change once its new node is primary. It is closed when none is left. */
 interface UnfinishedSteps {
@@ -34,7 +35,13 @@ export function unfinishedSteps(group: GroupFacts, { name: primary }: NodeFacts)
     (node) => !persisted.includes(node) && !release.includes(node),
   );
   return {
-    release: release.map((node) => ({ kind: 'repoint', node, to: primary, wasPrimary: true })),
+    release: release.map((node) => ({
+      kind: 'repoint',
+      node,
+      to: primary,
+      wasPrimary: true,
+      ...subscriberTerms(group, nodeOf(group, node)),
+    })),
     persist: unwritten.map((node) => ({ kind: 'persistRole', node })),
   };
 }
@@ -44,7 +51,7 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   const open = group.status.transition;
   if (open === undefined) return false;
   const primary = nodeOf(group, open.to);
-  if (primary.primary === undefined) return false;
+  if (primary.primary === undefined || awaitsSubscribers(group)) return false;
   const mayReturn = isPlanned(open) && open.cause !== Reason.PutBack;
   if (mayReturn ? isOnTrial(primary, group) : isPlanned(open) && areUnitsStarting(primary)) return false;
   return !remaining.some(belongsToChange);
@@ -80,6 +87,7 @@ export function closeTransition(group: GroupFacts): Status {
     completionTime: isoTime(group.now),
     ...timings(group.progress),
     ...countedLosses(group, open),
+    ...disconnectedSubscribers(group, open),
   };
   const kept =
     failedAttempt === undefined || failedAttempt.to === open.to

@@ -54,7 +54,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
   }
   switch (action.kind) {
     case 'handOver':
-      return { ...progress, handedOver: true, promotedAt: now, ...gap(outcome.detail) };
+      return { ...progress, handedOver: true, promotedAt: now, ...figures(outcome.detail) };
     case 'persistRole':
       return { ...progress, persisted: [...progress.persisted, action.node] };
     case 'promote':
@@ -119,9 +119,14 @@ export function isAliveThere(outcome: Outcome): boolean {
   return outcome.kind === 'refused' && outcome.reason === 'RedisAnswers';
 }
 
-function gap(detail: Readonly<Record<string, string | number>> | undefined): { writeGapMs?: number } {
-  const writeGapMs = detail?.writeGapMs;
-  return typeof writeGapMs === 'number' ? { writeGapMs } : {};
+function figures({
+  writeGapMs,
+  subscribers,
+}: Readonly<Record<string, string | number>> = {}): Pick<Progress, 'writeGapMs' | 'subscribers'> {
+  return {
+    ...(typeof writeGapMs === 'number' && { writeGapMs }),
+    ...(typeof subscribers === 'number' && { subscribers }),
+  };
 }
 
 /** A probe that stands in for one of another node. The sizes of their files are unrelated. */

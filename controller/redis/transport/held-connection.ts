@@ -48,8 +48,8 @@ export class HeldConnection {
   }
 
   /** Runs the commands over a separate connection, which is closed after them. */
-  once(commands: readonly Command[]): Promise<Answers> {
-    return Connection.once(this.#terms, commands);
+  once(commands: readonly Command[], commandTimeoutMs?: number): Promise<Answers> {
+    return Connection.once({ ...this.#terms, ...(commandTimeoutMs && { commandTimeoutMs }) }, commands);
   }
 
   /** Without a connection, they are dropped. */

@@ -132,7 +132,13 @@ for (const [what, terms, released, written] of unfinished)
     const { release, persist } = unfinishedSteps(group, nodeOf(group, 'ct101'));
     assert.deepEqual(
       release,
-      released.map((node) => ({ kind: 'repoint', node, to: 'ct101', wasPrimary: true })),
+      released.map((node) => ({
+        kind: 'repoint',
+        node,
+        to: 'ct101',
+        wasPrimary: true,
+        keepSubscribers: { exceptAt: [] },
+      })),
     );
     assert.deepEqual(
       persist,

@@ -1,0 +1,83 @@
+import type { Answer, Command } from '../answers.ts';
+import { textOf } from '../answers.ts';
+import { type ClientLine, countClients, fieldOf, hasFlag, idOf, linesOf, listById } from '../client-list.ts';
+import { Deadline } from '../transport/deadline.ts';
+
+/** Redis closes about 50 connections in a millisecond, so this many are worth a list. */
+export const crowdSize = 500;
+/** Each CLIENT KILL ID walks through all clients. With more active ones than this, closing them all is about as fast. */
+const maxActive = 1_000;
+/** Connections that are opened between the list and the pause have the next IDs. */
+const newcomers = 200;
+/** The longer (ms) a pause lasts, the likelier an idle client is to begin a blocking read, which no pause holds. */
+const trustedMs = 100;
+
+/** Commands that block although writes are paused. A module's may, too. */
+const blocksInPause = /^(xread$|wait)|\./;
+const blocks = /^(b[lrz]|xread|wait)/;
+
+const isBlocked = (line: ClientLine): boolean => hasFlag(line, /b/);
+
+const isActive = (line: ClientLine): boolean =>
+  Number(fieldOf(line, 'idle')) < 2 || isBlocked(line) || blocks.test(fieldOf(line, 'cmd'));
+
+/**
+ * Tells the active clients of a primary from the idle ones, so that closing those need not delay the promotion
+ * (docs/design/switchover.md#many-clients). It serves one handover.
+ */
+export class Crowd {
+  #active: readonly number[];
+  /** Blocked when the pause began; undefined before that. */
+  #blocked: ReadonlySet<number> | undefined;
+  /** Writers that wait for the end of the pause. REPLICAOF does not answer them. */
+  #held: readonly number[] | undefined;
+  #trusted: Deadline | undefined;
+
+  private constructor(active: readonly number[]) {
+    this.#active = active;
+  }
+
+  /** From a list of all clients. undefined: too many are active. */
+  static of(lines: readonly ClientLine[]): Crowd | undefined {
+    const active = lines.filter((line) => isActive(line) && !hasFlag(line, /[MSP]/)).map(idOf);
+    if (lines.length === 0 || active.length > maxActive) return undefined;
+    const last = lines.reduce((most, line) => Math.max(most, idOf(line)), 0);
+    return new Crowd([...active, ...Array.from({ length: newcomers }, (_, at) => last + 1 + at)]);
+  }
+
+  /** To follow CLIENT PAUSE in its round trip, and once more in the next. */
+  get questions(): readonly Command[] {
+    return this.#held === undefined && this.#active.length > 0 ? [countClients, listById(this.#active)] : [];
+  }
+
+  /** `known`: how many blocked clients the demotion disconnects anyway. */
+  take([count, listed]: readonly Answer[], known: number): void {
+    if (listed === undefined) return;
+    const lines = linesOf(listed).filter((line) => !hasFlag(line, /[MS]/));
+    const blocked = lines.filter(isBlocked);
+    const before = this.#blocked;
+    if (before !== undefined) {
+      const isHeld = (line: ClientLine) =>
+        !before.has(idOf(line)) && !blocksInPause.test(fieldOf(line, 'cmd'));
+      this.#held = blocked.filter(isHeld).map(idOf);
+      return;
+    }
+    this.#active = lines.filter((line) => isBlocked(line) || !hasFlag(line, /P/)).map(idOf);
+    this.#blocked = new Set(blocked.map(idOf));
+    // A client that the list showed as idle may have blocked since.
+    const total = Number(/\nblocked_clients:(\d+)/.exec(textOf(count))?.[1]);
+    if (total <= blocked.length + known) this.#trusted = new Deadline(trustedMs);
+  }
+
+  /** The clients to disconnect before REPLICAOF. undefined: all, since any of them may be blocked. */
+  get beforeDemotion(): readonly number[] | undefined {
+    if ((this.#trusted?.left ?? 0) === 0) return undefined;
+    const held = new Set(this.#held);
+    return this.#active.filter((id) => !held.has(id));
+  }
+
+  /** The clients to disconnect first once there is a new primary. */
+  get afterPromotion(): readonly number[] {
+    return this.#held ?? [];
+  }
+}
