@@ -1,16 +1,18 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { Lab } from '../lab/lab.ts';
 import { installPackages } from '../lab/lab-needs.ts';
 import { controllerAddress } from '../lab/lab-nodes.ts';
 import { LabPaths } from '../lab/lab-paths.ts';
 import { address } from '../scenarios/group-document.ts';
 import { Stage } from '../scenarios/stage.ts';
+import { applications } from './applications/applications.ts';
+import { compareApplications } from './applications/play.ts';
+import { type Comparison, problemsOf, systems } from './applications/verdict.ts';
 import type { Way } from './client-run.ts';
 import { HaProxy } from './haproxy.ts';
-import { jobQueues, playQueues, type QueueRow } from './job-queues.ts';
 import { build, libraries, missingPackages } from './libraries.ts';
 import { events, playWay, type Row } from './play-way.ts';
 
@@ -19,21 +21,28 @@ interface Flags {
   readonly keep?: boolean;
   readonly only?: readonly string[];
   readonly by?: readonly Way[];
+  readonly rounds: number;
 }
 
 const ways: readonly Way[] = ['address', 'sentinel', 'haproxy'];
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
+function parseCount(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('It must be a whole number of at least 1.');
+  return Number(text);
+}
+
 const flags = new Command('test:clients')
-  .description('Runs real client libraries, each as its README has it, and moves the primary under them.')
+  .description('Moves the primary under real client libraries, and compares job queues with Sentinel.')
   .option('--json', 'one JSON document as the last line of stdout')
   .option('--keep', 'keep the logs')
   .addOption(
     new Option('--only <name...>', 'only these libraries').choices(
-      [...libraries, ...jobQueues].map(({ name }) => name),
+      [...libraries, ...applications].map(({ name }) => name),
     ),
   )
   .addOption(new Option('--by <way...>', 'only these ways to the primary').choices(ways))
+  .option('--rounds <count>', 'how often each event is played under the job queues', parseCount, 10)
   .showHelpAfterError()
   .parse()
   .opts<Flags>();
@@ -87,12 +96,18 @@ async function playAll(lab: Lab, folder: string): Promise<readonly Row[]> {
   }
 }
 
-async function playWorkers(): Promise<readonly QueueRow[]> {
-  const chosen = jobQueues.filter(({ name }) => flags.only?.includes(name) ?? true);
+async function playApplications(folder: string): Promise<readonly Comparison[]> {
+  const chosen = applications.filter(({ name }) => flags.only?.includes(name) ?? true);
   if (chosen.length === 0) return [];
   const missing = await missingPackages(chosen.flatMap(({ packages }) => packages));
   if (missing.length > 0) await installPackages(missing, say);
-  return playQueues(chosen, say);
+  const comparisons = await compareApplications({ applications: chosen, rounds: flags.rounds, folder, say });
+  for (const row of comparisons)
+    for (const system of systems) {
+      const counts = Object.entries(row[system]).map(([what, count]) => `${count} ${what}`);
+      say(`${row.name}, ${row.event}, ${system}: ${counts.join(', ')}`);
+    }
+  return comparisons;
 }
 
 const lab = new Lab({ folder: join(LabPaths.shared, process.env.UNDERSTUDY_LAB ?? 'clients'), say });
@@ -100,22 +115,32 @@ const folder = await mkdtemp(join(tmpdir(), 'understudy-clients-'));
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.once(signal, () => void lab.clean().finally(() => process.exit(1)));
 let clients: readonly Row[] = [];
-let workers: readonly QueueRow[] = [];
+let comparisons: readonly Comparison[] = [];
 let problem: string | undefined;
 try {
   clients = await playAll(lab, folder);
-  workers = await playWorkers();
+  comparisons = await playApplications(folder);
+  const problems = problemsOf(comparisons);
   const bad = clients.filter(
     (row) => events.some((event) => row[event] === undefined) || (row.planned?.lost ?? 1) > 0,
   );
   if (bad.length > 0)
-    problem = `these did not follow, or lost writes: ${bad.map(({ name, by }) => `${name} by ${by}`).join(', ')}`;
-  if (flags.keep !== true) await rm(folder, { recursive: true });
+    problems.push(
+      `these did not follow, or lost writes: ${bad.map(({ name, by }) => `${name} by ${by}`).join(', ')}`,
+    );
+  if (problems.length > 0) problem = `${problems.join('; ')}; logs: ${folder}`;
+  else if (flags.keep === true) say(`logs: ${folder}`);
+  else await rm(folder, { recursive: true });
 } catch (cause) {
   problem = `${cause instanceof Error ? cause.message : cause}; logs: ${folder}`;
 }
 if (problem !== undefined) say(problem);
 const ok = problem === undefined;
+const workers = comparisons
+  .filter(({ event }) => event === 'switchover')
+  .map(({ name, understudy: { jobs, repeated } }) => ({ name, switchovers: flags.rounds, jobs, repeated }));
 if (flags.json === true)
-  process.stdout.write(`${JSON.stringify({ ok, clients, workers, ...(ok ? {} : { problem }) })}\n`);
+  process.stdout.write(
+    `${JSON.stringify({ ok, clients, workers, applications: comparisons, ...(ok ? {} : { problem }) })}\n`,
+  );
 process.exitCode = ok ? 0 : 1;

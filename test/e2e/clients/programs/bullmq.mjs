@@ -1,22 +1,20 @@
-// A BullMQ worker or producer. See job-queues.ts for the environment and the output.
+// A BullMQ worker or producer. See application-run.ts for the environment, the input and the output.
+import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';
 
-const { ROLE, PORT, NAME } = process.env;
-const connection = {
-  name: NAME,
-  sentinels: [{ host: '127.0.0.1', port: Number(PORT) }],
-  retryStrategy: (tries) => Math.min(tries * 10, 500),
-};
-const report = ({ message }) => console.error(message);
+const { QUEUE, SETTINGS, PASSWORD } = process.env;
+const connection = new Function('password', `${SETTINGS}\nreturn connection;`)(PASSWORD);
+const report = ({ message }) => console.log(`error ${message}`);
 
-if (ROLE === 'worker') {
-  const work = async ({ data }) => console.log(await delay(10, `done ${data.id}`));
-  new Worker('jobs', work, { connection }).on('error', report);
+if (QUEUE) {
+  const work = async ({ data }) => console.log(await delay(10, `done ${data.number}`));
+  new Worker(QUEUE, work, { connection }).on('error', report);
 } else {
-  const queue = new Queue('jobs', { connection }).on('error', report);
-  for (let id = 1; ; id += 1) {
-    await queue.add('job', { id }).then(() => console.log(`queued ${id}`), report);
-    await delay(100);
+  const queues = {};
+  for await (const line of createInterface({ input: process.stdin })) {
+    const [name, number] = line.split(' ');
+    queues[name] ??= new Queue(name, { connection }).on('error', report);
+    await queues[name].add('job', { number }).then(() => console.log(`queued ${number}`), report);
   }
 }
