@@ -105,6 +105,11 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
       return lasting === undefined ? memory : note({ newPassword: { ...action, refusal: lasting } });
     case 'disconnectClients':
       return isDone || lasting !== undefined ? note({ disconnectedFor: action.rotation }) : memory;
+    case 'resyncReplica':
+      // A small data set is copied before the next probe.
+      return isDone && known.integrity !== undefined
+        ? note({ integrity: { ...known.integrity, resyncsTo: action.replicationId } })
+        : memory;
     case 'endScript':
       // Whatever the reason was, trying the same again would only make the outage longer.
       return isDone ? memory : note({ scriptStays: true });
@@ -135,7 +140,6 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'readdress':
     case 'reconnectReplica':
     case 'resumeWrites':
-    case 'resyncReplica':
     case 'rotatePassword':
     case 'saveSnapshot':
     case 'setGuard':

@@ -35,6 +35,8 @@ export async function promote(
   if (terms.onlyIfPrimaryUnreachable === true && hearsItsPrimary(view)) return refusedAsHeard(node);
   if (terms.expectedData !== undefined && !stillHolds(view, terms.expectedData))
     return refused(Reason.RoleChanged, `${node.name} has changed since it was checked.`);
+  if (view.role === 'replica' && (view.errorReplies ?? 0) > (terms.knownErrorReplies ?? Infinity))
+    return refused(Reason.CandidateDataIncomplete, `${node.name} has rejected a write since it was checked.`);
   const open = await openToWrites(node, view);
   if (open.kind !== 'done') return open;
   // A controller may have paused the node's writes to copy its data, and not resumed them.

@@ -15,9 +15,10 @@ import {
 } from './observation.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
 import { heldUnits } from './programs/held-units.ts';
-import { integrityAfter } from './replication/integrity.ts';
+import { integrityAfter, integrityFromRecord, type KnownIntegrity } from './replication/integrity.ts';
 import { withOrigin } from './replication/node-journal.ts';
 import { hears, isIdle, isInSync } from './replication/replication-link.ts';
+import { serverOf } from './replication/server-abilities.ts';
 import { isCurrentOverride, type Situation } from './situation.ts';
 
 /** A node that no look reached. */
@@ -189,19 +190,25 @@ function withoutIdleUnit(
   return { ...node, runsOutsideUnit: true, host: rest };
 }
 
-/** A replica that lacks data is not in sync, whatever its offset. */
-function withIntegrity(
-  node: NodeFacts,
-  nodes: readonly NodeFacts[],
-  { status, memory }: Situation,
-): NodeFacts {
+const knownIntegrity = (name: string, { status, memory }: Situation): KnownIntegrity | undefined =>
+  memory.nodes[name]?.integrity ?? integrityFromRecord(status.nodes?.find((one) => one.name === name));
+
+/** A replica that lacks data, or may, is not in sync, whatever its offset. */
+function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: Situation): NodeFacts {
   const { name, data, follows } = node;
-  const before = memory.nodes[name]?.integrity ?? status.nodes?.find((one) => one.name === name)?.integrity;
-  const source = nodes.find((one) => one.name === follows)?.primary;
-  const integrity = integrityAfter(before, {
+  const { currentPrimary } = situation.status;
+  const upstream = othersThan(nodes, node)
+    .filter((one) => one.name === follows || one.name === currentPrimary)
+    .flatMap((one) => [
+      knownIntegrity(one.name, situation)?.server ?? [],
+      (one.data && serverOf(one.data)) ?? [],
+    ])
+    .flat();
+  const integrity = integrityAfter(knownIntegrity(name, situation), {
     data,
-    source,
-    isRecordedPrimary: status.currentPrimary === name,
+    source: nodes.find((one) => one.name === follows)?.primary,
+    isRecordedPrimary: currentPrimary === name,
+    upstream,
   });
   if (integrity === undefined) return node;
   return { ...node, integrity, inSyncWith: integrity.fault === undefined ? node.inSyncWith : undefined };

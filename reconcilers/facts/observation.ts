@@ -51,14 +51,18 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly keys: number;
   /** Keys without a TTL. */
   readonly persistentKeys?: number;
-  /** Commands from its primary that failed (`unexpected_error_replies`); undefined in a brief probe. */
+  /** Commands from its primary that failed (`unexpected_error_replies`). */
   readonly errorReplies?: number;
   /** Keys that it has evicted since its start (`evicted_keys`). */
   readonly evictedKeys?: number;
   /** It applies `maxmemory` as a replica too (`replica-ignore-maxmemory no`). */
   readonly evictsAsReplica?: boolean;
-  /** Full resyncs that it has served (`sync_full`); undefined in a brief probe. */
+  /** Full resyncs that it has served (`sync_full`). */
   readonly fullResyncs?: number;
+  /** It writes the snapshot of a full resync to its disk (`repl-diskless-sync no`). */
+  readonly syncsViaDisk?: boolean;
+  /** `COMMAND COUNT`; undefined where the server does not say. */
+  readonly commands?: number;
   /** Names of its loaded modules; undefined when there is none. */
   readonly modules?: readonly string[];
   readonly usedMemoryBytes: number;

@@ -86,10 +86,17 @@ function placed(group: GroupFacts, { name }: NodeFacts): UnitStart {
   return { actions: [...stops, ...actions], ...blocked };
 }
 
-const promotion = (group: GroupFacts, from: NodeFacts, { name, data }: NodeFacts): Effect => ({
+const promotion = (
+  group: GroupFacts,
+  from: NodeFacts,
+  { name, data, replica, integrity }: NodeFacts,
+): Effect => ({
   kind: 'promote',
   node: name,
   evenWhileSyncing: from.primary !== undefined || (from.name === name && followsOlderData(group, from)),
   ...(data === undefined ? {} : { expectedData: historyOf(data) }),
+  // The old primary may send more writes until its fence. The faults of a node whose data is accepted do not matter.
+  ...(replica?.errorReplies !== undefined &&
+    integrity?.fault === undefined && { knownErrorReplies: replica.errorReplies }),
   onlyIfPrimaryUnreachable: from.data === undefined,
 });

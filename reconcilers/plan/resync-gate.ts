@@ -27,6 +27,8 @@ function without(plan: Plan, unsafe: Effect, at: number): Plan {
 
 function isSafe(group: GroupFacts, action: Effect, actions: readonly Effect[], index: number): boolean {
   if (action.kind === 'repoint') return mayRepoint(group, action, actions.slice(0, index));
+  if (action.kind === 'resyncReplica')
+    return mayCopy(group, nodeOf(group, action.node), nodeOf(group, action.to));
   return action.kind !== 'admitReplicas' || mayAdmit(group, action, actions);
 }
 

@@ -10,6 +10,7 @@ import { unfinishedSteps } from '../transition/close-transition.ts';
 import { guardActions } from './admission.ts';
 import { fencesAgain } from './fence-old-primary.ts';
 import { makeReplicas } from './followers.ts';
+import { forcedResync } from './forced-resync.ts';
 import { pinLinks } from './pinned-links.ts';
 import type { Plan } from './plan.ts';
 import { outdatedRestarts } from './programs/outdated-programs.ts';
@@ -75,7 +76,9 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const saves = saveRetries(group, primary);
   const checks = rehearsals(group, primary);
   const buffer = bufferChanges(group);
+  const resync = forcedResync(group, primary);
   const repairs = [
+    ...resync.repairs,
     ...buffer.repairs,
     ...saves.repairs,
     ...checks.repairs,
@@ -99,6 +102,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...buffer.actions,
       ...endSyncDelay(group, primary),
       ...backlogChanges(group),
+      ...resync.actions,
     ],
     notFollowing: replicas.notFollowing,
     ...(repairs.length === 0 ? {} : { repairs }),

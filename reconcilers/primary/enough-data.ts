@@ -5,7 +5,8 @@ import { lastSightOf, pastOf, sightAheadOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import { redisCommands } from '../facts/redis-command.ts';
-import { missingModules } from '../facts/replication/integrity.ts';
+import { resyncObstacle } from '../facts/replication/full-resync.ts';
+import { isOlder, missingModules } from '../facts/replication/server-abilities.ts';
 import { unreplicatedMs } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
@@ -163,15 +164,19 @@ export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   if (fault === undefined || node.name === from.name || (accepted && !planned)) return undefined;
   // An incomplete replica is still better than a primary that came back with even less.
   if (rescues && hasMoreKeys(data, from.data)) return undefined;
-  const fact =
-    fault === 'RejectedWrites'
-      ? `${node.name} rejected writes from its primary, so it lacks data. The log of its Redis names the commands; check its modules, version and rename-command.`
-      : node.integrity?.evictedAs === 'replica'
-        ? `${node.name} evicted keys that its primary still has, so it lacks data. Set replica-ignore-maxmemory to yes there.`
-        : `${node.name} has fewer keys than its primary at the same replication offset, so it lacks data.`;
-  const advice = say`${fact}${differences(candidacy)}${howToResync(candidacy)}`;
+  const advice = say`${whatItLacks(node)}${differences(candidacy)}${howToResync(candidacy)}`;
   return orGiveUp(candidacy, { reason: Reason.CandidateDataIncomplete, ...advice });
 };
+
+function whatItLacks({ name, integrity }: NodeFacts): string {
+  if (integrity?.fault === 'Unverified')
+    return `${name} may lack data: before its restart it could drop writes of its primary, as an older Redis does, and the restart has reset the counters that would show it.`;
+  if (integrity?.fault === 'RejectedWrites')
+    return `${name} rejected writes from its primary, so it lacks data. The log of its Redis names the commands; check its modules, version and rename-command.`;
+  return integrity?.evictedAs === 'replica'
+    ? `${name} evicted keys that its primary still has, so it lacks data. Set replica-ignore-maxmemory to yes there.`
+    : `${name} has fewer keys than its primary at the same replication offset, so it lacks data.`;
+}
 
 /** Likely causes, as sentences with a leading space. */
 function differences({ node, data, from }: Candidacy): string {
@@ -183,8 +188,16 @@ function differences({ node, data, from }: Candidacy): string {
 }
 
 /** A promotion changes the replication ID, which rules out a partial resync. No client can write within the transaction. */
-function howToResync({ group, node, from, isStale }: Candidacy): Advice | string {
+function howToResync({ group, node, data, from, isStale }: Candidacy): Advice | string {
   if (from.primary === undefined || from.spec === undefined || isStale) return '';
+  const obstacle = resyncObstacle(group, node, from);
+  if (obstacle === undefined) return ' The controller gives it a full resync.';
+  if (obstacle === 'primaryDisk')
+    return ` It needs a full resync, which waits until ${from.name} can write a snapshot.`;
+  if (obstacle === 'cannotLoad') {
+    const fix = isOlder(data, from.primary) ? `Install ${from.primary.version}` : 'Load every module';
+    return ` ${fix} on ${node.name}: it needs a full resync, and may not be able to load the data before that.`;
+  }
   if (node.replica !== undefined && node.replica.link !== 'up') return '';
   const { host, port } = from.spec.redis;
   const resync = redisCommands(group.spec, node, [

@@ -149,10 +149,10 @@ reasons:
       left: a node without that command
       ground: reach
   CandidateDataIncomplete:
-    meaning: "The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, it evicted keys, or it has fewer keys at the same offset."
-    remedy: Read its Redis log, align modules, version and `rename-command` with the primary, set `replica-ignore-maxmemory yes`, and resync it as the message says.
+    meaning: "The standby lacks data: a full resync failed after it dropped its keys, it rejected replicated writes, it evicted keys, or it has fewer keys at the same offset. Or it may: it has restarted after running a server that can drop its primary's writes, such as an older one."
+    remedy: Read its Redis log, align modules, version and `rename-command` with the primary, and set `replica-ignore-maxmemory yes`. The controller then resyncs it, or the message gives the command.
     advice: judgement
     repaired:
-      partly: Redis repeats a failed resync
-      left: the forced resync after you have fixed the cause
-      ground: notBuilt
+      partly: forces a full resync (`repair.incompleteData`)
+      left: a cause that is still there, such as an older server
+      ground: reach

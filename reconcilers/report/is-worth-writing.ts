@@ -71,8 +71,17 @@ const hiccupMs = 3_000;
 export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryVerdict): boolean {
   const since = group.memory.nodes[verdict.current ?? '']?.redisDownSince;
   const isDying = verdict.analysis?.verdict === 'wait' && since !== undefined && group.now - since < deathMs;
-  return isDying || (isCalm(before, group, verdict) && hasStalledStandby(before, group));
+  const mayPass = isDying || (isCalm(before, group, verdict) && hasStalledStandby(before, group));
+  return mayPass && !hasNewFault(before, group);
 }
+
+/** Once the replica and the controller have restarted, only status shows that the replica has dropped writes. */
+const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolean =>
+  nodes.some(
+    ({ name, integrity }) =>
+      integrity?.fault !== undefined &&
+      integrity.fault !== recorded?.find((node) => node.name === name)?.integrity?.fault,
+  );
 
 /** Whether only a standby has changed. An edit or a change of primary is reported at once. */
 function isCalm(

@@ -188,8 +188,6 @@ const progress: Tolerance = new Map([
     'unsavedChanges',
   ),
   ...numbers('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
-  // A brief probe lacks these two.
-  ...anything('errorReplies', 'fullResyncs'),
 ]);
 
 /** Only a complete probe reads these gauges. They have limits of their own, but start no timer except through memory. */

@@ -10,10 +10,7 @@ import {
   viewOfInfo,
 } from './info.ts';
 
-/**
- * The fields outside `positionSections`, which hardly change while a server runs, or matter little for seconds.
- * The replication counters in `stats` are compared between nodes, so an old value is worse than none.
- */
+/** The fields outside the sections that are asked for. They hardly change while a server runs, or matter little for seconds. */
 const recalled: readonly InfoField[] = [
   'redis_version',
   'valkey_version',
@@ -25,9 +22,7 @@ const recalled: readonly InfoField[] = [
   'maxmemory',
   'mem_not_counted_for_evict',
   'errorstat_OOM',
-  'evicted_keys',
   'connected_clients',
-  'rejected_connections',
 ];
 
 /** Long texts that a view keeps, and that rarely change. */
@@ -45,7 +40,8 @@ interface Known {
  * A look at a server that was asked everything a moment ago: the settings and the like are recalled.
  */
 export class BriefLook {
-  static readonly question: Command = ['info', ...positionSections];
+  /** Only `stats` shows that a replica has dropped writes, which any probe may be the last to see. */
+  static readonly question: Command = ['info', ...positionSections, 'stats'];
 
   #known: Known | undefined;
 

@@ -96,6 +96,8 @@ export type BesideInfo = Pick<
   | 'priority'
   | 'isUnannounced'
   | 'evictsAsReplica'
+  | 'syncsViaDisk'
+  | 'commands'
   | 'replicationLogin'
   | 'password'
   | 'guard'

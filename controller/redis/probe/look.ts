@@ -7,6 +7,7 @@ import type { NodePassword } from '../node-password.ts';
 import { isConnecting, isInHandshake, linkQuestion } from '../replication-link.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
 import { BriefLook } from './brief-look.ts';
+import { CommandCount } from './command-count.ts';
 import { CommandTrial } from './command-trial.ts';
 import { type BesideInfo, modulesIn, parseInfo, viewOfInfo } from './info.ts';
 import { UnappendedWrites } from './unappended-writes.ts';
@@ -37,6 +38,7 @@ const ownSettings = [
   'replica-priority',
   'replica-announced',
   'replica-ignore-maxmemory',
+  'repl-diskless-sync',
   'masterauth',
   'masteruser',
   'aclfile',
@@ -45,6 +47,7 @@ const ownSettings = [
 /** Optional questions: not every look asks them, or the user may lack the right. A refusal does not mean that the node is ill. */
 const asides: ReadonlySet<Command> = new Set([
   UserList.question,
+  CommandCount.question,
   ...CommandTrial.questions,
   ...GuardProbe.questions,
   linkQuestion,
@@ -76,6 +79,7 @@ export class Look {
   readonly #terse: readonly Command[];
   readonly #users = new UserList();
   readonly #trial = new CommandTrial();
+  readonly #count = new CommandCount();
   readonly #brief = new BriefLook();
   readonly #unappended = new UnappendedWrites();
   readonly #guard: GuardProbe | undefined;
@@ -109,6 +113,7 @@ export class Look {
     const optional = [
       ...(this.#users.isDue() ? [UserList.question] : []),
       ...(this.#trial.isDue(connection, this.#users.known) ? CommandTrial.questions : []),
+      ...(this.#count.isDue(connection) ? [CommandCount.question] : []),
       ...(this.#isLinkDown ? [linkQuestion] : []),
     ];
     const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
@@ -149,6 +154,7 @@ export class Look {
     if (users !== undefined) this.#users.take(users);
     const trials = CommandTrial.questions.map(answerTo);
     if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.known, trials);
+    this.#count.take(connection, answerTo(CommandCount.question));
     this.#guard?.take(connection, answerTo);
     this.#linkStep = answerTo(linkQuestion);
     const own = answers.filter((_, at) => !asides.has(commands[at] ?? linkQuestion));
@@ -177,6 +183,7 @@ export class Look {
       priority: Number(shown.get('replica-priority') ?? 0),
       ...(shown.get('replica-announced') === 'no' && { isUnannounced: true }),
       ...(shown.get('replica-ignore-maxmemory') === 'no' && { evictsAsReplica: true }),
+      ...(shown.get('repl-diskless-sync') === 'no' && { syncsViaDisk: true }),
       config,
       ...modulesIn(textOf(info)),
       ...(this.#users.known === undefined ? {} : { users: this.#users.known }),
@@ -185,6 +192,7 @@ export class Look {
       ...(this.#guard && { guard: this.#guard.view(info, shown, isConnecting(this.#linkStep)) }),
       ...(certificate && { certificate }),
       ...this.#trial.found,
+      ...this.#count.found,
     };
     if (changes !== this.#changes) this.#guard?.forget();
     const fields = parseInfo(textOf(info));

@@ -84,7 +84,9 @@ function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode
   const before = memory.setbacks;
   if (data?.role === 'primary' || group.status.transition !== undefined) return undefined;
   const known = before ? before.resyncs : onRecord(group, name, Reason.ResyncFailing);
-  const { count = 0, until } = hasRestarted(node) ? {} : (known ?? {});
+  // A replica that drops writes again is not in sync, although its resync has succeeded.
+  const hasSucceeded = before !== undefined && node.integrity?.resyncs !== memory.integrity?.resyncs;
+  const { count = 0, until } = hasRestarted(node) || hasSucceeded ? {} : (known ?? {});
   const hasBegun = probed.isSyncing && before?.isSyncing !== true;
   // A replica may begin anew between two probes.
   const unseen = (probed.fullResyncs ?? 0) - (before?.fullResyncs ?? Number.POSITIVE_INFINITY);

@@ -1,5 +1,7 @@
-import type { Integrity } from '../../../crd/status/integrity-status.ts';
+import type { Integrity, ServerRecord } from '../../../crd/status/integrity-status.ts';
+import type { NodeStatus } from '../../../crd/status.ts';
 import type { PrimaryView, ReplicaView, ServerView } from '../observation.ts';
+import { mayDropWrites, serverOf } from './server-abilities.ts';
 
 /**
  * A primary sends its evictions to its replicas as deletions. A replica that evicts by itself
@@ -34,11 +36,14 @@ function evictionsOnRecord(known: Evictions): Omit<Evictions, 'evictsAsReplica'>
   return evictedAs === undefined ? { evictedKeys } : { evictedAs };
 }
 
-/** With the values that status does not store. */
+/** With the values that status stores elsewhere, or not at all. */
 export type KnownIntegrity = Integrity &
   Evictions & {
-    /** The replica's offset at the last comparison. */
-    readonly offset?: number | undefined;
+    readonly server?: ServerRecord | undefined;
+    /** The start of the replica's backlog at the last comparison. */
+    readonly backlogStart?: number | undefined;
+    /** A replication ID that this process can get only by a full resync. */
+    readonly resyncsTo?: string | undefined;
   };
 
 interface Probe {
@@ -46,6 +51,8 @@ interface Probe {
   /** The primary that the node replicates from, if it is reachable. */
   readonly source: PrimaryView | undefined;
   readonly isRecordedPrimary: boolean;
+  /** The servers that it may have replicated from since it was last seen, reachable or not. */
+  readonly upstream?: readonly ServerRecord[];
 }
 
 /**
@@ -53,8 +60,31 @@ interface Probe {
  * outlasts a restart: that resets the counters, but a partial resync does not bring the dropped writes back.
  */
 export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe): KnownIntegrity | undefined {
-  const { data, source, isRecordedPrimary } = probe;
+  const { data } = probe;
   if (data === undefined) return before;
+  const known = faultAfter(afterRestart(before, data, probe), data, probe);
+  const server = serverOf(data);
+  return server === undefined ? known : { runId: data.runId, errorReplies: 0, ...known, server };
+}
+
+/** The last counters of a process are never read. That matters if it was a server that can drop its primary's writes. */
+function afterRestart(
+  before: KnownIntegrity | undefined,
+  { runId }: ServerView,
+  { upstream = [] }: Probe,
+): KnownIntegrity | undefined {
+  if (before === undefined || (before.server ?? before).runId === runId) return before;
+  const { resyncs: _count, resyncsTo: _id, ...rest } = before;
+  const { server } = before;
+  const isInDoubt = server !== undefined && upstream.some((primary) => mayDropWrites(server, primary));
+  return isInDoubt && before.fault !== 'RejectedWrites' ? { ...rest, fault: 'Unverified' } : rest;
+}
+
+function faultAfter(
+  before: KnownIntegrity | undefined,
+  data: ServerView,
+  { source, isRecordedPrimary }: Probe,
+): KnownIntegrity | undefined {
   const { runId } = data;
   const counted = before?.runId === runId ? before.errorReplies : 0;
   const errorReplies = data.errorReplies ?? counted;
@@ -65,18 +95,21 @@ export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe)
     if (isRecordedPrimary && (isTracked || errorReplies > 0)) return { runId, errorReplies, ...evictions };
     return before?.runId === runId && before.evictedAs !== 'replica' ? { ...before, ...evictions } : before;
   }
-  const lasting = before === undefined || wasResynced(before, data, source) ? undefined : before;
+  const isResynced = before?.fault !== undefined && wasResynced(before, data, source);
+  const lasting = isResynced ? undefined : before;
+  const resyncs = (before?.resyncs ?? 0) + (isResynced && before.fault !== 'Unverified' ? 1 : 0);
+  const counts = { ...evictions, ...(resyncs > 0 && { resyncs }) };
   const hasRejected = errorReplies > 0 && errorReplies !== counted;
   const isEvicted = lasting?.evictedAs === 'replica' || hasEvicted(before, data);
-  const fault =
-    hasRejected || lasting?.fault === 'RejectedWrites'
-      ? 'RejectedWrites'
-      : missingKeys(lasting?.fault, { isEvicted, replica: data, source });
-  if (fault === undefined) return isTracked ? { runId, errorReplies, ...evictions } : undefined;
+  const fault = hasRejected
+    ? 'RejectedWrites'
+    : missingKeys(lasting?.fault, { isEvicted, replica: data, source });
+  if (fault === undefined) return isTracked ? { runId, errorReplies, ...counts } : undefined;
   const rest = {
     ...(before && withoutEvictions(before)),
-    ...evictions,
+    ...counts,
     ...(isEvicted && { evictedAs: 'replica' as const }),
+    resyncsTo: awaitedHistory(data, source) ?? lasting?.resyncsTo,
   };
   const baseline = isComparable(data, source) ? baselineOf(data, source) : {};
   // safeguard: remember-fault
@@ -99,7 +132,9 @@ function missingKeys(
   known: Integrity['fault'],
   { isEvicted, replica, source }: Comparison,
 ): Integrity['fault'] {
+  if (known === 'RejectedWrites') return known;
   if (isEvicted) return 'MissingKeys';
+  if (known === 'Unverified') return known;
   if (source?.replicationId !== replica.replicationId || source.offset !== replica.offset) return known;
   if (replica.link === 'syncing') return known;
   return lacksKeys(replica, source) ? 'MissingKeys' : undefined;
@@ -114,40 +149,57 @@ export const lacksKeys = ({ persistentKeys: own }: Counted, { persistentKeys: al
 const isComparable = (replica: ReplicaView, source: PrimaryView | undefined): source is PrimaryView =>
   replica.link === 'up' && replica.errorReplies !== undefined && source?.fullResyncs !== undefined;
 
-const baselineOf = ({ runId, offset }: ReplicaView, source: PrimaryView): Partial<KnownIntegrity> => ({
-  offset,
+const baselineOf = ({ runId, backlogStart }: ReplicaView, source: PrimaryView): Partial<KnownIntegrity> => ({
+  backlogStart,
   link: { runId, primaryRunId: source.runId, fullResyncs: source.fullResyncs ?? 0 },
 });
 
-/** Redis counts full resyncs on the primary only, for all replicas together. A new backlog shows whose it was. */
+/** The primary's replication ID, if the replica is in a full resync or cannot avoid one. */
+function awaitedHistory(replica: ReplicaView, source: PrimaryView | undefined): string | undefined {
+  if (source === undefined || replica.link === 'up') return undefined;
+  const mayContinue = [source.replicationId, source.previousReplicationId].includes(replica.replicationId);
+  return replica.link === 'syncing' || !mayContinue ? source.replicationId : undefined;
+}
+
+/**
+ * Redis counts full resyncs on the primary only, for all replicas and backups together. So the replica's own process must
+ * show one: it was seen on the way, or it has a new backlog. The start of a full backlog moves with every write.
+ */
 function wasResynced(
-  { link, offset }: KnownIntegrity,
+  { link, backlogStart, resyncsTo }: KnownIntegrity,
   replica: ReplicaView,
   source: PrimaryView | undefined,
 ): boolean {
-  if (!isComparable(replica, source) || link === undefined) return false;
-  const isSamePrimary = link.primaryRunId === source.runId;
-  if ((source.fullResyncs ?? 0) <= (isSamePrimary ? link.fullResyncs : 0)) return false;
-  if (link.runId !== replica.runId) return true;
-  return offset !== undefined && ((replica.backlogStart ?? 0) > offset || replica.offset < offset);
+  if (replica.link === 'up' && replica.replicationId === resyncsTo) return true;
+  if (!isComparable(replica, source) || link?.runId !== replica.runId) return false;
+  if ((source.fullResyncs ?? 0) <= (link.primaryRunId === source.runId ? link.fullResyncs : 0)) return false;
+  if (backlogStart === undefined || replica.backlogStart === undefined) return false;
+  const size = Number(replica.config['repl-backlog-size'] ?? Number.POSITIVE_INFINITY);
+  return replica.backlogStart !== backlogStart && replica.offset - replica.backlogStart + 1 < size;
 }
+
+type Recorded = Pick<NodeStatus, 'integrity' | 'server'>;
 
 /** The part that status stores. The counter of a faulty replica may grow with every write, so it is not updated. */
 export function integrityOnRecord(
   known: KnownIntegrity | undefined,
   recorded: Integrity | undefined,
-): { integrity?: Integrity } {
+): Recorded {
   if (known === undefined) return {};
-  const { offset: _, ...rest } = withoutEvictions(known);
-  const evictions = evictionsOnRecord(known);
-  if (known.fault === undefined && known.errorReplies === 0 && Object.keys(evictions).length === 0) return {};
-  const integrity = { ...rest, ...evictions };
+  const { backlogStart: _start, resyncsTo: _id, server, ...rest } = withoutEvictions(known);
+  const integrity = { ...rest, ...evictionsOnRecord(known) };
+  const { runId: _runId, errorReplies, ...notable } = integrity;
+  if (errorReplies === 0 && Object.keys(notable).length === 0) return { ...(server && { server }) };
   const isStillFaulty =
     known.fault !== undefined && recorded?.fault === known.fault && recorded.runId === known.runId;
-  return { integrity: isStillFaulty ? { ...integrity, errorReplies: recorded.errorReplies } : integrity };
+  return {
+    ...(server && { server }),
+    integrity: isStillFaulty ? { ...integrity, errorReplies: recorded.errorReplies } : integrity,
+  };
 }
 
-/** The modules of `reference` that the server has not loaded. */
-export function missingModules({ modules = [] }: ServerView, reference: ServerView | undefined): string[] {
-  return (reference?.modules ?? []).filter((name) => !modules.includes(name));
-}
+/** What a new controller knows. */
+export const integrityFromRecord = ({ integrity, server }: Recorded = {}): KnownIntegrity | undefined =>
+  server === undefined ? integrity : { runId: server.runId, errorReplies: 0, ...integrity, server };
+
+export { missingModules } from './server-abilities.ts';

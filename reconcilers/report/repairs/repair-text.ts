@@ -27,6 +27,10 @@ const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairTex
     title: `A full resync from ${node} failed repeatedly`,
     text: 'The controller raises client-output-buffer-limit there until the replica is in sync.',
   }),
+  incompleteData: ({ node }) => ({
+    title: `${node} may lack writes of its primary`,
+    text: 'The controller forces a full resync.',
+  }),
   failedChecks: ({ node, name }) => ({
     title: `${name} failed on ${node}`,
     text: 'The controller runs it again, up to four times.',

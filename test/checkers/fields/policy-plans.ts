@@ -85,6 +85,7 @@ const policies: readonly FieldPlan[] = [
     'outdatedPrograms',
     'failedSaves',
     'failedResyncs',
+    'incompleteData',
     'failedChecks',
     'failedBackups',
   ].map((kind) => plain(`repair.${kind}`, [false, true], [['off', /must be true or false/]])),

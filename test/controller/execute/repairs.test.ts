@@ -4,7 +4,8 @@ import { mkdir, rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { reconnectReplica, saveSnapshot } from '../../../controller/execute/repairs.ts';
+import { reconnectReplica, resyncReplica, saveSnapshot } from '../../../controller/execute/repairs.ts';
+import { promote } from '../../../controller/execute/roles.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { RedisNode } from '../../../controller/redis/redis-node.ts';
@@ -14,10 +15,15 @@ import { startPair } from '../../support/redis/redis-pair.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import { until } from '../../support/redis/until.ts';
 
-function nodeAt(t: TestContext, name: string, { host, port, password }: RedisServer): GroupNode {
+function nodeAt(
+  t: TestContext,
+  name: string,
+  { host, port, password }: RedisServer,
+  managedSettings: string[] = [],
+): GroupNode {
   const limits = { connectTimeoutMs: 20_000, commandTimeoutMs: 20_000 };
   const login = { password: new Secret(password), connectionName: 'understudy:test' };
-  const redis = new RedisNode({ host, port, managedSettings: [], ...login, ...limits });
+  const redis = new RedisNode({ host, port, managedSettings, ...login, ...limits });
   t.after(() => redis.close());
   return { name, endpoint: { host, port }, redis };
 }
@@ -75,6 +81,37 @@ test('only a stalled link with a sufficient backlog is closed, and it resumes wi
   await until('the port is closed', async () => !(await acceptsConnection(a.endpoint)));
   assert.equal(await acceptsConnection(b.endpoint), true);
   assert.equal((await reconnectReplica(b, a, terms)).kind, 'refused');
+});
+
+test('a full resync is forced only from the checked history, and not while the primary needs its replica', async (t) => {
+  const { primary, replica, stop } = await startPair();
+  t.after(stop);
+  const [a, b] = [nodeAt(t, 'a', primary, ['min-replicas-to-write']), nodeAt(t, 'b', replica)];
+  await primary.call('EVAL', "redis.set_repl(redis.REPL_NONE) redis.call('SET', 'local', 1)", 0);
+  const terms = { epoch: 1, replicationId: (await primary.info('master_replid')) ?? '' };
+  assert.equal((await resyncReplica(b, a, { ...terms, replicationId: 'another' })).kind, 'refused');
+  await primary.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
+  assert.equal((await resyncReplica(b, a, terms)).kind, 'refused');
+  await primary.call('CONFIG', 'SET', 'min-replicas-to-write', 0);
+  assert.equal((await resyncReplica(b, a, terms)).kind, 'done');
+  await replica.untilLinked();
+  assert.equal(await replica.call('GET', 'local'), '1');
+});
+
+test('a replica that has rejected a write since its probe is not promoted', async (t) => {
+  const { primary, replica, stop } = await startPair();
+  t.after(stop);
+  await replica.call('CONFIG', 'SET', 'replica-read-only', 'no');
+  await replica.call('SET', 'list', 'a string');
+  await primary.call('RPUSH', 'list', 1);
+  await until('the rejection', async () => (await replica.info('unexpected_error_replies')) === '1');
+  const outcome = await promote(
+    nodeAt(t, 'b', replica),
+    { evenWhileSyncing: false, knownErrorReplies: 0 },
+    1,
+  );
+  assert.partialDeepStrictEqual(outcome, { kind: 'refused', reason: 'CandidateDataIncomplete' });
+  assert.equal(await replica.info('role'), 'slave');
 });
 
 test('a primary closes the connection that its replica names, and shows its backlog', async (t) => {

@@ -56,7 +56,7 @@ test('a brief look gives the same view as a complete one, and asks no settings',
   const before = await asked();
   const brief = await one.observe(true);
   assert.equal(await asked(), before);
-  assert.ok(!('errorReplies' in brief || 'fullResyncs' in brief));
+  assert.partialDeepStrictEqual(brief, { errorReplies: 0, evictedKeys: 0 });
   assert.deepEqual(atRest(brief), atRest(await one.observe()));
   assert.ok((await asked()) > before);
   assert.deepEqual(atRest(await two.observe(true)), atRest(await two.observe()));

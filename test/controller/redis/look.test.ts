@@ -10,6 +10,7 @@ const answerTo = ([command, word, ...names]: readonly (string | number)[]): Answ
   if (command !== 'acl' && /understudy-trial|no-/.test(names.concat(word ?? '').join(' ')))
     return { error: 'ERR syntax error' };
   if (command === 'acl') return { value: ['user default on nopass +@all', 'user bot on #12 +get'] };
+  if (command === 'command') return { value: 240 };
   if (command === 'info') return { value: info };
   if (command === 'pubsub') return { value: ['__sentinel__:hello', 1] };
   assert.equal(word, 'GET');

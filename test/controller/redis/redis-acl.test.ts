@@ -68,7 +68,7 @@ class Trial {
         return log.map((entry) => String(entry[entry.indexOf('object') + 1]));
       }),
     );
-    return [...new Set(logs.flat())].filter((command) => command !== 'acl|list');
+    return [...new Set(logs.flat())].filter((command) => !['acl|list', 'command|count'].includes(command));
   }
 
   connect(server: RedisServer): RedisNode {

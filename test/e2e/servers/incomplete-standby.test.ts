@@ -9,10 +9,11 @@ import { RealGroup } from './real-group.ts';
 putRedisOnPath();
 
 const withoutAppend = 'rename-command APPEND ""';
+const unrepaired = { repair: { incompleteData: false } };
 const spec = { failover: { stoppedGraceSeconds: 1 } };
 
 test('a standby that rejected a write is refused, also after its restart, until the printed command resyncs it', async (t) => {
-  const group = await RealGroup.start(t, { config: { b: [withoutAppend, 'save 3600 1'] } });
+  const group = await RealGroup.start(t, { config: { b: [withoutAppend, 'save 3600 1'] }, spec: unrepaired });
   const { a, b } = group;
   await a.fill(10);
   await a.call('APPEND', 'key:0', '+');
@@ -38,6 +39,55 @@ test('a standby that rejected a write is refused, also after its restart, until 
   assert.equal(await b.call('GET', 'key:0'), 'value+');
 });
 
+test('a standby that rejects a write and restarts while no controller runs is resynced, and no write is refused', async (t) => {
+  const config = { b: [withoutAppend, 'save 3600 1'] };
+  const group = await RealGroup.start(t, { config, spec: { failover: { fencing: 'BestEffort' } } });
+  const { a, b } = group;
+  await a.fill(10);
+  await group.until('the write fence', async () => (await a.info('min_slaves_good_slaves')) === '1');
+  await group.killController();
+  await a.call('APPEND', 'key:0', '+');
+  await a.fill(1, { prefix: 'later' });
+  await b.restart();
+  await b.untilLinked();
+  assert.equal(await b.call('GET', 'key:0'), 'value');
+
+  group.startController();
+  await a.withClient((client) =>
+    group.until('the resync', async () => {
+      for (let write = 0; write < 50; write += 1) await client.incr('counter');
+      return (await b.call('GET', 'key:0').catch(() => undefined)) === 'value+';
+    }),
+  );
+  await group.untilReady();
+  assert.equal(await a.info('errorstat_NOREPLICAS'), undefined);
+  assert.partialDeepStrictEqual((await group.status()).repairs, [{ kind: 'incompleteData', attempts: 1 }]);
+});
+
+test('of three nodes, only the standby that lacks a key is resynced, and an ordinary restart costs no resync', async (t) => {
+  const group = await RealGroup.start(t, { config: { all: ['save 3600 1'], c: [] } });
+  const { a, b, c } = group;
+  await a.fill(10, { replicas: 2 });
+  const resyncs = Number(await a.info('sync_full'));
+  await c.restart();
+  await c.untilLinked();
+  await b.withClient((client) =>
+    client
+      .pipeline()
+      .config('SET', 'replica-read-only', 'no')
+      .del('key:0')
+      .config('SET', 'replica-read-only', 'yes')
+      .exec(),
+  );
+  await group.until('the resync', async () => (await b.keys().catch(() => 0)) === 10);
+  await group.until(
+    'both standbys in sync',
+    ({ nodes = [] }) => nodes.filter(({ inSync }) => inSync).length === 2,
+  );
+  assert.equal(Number(await a.info('sync_full')), resyncs + 1);
+  assert.equal((await group.status()).history, undefined);
+});
+
 test('after a crash, a standby that rejected a write takes over only once its data is accepted', async (t) => {
   const group = await RealGroup.start(t, { config: { b: [withoutAppend] }, spec });
   await group.a.call('APPEND', 'log', '+');
@@ -51,7 +101,7 @@ test('after a crash, a standby that rejected a write takes over only once its da
 });
 
 test('expiring keys raise no alarm, but a missing key does', async (t) => {
-  const group = await RealGroup.start(t);
+  const group = await RealGroup.start(t, { spec: unrepaired });
   await group.a.call('EVAL', "for i = 1, 2000 do redis.call('SET', i, 1, 'PX', i) end", 0);
   await group.until('the keys to expire', async () => (await group.a.keys()) === 0);
   assert.equal((await group.status()).nodes?.[1]?.integrity, undefined);

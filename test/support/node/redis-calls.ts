@@ -39,6 +39,10 @@ export abstract class RedisCalls {
     return this.send('promote', ...pauseCommands(pauseMs), ['replicaof', 'NO', 'ONE']);
   }
 
+  resyncFrom(primary: Endpoint): Promise<Outcome> {
+    return this.send('resync', ['replicaof', primary.host, primary.port, 'anew']);
+  }
+
   dropClients(): Promise<Outcome> {
     return this.send('dropClients', ['client', 'KILL', 'TYPE', 'normal']);
   }

@@ -106,7 +106,12 @@ export class RedisCommands {
     return ok;
   }
 
-  #replicaof(server: Server, [host, port]: readonly (string | number)[], by: string): Answer {
+  #replicaof(server: Server, [host, port, how]: readonly (string | number)[], by: string): Answer {
+    if (how === 'anew') {
+      this.#watcher?.effect(`${by}: ${server.name} resyncs from ${host}`);
+      this.#stage.resync(server, String(host));
+      return ok;
+    }
     const promotes = host === 'NO';
     this.#watcher?.effect(`${by}: ${server.name} REPLICAOF ${host} ${promotes ? 'ONE' : port}`);
     if (promotes) {

@@ -2,6 +2,8 @@
 export interface SimIntegrity {
   /** It lacks the command that clients write with. */
   readonly rejectsWrites: boolean;
+  /** Absent where versions play no part. */
+  readonly version?: string;
   /** The truth, which no controller sees. It lasts until a full resync. */
   readonly damage: 'none' | 'droppedWrites' | 'emptied';
   readonly errorReplies: number;
@@ -41,12 +43,13 @@ export const resetCounters = (server: Holder): void =>
 
 /** The fields of a probe. Dropped writes change existing keys, so key counts do not show them. */
 export function integrityView({
-  integrity: { errorReplies, fullResyncs, backlogStart, damage },
+  integrity: { errorReplies, fullResyncs, backlogStart, damage, version },
 }: Holder): object {
   return {
     errorReplies,
     fullResyncs,
     backlogStart,
+    ...(version !== undefined && { version }),
     ...(damage === 'emptied' && { keys: 0, resyncFailed: true }),
   };
 }

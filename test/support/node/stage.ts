@@ -181,6 +181,13 @@ export class Stage {
     demote(server, of);
   }
 
+  /** REPLICAOF NO ONE and REPLICAOF at once, which leaves the replica with an ID that its primary does not know. */
+  resync(server: Server, of: string): void {
+    this.#hangUp(server);
+    raise(server, this.newId());
+    demote(server, of);
+  }
+
   /** A primary that hears its replica hang up counts it no more at once (redis: freeClient). */
   #hangUp(server: Server): void {
     const source = this.servers.get(server.of ?? '');

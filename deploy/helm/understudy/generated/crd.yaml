@@ -848,6 +848,9 @@ spec:
                     failedResyncs:
                       description: "Raise the primary's output buffer for replicas while a full resync keeps failing. Absent: true."
                       type: boolean
+                    incompleteData:
+                      description: "Force a full resync of a standby that has dropped writes, or may have. Absent: true."
+                      type: boolean
                     failedChecks:
                       description: "Run a failed check on a standby again, up to four times, before its next turn. Absent: true."
                       type: boolean

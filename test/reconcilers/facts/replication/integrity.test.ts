@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { modulesIn } from '../../../../controller/redis/probe/info.ts';
-import type { PrimaryView, ReplicaView } from '../../../../reconcilers/facts/observation.ts';
+import type { PrimaryView, RedisView, ReplicaView } from '../../../../reconcilers/facts/observation.ts';
 import {
   integrityAfter,
   integrityOnRecord,
   type KnownIntegrity,
 } from '../../../../reconcilers/facts/replication/integrity.ts';
 import { settingsDifferences } from '../../../../reconcilers/report/settings-alike.ts';
+import { nodeStatuses } from '../../../../reconcilers/report/status-report.ts';
 import { groupOf, primaryView, replicaOf } from '../../group-of.ts';
 
 type Probe = readonly [replica: Partial<ReplicaView>, primary?: Partial<PrimaryView>];
@@ -48,7 +49,34 @@ const cases: readonly (readonly [string, readonly Probe[], KnownIntegrity['fault
     [rejected, [{ runId: 'new', backlogStart: 5_001 }]],
     'RejectedWrites',
   ],
-  ['it restarted with a full resync', [rejected, [{ runId: 'new' }, { fullResyncs: 2 }]], undefined],
+  [
+    'it restarted with a full resync',
+    [rejected, [{ runId: 'new', link: 'syncing' }], [{ runId: 'new' }]],
+    undefined,
+  ],
+  [
+    'it restarted without a replication ID, and has connected',
+    [rejected, [{ runId: 'new', link: 'down', replicationId: 'none' }], [{ runId: 'new' }]],
+    undefined,
+  ],
+  [
+    'it restarted during a full resync',
+    [rejected, [{ link: 'syncing' }], [{ runId: 'new' }]],
+    'RejectedWrites',
+  ],
+  [
+    'it restarted while a backup was taken',
+    [rejected, [{ runId: 'new' }, { fullResyncs: 2 }]],
+    'RejectedWrites',
+  ],
+  [
+    'its backlog was overwritten while a backup was taken',
+    [
+      rejected,
+      [{ backlogStart: 6_001, offset: 7_000, config: { 'repl-backlog-size': '1000' } }, { fullResyncs: 2 }],
+    ],
+    'RejectedWrites',
+  ],
   [
     'another replica took a full resync',
     [rejected, [{ errorReplies: 1 }, { fullResyncs: 2 }]],
@@ -66,6 +94,55 @@ for (const [what, probes, fault] of cases)
   test(`a replica is ${fault === undefined ? 'complete' : 'incomplete'} when ${what}`, () => {
     assert.equal(after(probes)?.fault, fault);
   });
+
+const [old, current] = [{ version: 'Redis 7.0.15' }, { version: 'Redis 8.0.2' }];
+
+/** The standby's fault for a new controller, which has only the status that its predecessor wrote. */
+function faultAcross(before: Probe, now: Partial<ReplicaView>, primary: RedisView = primaryView(current)) {
+  const nodes = nodeStatuses(
+    groupOf({
+      nodes: {
+        ct100: { redis: primaryView({ ...current, ...before[1] }) },
+        ct101: { redis: replicaOf('ct100', { ...current, ...before[0] }) },
+      },
+    }),
+    'ct100',
+  );
+  const ct101 = { redis: replicaOf('ct100', { ...current, ...now }) };
+  return groupOf({ status: { nodes }, nodes: { ct100: { redis: primary }, ct101 } }).nodes[1]?.integrity
+    ?.fault;
+}
+
+const restarted = { runId: 'new' };
+
+const restarts: readonly (readonly [string, Parameters<typeof faultAcross>, KnownIntegrity['fault']])[] = [
+  ['it is older, and has rejected nothing', [[old], old], undefined],
+  ['it restarted with the same server as its primary', [[{}], restarted], undefined],
+  ['it was upgraded before its primary', [[old, old], restarted, primaryView(old)], undefined],
+  ['it got the patch that its primary has', [[{ version: 'Redis 8.0.1' }], restarted], undefined],
+  ['it was upgraded after its primary', [[old], restarted], 'Unverified'],
+  ['it was older, and restarted as it was', [[old], { ...old, ...restarted }], 'Unverified'],
+  ['both were upgraded in an unknown order', [[old, old], restarted], 'Unverified'],
+  ['it was upgraded, and its newer primary has died', [[old], restarted, { state: 'refused' }], 'Unverified'],
+  ['it lacked a module, and restarted', [[{}, { modules: ['ReJSON'] }], restarted], 'Unverified'],
+  ['it lacked a command, and restarted', [[{ commands: 239 }, { commands: 240 }], restarted], 'Unverified'],
+  [
+    'it could evict, and restarted',
+    [[{ evictsAsReplica: true, maxMemoryBytes: 1e9 }], restarted],
+    'Unverified',
+  ],
+];
+
+for (const [what, terms, fault] of restarts)
+  test(`a standby is ${fault === undefined ? 'trusted' : 'unverified'} when ${what}`, () => {
+    assert.equal(faultAcross(...terms), fault);
+  });
+
+test('a process counts the full resyncs that it has needed, and a new one begins again', () => {
+  const again: Probe[] = [[{ errorReplies: 2, link: 'syncing' }], [{ errorReplies: 2 }]];
+  assert.equal(after([rejected, resynced, ...again])?.resyncs, 2);
+  assert.equal(after([rejected, resynced, [restarted]])?.resyncs, undefined);
+});
 
 test('status does not change while a replica keeps rejecting writes', () => {
   const first = integrityOnRecord(after([rejected]), undefined);

@@ -1,0 +1,57 @@
+/** When a full resync is the remedy for a replica that lacks data, or may. */
+import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
+import type { ServerView } from '../observation.ts';
+import { isRepairOn } from '../repairs.ts';
+import { lacksCommands, mayNotLoad } from './server-abilities.ts';
+
+type Group = Pick<GroupFacts, 'spec' | 'nodes'>;
+
+/** A process that still loses data after this many full resyncs has a cause that a person must find. */
+const mostResyncs = 3;
+
+/**
+ * - cannotLoad: the replica might end up empty.
+ * - causeRemains: it would lose data again.
+ * - primaryDisk: the primary would fail to write the snapshot, and refuse writes from then on (MISCONF).
+ * - notAllowed: by the spec, or by the replica's ACL.
+ */
+export type ResyncObstacle = 'cannotLoad' | 'causeRemains' | 'primaryDisk' | 'notAllowed';
+
+/** Why the controller does not force a full resync of `node`, which has a fault. */
+export function resyncObstacle(
+  { spec }: Group,
+  { data, integrity }: NodeFacts,
+  { data: source, host }: NodeFacts,
+): ResyncObstacle | undefined {
+  if (data === undefined || source === undefined || mayNotLoad(data, source)) return 'cannotLoad';
+  const freeBytes = host.state === 'answers' ? host.freeDiskBytes : undefined;
+  const isDiskShort = source.syncsViaDisk === true && (freeBytes ?? Infinity) < source.usedMemoryBytes;
+  if (source.diskFailing || isDiskShort) return 'primaryDisk';
+  const stillRejects = integrity?.fault === 'RejectedWrites' && lacksCommands(data, source);
+  const stillEvicts = integrity?.evictedAs === 'replica' && data.evictsAsReplica === true;
+  if (stillRejects || stillEvicts || (integrity?.resyncs ?? 0) >= mostResyncs) return 'causeRemains';
+  return spec.paused || !isRepairOn(spec, 'incompleteData') || !mayChangeRole(data)
+    ? 'notAllowed'
+    : undefined;
+}
+
+const mayChangeRole = ({ deniedCommands = [], renamedCommands = [] }: ServerView): boolean =>
+  ![...deniedCommands, ...renamedCommands].some((name) => name === 'replicaof' || name === 'client|pause');
+
+/** The replicas that the controller is about to resync. The link shows that the primary has admitted them, and has their history. */
+export const awaitingResync = (group: Group, primary: NodeFacts): NodeFacts[] =>
+  group.nodes.filter(
+    (node) =>
+      node.integrity?.fault !== undefined &&
+      node.follows === primary.name &&
+      node.hearsPrimary &&
+      !node.isLeaving &&
+      node.replica?.link === 'up' &&
+      node.replica.replicationId === primary.primary?.replicationId &&
+      resyncObstacle(group, node, primary) === undefined,
+  );
+
+/** Whether a full resync is about to take away the only replica that acknowledges the primary's writes. */
+export const losesReplicaToResync = (group: Group, primary: NodeFacts): boolean =>
+  awaitingResync(group, primary).length > 0 &&
+  !othersThan(group.nodes, primary).some(({ inSyncWith }) => inSyncWith === primary.name);

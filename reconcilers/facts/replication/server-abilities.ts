@@ -1,0 +1,50 @@
+/** Which servers can apply every write of which others. */
+import type { ServerRecord } from '../../../crd/status/integrity-status.ts';
+import type { ServerView } from '../observation.ts';
+
+type Abilities = ServerView | ServerRecord;
+
+export function serverOf(data: ServerView): ServerRecord | undefined {
+  const { runId, version, modules, commands, evictsAsReplica, maxMemoryBytes } = data;
+  if (version === undefined) return undefined;
+  return {
+    runId,
+    version,
+    ...(modules !== undefined && { modules: [...modules] }),
+    ...(commands !== undefined && { commands }),
+    ...(evictsAsReplica === true && maxMemoryBytes !== undefined && { evicts: true }),
+  };
+}
+
+/** 'Redis 7.2.4' is release 7.002 of Redis. A patch adds no command and no format. */
+export function releaseOf(version = ''): { readonly server: string; readonly release: number } | undefined {
+  const [, server, major, minor] = /^(\w+) (\d+)\.(\d+)/.exec(version) ?? [];
+  return server === undefined ? undefined : { server, release: Number(major) + Number(minor) / 1000 };
+}
+
+/** Valkey branched off Redis 7.2. Each has added commands and formats of its own since. */
+const lastCommonRelease = 7.002;
+
+/** Whether `primary` may send commands or snapshots that the release of `replica` does not know. */
+export function isOlder(replica: Abilities, primary: Abilities): boolean {
+  const [own, other] = [releaseOf(replica.version), releaseOf(primary.version)];
+  if (own === undefined || other === undefined) return false;
+  return own.release < other.release || (own.server !== other.server && other.release > lastCommonRelease);
+}
+
+/** The modules of `reference` that the server has not loaded. */
+export function missingModules({ modules = [] }: Abilities, reference: Abilities | undefined): string[] {
+  return (reference?.modules ?? []).filter((name) => !modules.includes(name));
+}
+
+/** Whether `replica` may fail to load a snapshot of `primary`. It would have dropped its own data by then. */
+export const mayNotLoad = (replica: Abilities, primary: Abilities): boolean =>
+  isOlder(replica, primary) || missingModules(replica, primary).length > 0;
+
+/** Whether `rename-command` has disabled more commands on `replica`. The counts of different versions say nothing. */
+export const lacksCommands = (replica: Abilities, primary: Abilities): boolean =>
+  replica.version === primary.version &&
+  (replica.commands ?? Number.POSITIVE_INFINITY) < (primary.commands ?? 0);
+
+export const mayDropWrites = (replica: ServerRecord, primary: Abilities): boolean =>
+  replica.evicts === true || mayNotLoad(replica, primary) || lacksCommands(replica, primary);

@@ -1,0 +1,31 @@
+import type { Repairing } from '../action.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { mayRepair, type Repair } from '../facts/repairs.ts';
+import { awaitingResync } from '../facts/replication/full-resync.ts';
+import { needsEveryReplica } from '../facts/replication/replication-link.ts';
+import { isStale, whyUnverified } from '../primary/stale-primary.ts';
+import { couldReconnect } from './stalled-links.ts';
+
+const none: Repairing = { actions: [], repairs: [] };
+
+const repairOf = ({ name }: NodeFacts): Repair => ({ kind: 'incompleteData', node: name });
+
+/** Resyncs a replica that lacks data, or may. One at a time: meanwhile it has no usable copy at all. */
+export function forcedResync(group: GroupFacts, source: NodeFacts): Repairing {
+  const { primary } = source;
+  const node = awaitingResync(group, source).find(
+    (one) => couldReconnect(one, source) && mayRepair(group, repairOf(one)),
+  );
+  if (primary === undefined || node === undefined) return none;
+  if (source.isLeaving || isStale(group, source) || whyUnverified(group, source) !== undefined) return none;
+  // The write fence is lifted first, or clients would see NOREPLICAS.
+  if (needsEveryReplica(primary) || group.nodes.some((other) => isResyncing(other, source))) return none;
+  const { replicationId } = primary;
+  return {
+    actions: [{ kind: 'resyncReplica', node: node.name, to: source.name, replicationId }],
+    repairs: [repairOf(node)],
+  };
+}
+
+const isResyncing = ({ replica, follows }: NodeFacts, { name }: NodeFacts): boolean =>
+  follows === name && (replica?.link === 'syncing' || replica?.isInHandshake === true);
