@@ -42,11 +42,7 @@ export async function examineGroup(
   } catch (error) {
     // A command's own lack of access says nothing about the group.
     if (!(error instanceof UnderstudyError) || context.runBy === 'command') throw error;
-    const unconnected = reported(
-      {},
-      { reason: Reason.Unconnected, severity: 'critical', message: error.message },
-    );
-    return examination(inOrder([...recordedFindings(status, Date.now()), unconnected]));
+    return withoutNodes(context, error);
   }
   const source = {
     group: document,
@@ -75,6 +71,11 @@ export async function examineGroup(
   // The controller has probed again in the meantime.
   const { findings } = accountOf({ ...look, recorded: context.latestStatus?.() ?? status });
   return examine(patient, findings, [...secretFindings, ...storeFindings, ...portFindings]);
+}
+
+function withoutNodes({ status }: Context, { message }: UnderstudyError): Examination {
+  const unconnected = reported({}, { reason: Reason.Unconnected, severity: 'critical', message });
+  return examination(inOrder([...recordedFindings(status, Date.now()), unconnected]));
 }
 
 /** Lists the backup store, which tries its address, host key and credentials before a backup needs them. */
