@@ -163,6 +163,7 @@ async function connectNode(
     redis,
     noteRecord: (status) => membership?.noteRecord(status),
     isDnsSilent: () => membership?.names.isSilent(host) === true,
+    access: redis.access,
     presence: presenceAt(redis, { ...common, host, port }),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
     startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),

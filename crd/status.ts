@@ -48,6 +48,11 @@ const unreplicatedSeconds = seconds
   .optional()
   .describe('How long the old primary may have accepted further writes that the new one did not receive');
 
+const userDifferences = z
+  .array(z.string())
+  .optional()
+  .describe('What ACL users of the old primary lack on the new one, in words');
+
 const transitionSchema = z
   .strictObject({
     kind: kindOfTransition,
@@ -64,6 +69,7 @@ const transitionSchema = z
       .optional()
       .describe('Bytes that only the old primary has, counted when it came back during the change'),
     lostBytesExact: z.boolean().optional().describe('false: more may be lost'),
+    userDifferences,
   })
   .describe('A change of primary under way; recorded before its first irreversible step');
 
@@ -100,6 +106,7 @@ const transitionRecordSchema = z.strictObject({
     .min(1)
     .optional()
     .describe('Keys lost when the primary restarted without most of its data'),
+  userDifferences,
   disconnectedSubscribers: z
     .int()
     .min(1)

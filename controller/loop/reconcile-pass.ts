@@ -4,6 +4,7 @@ import type { NodeObservation, Observation } from '../../reconcilers/facts/obser
 import { epochOf, type Situation } from '../../reconcilers/facts/situation.ts';
 import { renewals } from '../../reconcilers/fencing/lease.ts';
 import { withoutWaiting } from '../../reconcilers/plan/repeated-actions.ts';
+import { beginsPatientMove } from '../../reconcilers/primary/client-access.ts';
 import type { Finding } from '../../reconcilers/reasons.ts';
 import { type Decision, reconcile, takeOver } from '../../reconcilers/reconcile.ts';
 import type { GroupNode } from '../ports/group-nodes.ts';
@@ -12,6 +13,7 @@ import type { Masker } from '../ports/secret.ts';
 import type { StoredGroup } from '../ports/store.ts';
 import { withoutSecrets } from '../secrets/masked-status.ts';
 import { type ActionDependencies, type ActionEvent, carryOut, concluded } from './carry-out.ts';
+import { withClientNeeds } from './client-needs.ts';
 import type { Observer } from './observe.ts';
 import { overridesOf } from './overrides.ts';
 import type { ProgramLook } from './watches/program-watch.ts';
@@ -80,7 +82,7 @@ export async function reconcilePass(
     ...dependencies.programs?.(),
     ...(isPlacingUnits === true ? { isPlacingUnits } : {}),
   };
-  const situation: Situation = {
+  let situation: Situation = {
     spec: stored.group.spec,
     generation: stored.group.metadata.generation ?? 0,
     overrides: overridesOf(stored.group.metadata.annotations ?? {}),
@@ -93,7 +95,14 @@ export async function reconcilePass(
   };
   if (dependencies.mayAct !== undefined && !(await dependencies.mayAct(observation)))
     return { memory, result: 'idle' };
-  const decided = dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
+  const decide = (): Decision =>
+    dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
+  let decided = decide();
+  if (beginsPatientMove(stored.status, decided.status)) {
+    const checked = await withClientNeeds([...nodes.values()], observation);
+    situation = { ...situation, observation: checked };
+    if (checked !== observation) decided = decide();
+  }
   const decision = withoutSecrets(decided, stored.status, dependencies.masker);
   const lookedAt = situation.now;
   const answering = observation.nodes.flatMap(({ name, redis }) => (redis.state === 'answers' ? [name] : []));

@@ -7,6 +7,7 @@ import { Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
 import { recordedRival } from '../../reconcilers/report/unconnected.ts';
 import { adviceIfStuck } from '../access/frozen-controller.ts';
+import { withClientNeeds } from '../loop/client-needs.ts';
 import { Observer } from '../loop/observe.ts';
 import { overridesOf } from '../loop/overrides.ts';
 import type { GroupAccess } from '../ports/group-access.ts';
@@ -101,7 +102,9 @@ export class Looker {
       await this.#clock.sleep(pauseMs);
       look = await this.#lookAgain();
     }
-    return look;
+    const observation = await withClientNeeds(this.#nodes, look.situation.observation);
+    const situation = { ...look.situation, observation };
+    return { ...look, situation, decision: reconcile(situation) };
   }
 
   /** A host that was silent gets its whole time to answer again. */

@@ -9,7 +9,7 @@ import type { FencePort } from './fence.ts';
 import type { HostPort, PulledSnapshotsPort, StartRecord } from './host.ts';
 import type { PresencePort } from './presence.ts';
 import type { RdbStream, StreamRange } from './rdb-stream.ts';
-import type { Endpoint, RedisNodePort, Reply } from './redis-node.ts';
+import type { Endpoint, RedisNodePort, Reply, UserAccessPort } from './redis-node.ts';
 
 export interface ComparisonOrder {
   /** The replica has become a primary, whose keys keep changing. None is read, and the result is `different`. */
@@ -66,6 +66,7 @@ export interface GroupNode {
   /** How Redis must start to be as it is in this probe. */
   readonly startRecord?: (view: ServerView) => StartRecord;
   readonly presence?: PresencePort;
+  readonly access?: UserAccessPort;
   readonly host?: HostPort;
   /** Absent: the controller has no place for snapshots. */
   readonly pulled?: PulledSnapshotsPort;

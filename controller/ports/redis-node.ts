@@ -1,4 +1,5 @@
 import type { KeptSubscribers, Outcome } from '../../reconcilers/action.ts';
+import type { AclUsers, Categories } from '../../reconcilers/facts/clients/client-view.ts';
 import type { RedisView } from '../../reconcilers/facts/observation.ts';
 import type { Position } from '../../reconcilers/plan/hand-over.ts';
 import type { SignOfLife } from './sign-of-life.ts';
@@ -12,6 +13,14 @@ export interface Endpoint {
 export type Reply<T> = { readonly kind: 'done'; readonly value: T } | Exclude<Outcome, { kind: 'done' }>;
 
 export type ReplicationPosition = Position;
+
+/** Reads a server's ACL for the check before a planned move. undefined: it does not say. */
+export interface UserAccessPort {
+  users(): Promise<AclUsers | undefined>;
+  categories(): Promise<Categories | undefined>;
+  /** Those of these users that a client is connected as; all of them if that is unknown. */
+  connectedAmong(users: readonly string[]): Promise<readonly string[]>;
+}
 
 /**
  * One Redis server over one lasting connection. Every call that changes something needs a `claim` before it: the connection

@@ -7,6 +7,7 @@ import type { SignOfLife } from '../ports/sign-of-life.ts';
 import { type Answer, type Answers, type Command, list, textOf } from './answers.ts';
 import { fewClients, type ListedClient } from './client-list.ts';
 import { Demotion } from './clients/demotion.ts';
+import { UserAccess } from './clients/user-access.ts';
 import { ControllerList } from './controller-list.ts';
 import { EpochClaim, failureOf } from './epoch-claim.ts';
 import { GuardProbe } from './guard/guard-probe.ts';
@@ -52,6 +53,7 @@ export class RedisNode implements Required<RedisNodePort> {
   readonly #guard: ResyncGuard;
   readonly #login: ReplicationLogin | undefined;
   readonly password: NodePassword | undefined;
+  readonly access: UserAccess;
   readonly #options: RedisNodeOptions;
   readonly #link: LinkAddress;
   #reached: Pick<RedisData, 'ip' | 'isBehindProxy'> | undefined;
@@ -62,6 +64,15 @@ export class RedisNode implements Required<RedisNodePort> {
     this.#options = options;
     this.#link = new LinkAddress(options, (commands) => this.query(commands));
     this.#held = new HeldConnection(options);
+    this.access = new UserAccess({
+      username: options.username,
+      query: (commands) => {
+        // The next probe must not recall older users.
+        this.#look.changing();
+        return this.query(commands).then((reply) => (reply.kind === 'done' ? reply.value : undefined));
+      },
+      list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
+    });
     this.#writes = options.triesWrites === true ? new WriteTrial(options) : undefined;
     this.#controllers = new ControllerList(options);
     this.#claim = new EpochClaim(this.#held, options.connectionName, (connection, first, deadline) =>

@@ -5,6 +5,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { preferredStandby } from '../primary/choose-successor.ts';
+import { lockedOutClients } from '../primary/client-access.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -25,17 +26,20 @@ export function withDueDrill(group: GroupFacts, known: Drills | undefined): Dril
   const answered = withAnswer(group, { kind: 'drill', asked, known, begin });
   const due = answered === known ? scheduled(group) : undefined;
   const open = due && opened(group, due);
-  return open === undefined ? answered : { ...known, open };
+  return open === undefined || 'reason' in open ? answered : { ...known, open };
 }
 
 /** undefined: the group is not fit for it yet, so it waits. */
-function opened(group: GroupFacts, wanted: Wanted): Drill | undefined {
+function opened(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined {
   const from = group.status.currentPrimary;
   if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined) return undefined;
   if (isPrimaryRequested(group)) return undefined;
   const to = preferredStandby(group, nodeOf(group, from));
   const [step] = stepsOf[wanted.kind];
   if (to === undefined || step === undefined) return undefined;
+  const locked =
+    wanted.kind === 'kill-programs' ? undefined : lockedOutClients(group, nodeOf(group, from), to);
+  if (locked !== undefined) return locked;
   const startTime = isoTime(group.now);
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
 }

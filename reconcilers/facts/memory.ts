@@ -4,6 +4,7 @@ import type { Attempts } from '../backoff.ts';
 import type { History, Ledger } from '../lineage/history.ts';
 import type { KeyCounts } from '../lineage/key-collapse.ts';
 import type { Run } from '../lineage/run.ts';
+import type { UsersOfServer } from './clients/locked-out.ts';
 import type { ServerView, WriteBlock } from './observation.ts';
 import type { WitnessMemory } from './process-evidence.ts';
 import type { HeartbeatMemory } from './programs/heartbeat.ts';
@@ -239,6 +240,8 @@ export interface NodeMemory extends WitnessMemory {
   readonly closed?: ClosedData | undefined;
   /** The new primary for which this former primary was completely demoted: clients disconnected, role saved. */
   readonly demotedFor?: string | undefined;
+  /** Its users when it last listed them, so that a failover can name those that its successor lacks. */
+  readonly lastUsers?: UsersOfServer | undefined;
   /** When (ms) a setting was last changed that may soon change again. Its config file is written once the setting has lasted. */
   readonly passingSetAt?: number | undefined;
   /** Its role after the last look or action (`roleName`). */

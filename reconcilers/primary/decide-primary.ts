@@ -163,7 +163,7 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
     isByOperator && group.status.transition === undefined ? blocker(group, 'switchover') : undefined;
   const finding =
     running ??
-    whyNotSwitchOver({ group, from: current, to: nodeOf(group, to) }) ??
+    whyNotSwitchOver({ group, from: current, to: nodeOf(group, to), cause }) ??
     heldClients(group, current, request);
   if (finding !== undefined) return blocking(finding);
   return { change: { kind, from: current.name, to, cause, how: 'handOver' } };

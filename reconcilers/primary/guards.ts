@@ -12,7 +12,9 @@ import { type Finding, Reason } from '../reasons.ts';
 import { longestRetryMs } from '../transition/failed-attempt.ts';
 import { whyNotTakeOver } from './candidate.ts';
 import { catchingUp, isStreaming } from './catching-up.ts';
+import { lockedOutClients } from './client-access.ts';
 import { cooldownWait } from './cooldown.ts';
+import { patientCauses } from './held-clients.ts';
 import { askedInstead } from './request.ts';
 import { isStale } from './stale-primary.ts';
 
@@ -89,6 +91,8 @@ interface Switchover {
   readonly group: GroupFacts;
   readonly from: NodeFacts;
   readonly to: NodeFacts;
+  /** Absent: one that can wait. */
+  readonly cause?: Reason;
 }
 
 const attemptIsDue: Check<Switchover> = ({ group: { status, now }, to }) => {
@@ -136,12 +140,17 @@ const checksPass: Check<Switchover> = ({ group, from, to }) => {
   return { reason: Reason.CheckFailed, ...advice };
 };
 
+/** A switchover that ends or prevents an outage goes ahead, and its record names the users. */
+const clientsCanFollow: Check<Switchover> = ({ group, from, to, cause = Reason.Requested }) =>
+  patientCauses.includes(cause) && !from.isLeaving ? lockedOutClients(group, from, to) : undefined;
+
 const switchoverGuards: readonly Check<Switchover>[] = [
   attemptIsDue,
   targetCanTakeOver,
   unitsCanBeStopped,
   oldPrimaryWillRefuseWrites,
   checksPass,
+  clientsCanFollow,
   ({ group, from, to }) => catchingUp(group, from, to),
 ];
 

@@ -3,7 +3,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import type { Request } from './request.ts';
 
 /** The primary works and stays, so these switchovers can wait. The others end or prevent an outage. */
-const patientCauses: readonly Reason[] = [
+export const patientCauses: readonly string[] = [
   Reason.Requested,
   Reason.FailbackRequested,
   Reason.FailbackPolicy,

@@ -52,6 +52,13 @@ reasons:
     remedy: Wait until the time in the message. Or power the node off, then run `understudy confirm-off NODE`.
     advice: judgement
     repaired: { ground: transient }
+  ClientsLockedOut:
+    meaning: A client of the primary is connected as an ACL user that the standby lacks, or that has fewer passwords or rights there. A switchover, failback, drain, drill or rollout does not begin.
+    remedy: Set the user on the standby with `ACL SETUSER`, or disconnect its clients.
+    advice: judgement
+    repaired:
+      ground: choice
+      detail: only an administrator may grant access
   WaitingForSnapshot:
     severity: info
     meaning: Before 7.2, Redis cannot disconnect clients during a snapshot or an AOF rewrite, so a switchover waits for its end.

@@ -53,6 +53,7 @@ export const catalogue = {
   "CoolingDown": {"severity":"info","advice":"judgement"},
   "FencingMissing": {"advice":"judgement"},
   "WaitingForLease": {"advice":"judgement"},
+  "ClientsLockedOut": {"advice":"judgement"},
   "WaitingForSnapshot": {"severity":"info"},
   "WaitingForCatchUp": {"severity":"info"},
   "OldPrimaryHostSilent": {},

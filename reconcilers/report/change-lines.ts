@@ -72,10 +72,13 @@ export function describeChange(record: TransitionRecord): ChangeText {
     title,
     severity: severityOf(record),
     downtime: downtimeTexts(record.outage, writeGap(record), record.unitsSeconds),
-    losses: lossTexts(record),
+    losses: [...lossTexts(record), ...lockedOutTexts(record)],
     timeline: timelineOf(record),
   };
 }
+
+const lockedOutTexts = ({ userDifferences: texts }: TransitionRecord): string[] =>
+  texts === undefined ? [] : [`clients may be locked out: ${texts.join('; ')}`];
 
 export const sentences = (clauses: readonly string[]): string =>
   clauses.map((clause) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`).join(' ');
@@ -90,7 +93,7 @@ function severityOf(record: TransitionRecord): Severity {
   const { cause, lostBytes = 0 } = record;
   if (isOwnRestart(record)) return 'critical';
   const isIntended = cause === Reason.Restored || (isPlanned(record) && cause !== Reason.PutBack);
-  return isIntended && lostBytes === 0 ? 'info' : 'warning';
+  return isIntended && lostBytes === 0 && record.userDifferences === undefined ? 'info' : 'warning';
 }
 
 const secondsBetween = (from: string, to: string): number =>

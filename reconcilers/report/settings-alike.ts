@@ -1,6 +1,8 @@
 import { joined, say } from '../facts/advice.ts';
+import { userGaps } from '../facts/clients/locked-out.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { isSame } from '../facts/is-same.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { keepInAcl, lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
 import { missingModules } from '../facts/replication/integrity.ts';
@@ -160,8 +162,15 @@ function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pa
   if (ones === undefined || theirs === undefined) return [];
   const own = spec.redis.auth?.username ?? 'default';
   const names = [...new Set([...Object.keys(ones), ...Object.keys(theirs)])].sort();
+  // Without the categories, which only some probes have, so that the result does not change with them.
+  const [one, another] = [
+    { users: ones, version: wanted.version },
+    { users: theirs, version: shown.version },
+  ];
+  const lacking = [...userGaps(one, another), ...userGaps(another, one)].map(({ user }) => user);
   return names.flatMap((name) => {
-    if (name === own || ones[name] === theirs[name]) return [];
+    const isAlike = !lacking.includes(name) && isSame(ones[name]?.flags, theirs[name]?.flags);
+    if (name === own || isAlike) return [];
     const subject = `${node}/user/${name}`;
     if (ones[name] === undefined)
       return [

@@ -8,6 +8,7 @@ import { programsOf } from '../facts/programs/rolling-out.ts';
 import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
 import { whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
 import { successorsOf } from '../primary/choose-successor.ts';
+import { lockedOutClients } from '../primary/client-access.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNoGate } from '../report/warm-findings.ts';
@@ -97,6 +98,9 @@ const standbysCanTakeOver: Check<GroupFacts> = (group) =>
     whyNotTakeOver({ group, node, from: primaryOf(group), planned: true }),
   );
 
+const clientsCanFollow: Check<GroupFacts> = (group) =>
+  firstAmong(standbysOf(group), (node) => lockedOutClients(group, primaryOf(group), node));
+
 /** The rollout ends with the programs back on this node. */
 const primaryCanRunUnits: Check<GroupFacts> = (group) => whyNotRunUnits(group, primaryOf(group));
 
@@ -106,6 +110,14 @@ const gatesWork: Check<GroupFacts> = (group) =>
 /** Why the group is not fit for a rollout now. */
 export const whyNoRollout = (group: GroupFacts): Finding | undefined =>
   firstFinding(
-    [...lastingChecks, groupIsReady, hasNodes, standbysCanTakeOver, primaryCanRunUnits, gatesWork],
+    [
+      ...lastingChecks,
+      groupIsReady,
+      hasNodes,
+      standbysCanTakeOver,
+      clientsCanFollow,
+      primaryCanRunUnits,
+      gatesWork,
+    ],
     group,
   );

@@ -88,6 +88,7 @@ export function closeTransition(group: GroupFacts): Status {
     ...timings(group.progress),
     ...countedLosses(group, open),
     ...disconnectedSubscribers(group, open),
+    ...(open.userDifferences && { userDifferences: open.userDifferences }),
   };
   const kept =
     failedAttempt === undefined || failedAttempt.to === open.to

@@ -1,7 +1,8 @@
 import type { Status, Transition, TransitionStep } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
+import { gapTexts, userGaps } from '../facts/clients/locked-out.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, highestEpoch } from '../facts/group-facts.ts';
+import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { endedHistories, heldByReplicas, sightAtDemotion } from '../facts/last-seen.ts';
 import { epochOf } from '../facts/situation.ts';
@@ -47,6 +48,7 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   const lastSeen =
     seen ?? before ?? (restarted ? ofAnotherNode(heldByReplicas(group, old.name)[0]) : undefined);
   const unreplicated = open?.unreplicatedSeconds ?? unreplicatedSeconds(group, change, seen ?? before);
+  const differences = open?.userDifferences ?? userDifferences(old, nodeOf(group, change.to));
   return {
     kind: change.kind,
     ...(change.from === change.to ? {} : { from: change.from }),
@@ -60,7 +62,13 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
     ...(lastSeen === undefined ? {} : { lastSeen }),
     ...(unreplicated === undefined ? {} : { unreplicatedSeconds: unreplicated }),
     ...lossAtOpening(group, change, lastSeen),
+    ...(differences.length > 0 && { userDifferences: differences }),
   };
+}
+
+/** Which clients were connected to a primary that has failed is unknown, so every user counts. */
+function userDifferences({ data, memory }: NodeFacts, to: NodeFacts): string[] {
+  return gapTexts(userGaps(data ?? memory.lastUsers ?? {}, to.data ?? {}), to.name);
 }
 
 const stepNames: Readonly<Partial<Record<Effect['kind'], TransitionStep>>> = {

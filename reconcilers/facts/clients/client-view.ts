@@ -6,9 +6,40 @@ export interface Subscribers {
   readonly isSettled: boolean;
 }
 
+/** The rules of a user, or of one of its selectors, as ACL LIST spells them. */
+export interface Rights {
+  /** Such as `-@all` and `+get`. A later rule overrides an earlier one. */
+  readonly commands: readonly string[];
+  /** Such as `~app:*` and `%R~*`. */
+  readonly keys: readonly string[];
+  /** Such as `&news`. */
+  readonly channels: readonly string[];
+  /** The databases that Valkey restricts it to; absent: all. */
+  readonly databases?: readonly string[];
+}
+
+export interface AclUser {
+  readonly isEnabled: boolean;
+  /** A digest of each password's hash. `any`: the user has `nopass`. */
+  readonly passwords: readonly string[] | 'any';
+  /** Its own rules, then its selectors. */
+  readonly rights: readonly Rights[];
+  /** Flags that grant nothing, such as `skip-sanitize-payload`. */
+  readonly flags: readonly string[];
+}
+
+export type AclUsers = Readonly<Record<string, AclUser>>;
+
+/** The commands of each ACL category, by its name without the @. */
+export type Categories = Readonly<Record<string, readonly string[]>>;
+
 /** What a probe knows about a server's clients and their users. */
 export interface ClientView {
-  /** Its ACL users, each with a digest of its rules and passwords; undefined where the server does not say. */
-  readonly users?: Readonly<Record<string, string>>;
+  /** Its ACL users, without those of the resync guard; undefined where the server does not say. */
+  readonly users?: AclUsers;
+  /** The users of its connected clients. Read only before a planned move, and only if another node would lock some out. */
+  readonly connectedUsers?: readonly string[];
+  /** Likewise, if only the categories can tell whether two users may run the same commands. */
+  readonly categories?: Categories;
   readonly subscribers?: Subscribers;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { usersIn } from '../../../controller/redis/probe/user-list.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { currentStatus } from '../../../reconcilers/findings/current.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
@@ -26,7 +27,7 @@ const faults = {
   CommandDenied: { ct100: { redis: primaryView({ deniedCommands: ['replicaof'] }) } },
   SettingsDiffer: {
     ct100: { redis: primaryView({ users: {} }) },
-    ct101: { redis: replicaOf('ct100', { users: { guest: 'ab' } }) },
+    ct101: { redis: replicaOf('ct100', { users: usersIn(['user guest on nopass']) }) },
   },
   UnitEnabledAtBoot: standbyWith({ enabledAtBoot: true }),
   UnitUnguarded: standbyWith({ isUnguarded: true }),

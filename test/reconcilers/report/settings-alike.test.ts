@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { usersIn } from '../../../controller/redis/probe/user-list.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
@@ -18,10 +19,10 @@ const config = { maxmemory: '100', appendonly: 'yes', save: '3600 1 300 100', da
 
 test('each difference between the nodes is named with the command that helps, and Ready stays True', async () => {
   const other = { maxmemory: '50', appendonly: 'yes', save: '', databases: '4' };
-  const users = { default: '1', bot: '2', web: '3' };
+  const users = usersIn(['user default on #1', 'user bot on #2', 'user web on #3']);
   const seen = withRedis(await converged(), {
     a: { config, users },
-    b: { config: other, users: { default: '9', bot: '7' } },
+    b: { config: other, users: usersIn(['user default on #9', 'user bot on #7']) },
   });
   const { status } = reconcile(seen);
   assert.equal(found(status)?.status, 'False');

@@ -2187,6 +2187,11 @@ spec:
                     lostBytesExact:
                       description: "false: more may be lost"
                       type: boolean
+                    userDifferences:
+                      description: What ACL users of the old primary lack on the new one, in words
+                      type: array
+                      items:
+                        type: string
                 failedAttempt:
                   description: The last switchover that failed and was rolled back
                   type: object
@@ -4245,6 +4250,11 @@ spec:
                       type: integer
                       format: int64
                       minimum: 1
+                    userDifferences:
+                      description: What ACL users of the old primary lack on the new one, in words
+                      type: array
+                      items:
+                        type: string
                     disconnectedSubscribers:
                       description: Subscribers that lost their connection in a planned change, and may have missed messages
                       type: integer
@@ -4477,6 +4487,11 @@ spec:
                         type: integer
                         format: int64
                         minimum: 1
+                      userDifferences:
+                        description: What ACL users of the old primary lack on the new one, in words
+                        type: array
+                        items:
+                          type: string
                       disconnectedSubscribers:
                         description: Subscribers that lost their connection in a planned change, and may have missed messages
                         type: integer

@@ -1,0 +1,79 @@
+import { isSame } from '../is-same.ts';
+import type { AclUser, ClientView } from './client-view.ts';
+import { type CommandComparison, missingRights } from './user-rights.ts';
+
+/** A server's users, and its version, such as 'Redis 7.0.15'. */
+export interface UsersOfServer extends Pick<ClientView, 'users' | 'categories'> {
+  readonly version?: string | undefined;
+}
+
+/** Something that a user's clients have on one server, and would lack on another. */
+export interface UserGap {
+  readonly user: string;
+  /** Completes "the user …" up to the node's name. It shows no password or hash. */
+  readonly lack: string;
+}
+
+/** At most this many rules are named. */
+const namedRules = 4;
+
+/** The users of `from` whose clients could not log in on `to`, or could do less there. Empty unless both list their users. */
+export function userGaps(
+  from: UsersOfServer,
+  to: UsersOfServer,
+  comparison: CommandComparison = comparisonOf(from, to),
+): UserGap[] {
+  const { users: wanted = {} } = from;
+  const { users: offered } = to;
+  if (offered === undefined) return [];
+  return Object.entries(wanted).flatMap(([user, rules]) => {
+    const other = Object.hasOwn(offered, user) ? offered[user] : undefined;
+    const lack = rules.isEnabled ? lackOf(user, rules, other, comparison) : undefined;
+    return lack === undefined ? [] : [{ user, lack }];
+  });
+}
+
+/** Whether the categories could change the result of `userGaps`. */
+export const needsCategories = (from: UsersOfServer, to: UsersOfServer): boolean =>
+  !isSame(userGaps(from, to, 'byText'), userGaps(from, to, 'unknown'));
+
+/** Up to 7.0, Redis rewrites a user's command rules in its own way, so their text compares only within a release. */
+function comparisonOf(from: UsersOfServer, to: UsersOfServer): CommandComparison {
+  if (from.categories !== undefined && to.categories !== undefined) return [from.categories, to.categories];
+  const releaseOf = ({ version = '' }: UsersOfServer): string => version.replace(/\.\d+$/, '');
+  return releaseOf(from) === releaseOf(to) ? 'byText' : 'unknown';
+}
+
+function lackOf(
+  user: string,
+  wanted: AclUser,
+  offered: AclUser | undefined,
+  comparison: CommandComparison,
+): string | undefined {
+  if (offered === undefined) return 'is missing';
+  if (!offered.isEnabled) return 'is disabled';
+  const [known, accepted] = [wanted.passwords, offered.passwords];
+  if (known === 'any' && accepted !== 'any') return 'needs a password';
+  // AUTH without a user name is an error where the default user has no password.
+  if (known !== 'any' && accepted === 'any' && user === 'default') return 'has no password, so AUTH fails';
+  if (known !== 'any' && accepted !== 'any' && known.some((one) => !accepted.includes(one)))
+    return 'lacks a password';
+  const missing = wanted.rights
+    .filter(({ commands }) => commands.some((rule) => rule.startsWith('+')))
+    .flatMap((rights) => {
+      const gaps = offered.rights.map((other) => missingRights(rights, other, comparison));
+      return gaps.reduce((least, gap) => (gap.length < least.length ? gap : least), gaps[0] ?? []);
+    });
+  const rules = [...new Set(missing)];
+  if (rules.length === 0) return undefined;
+  const more = rules.length > namedRules ? ` and ${rules.length - namedRules} more rules` : '';
+  return `lacks ${rules.slice(0, namedRules).join(' ')}${more}`;
+}
+
+const gapText = ({ user, lack }: UserGap, node: string): string => `the ACL user ${user} ${lack} on ${node}`;
+
+/** At most five, so that a message stays short. */
+export function gapTexts(gaps: readonly UserGap[], node: string): string[] {
+  const texts = gaps.slice(0, 5).map((gap) => gapText(gap, node));
+  return gaps.length > 5 ? [...texts, `${gaps.length - 5} more users differ on ${node}`] : texts;
+}

@@ -1,0 +1,34 @@
+import type { Status } from '../../crd/status.ts';
+import { say } from '../facts/advice.ts';
+import { gapTexts, userGaps } from '../facts/clients/locked-out.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
+import { type Finding, Reason } from '../reasons.ts';
+import { patientCauses } from './held-clients.ts';
+
+/** Whether a pass begins a switchover that can wait, or a drill or rollout that leads to one. */
+export function beginsPatientMove(before: Status, after: Status): boolean {
+  const opens = (of: (status: Status) => object | undefined): boolean =>
+    of(before) === undefined && of(after) !== undefined;
+  if (opens(({ drills }) => drills?.open) || opens(({ rollouts }) => rollouts?.open)) return true;
+  const { transition: open } = after;
+  const isNew = open?.to !== before.transition?.to;
+  return open !== undefined && isNew && patientCauses.includes(open.cause);
+}
+
+/**
+ * Why a connected client of `from` would not work on `to`. A probe has `connectedUsers` only if the loop has asked for them,
+ * as it does before every move that can wait (controller/loop/client-needs.ts).
+ */
+export function lockedOutClients(
+  { spec }: Pick<GroupFacts, 'spec'>,
+  from: NodeFacts,
+  to: NodeFacts,
+): Finding | undefined {
+  const connected = from.data?.connectedUsers;
+  if (from.data === undefined || connected === undefined || to.data === undefined) return undefined;
+  const gaps = userGaps(from.data, to.data).filter(({ user }) => connected.includes(user));
+  if (gaps.length === 0) return undefined;
+  const advice = say`Clients of ${from.name} would be locked out: ${gapTexts(gaps, to.name).join('; ')}. Redis does not replicate users, so set them on ${to.name} with ACL SETUSER. To see their rules, run on ${from.name}: ${redisCommand(spec, from, ['ACL', 'LIST'])}\n${keepInAcl}`;
+  return { reason: Reason.ClientsLockedOut, subject: to.name, ...advice };
+}

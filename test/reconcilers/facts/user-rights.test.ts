@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { usersIn } from '../../../controller/redis/probe/user-list.ts';
+import { type UsersOfServer, userGaps } from '../../../reconcilers/facts/clients/locked-out.ts';
+
+const server = (rules: string, more: UsersOfServer = {}): UsersOfServer => ({
+  users: usersIn([`user app ${rules}`]),
+  version: 'Redis 7.0.15',
+  ...more,
+});
+const lack = (from: UsersOfServer, to: UsersOfServer) => userGaps(from, to)[0]?.lack;
+
+const cases: readonly (readonly [from: string, to: string, lack: string | undefined])[] = [
+  ['on #1 +@all', 'off #1 +@all', 'is disabled'],
+  ['off #1 +@all', 'off #2 -@all', undefined],
+  ['on #1 #2 +@all', 'on #1 +@all', 'lacks a password'],
+  ['on #1 +@all', 'on #2 #1 +@all', undefined],
+  ['on nopass +@all', 'on #1 +@all', 'needs a password'],
+  ['on #1 +@all', 'on nopass +@all', undefined],
+  ['on -@all +get +set', 'on -@all +set +del +get', undefined],
+  ['on -@all +get +set', 'on -@all +get', 'lacks +set'],
+  ['on -@all +@read', 'on -@all +@read -get', 'lacks +get'],
+  ['on +@all -keys', 'on +@all', undefined],
+  ['on +@all', 'on +@all -@dangerous', 'lacks +@dangerous'],
+  ['on -@all -@slow +@read', 'on -@all +@read -@slow', 'lacks +@read'],
+  ['on ~app:1:* +@all', 'on ~app:* +@all', undefined],
+  ['on ~app:* +@all', 'on ~app:1:* +@all', 'lacks ~app:*'],
+  ['on ~a:*:x +@all', 'on ~*:x +@all', undefined],
+  ['on ~a* +@all', 'on %R~* +@all', 'lacks ~a*'],
+  ['on ~a* +@all', 'on %R~* %W~a* +@all', undefined],
+  ['on &* +@all', 'on resetchannels +@all', 'lacks &*'],
+  ['on &* -@all +get', 'on resetchannels -@all +get', undefined],
+  ['on &news +@all', 'on &n* +@all', undefined],
+  ['on &ne* +@all', 'on &n* +@all', 'lacks &ne*'],
+  ['on alldbs +@all', 'on db=0,1 +@all', 'lacks alldbs'],
+  ['on db=1 +@all', 'on db=0,1 +@all', undefined],
+  ['on -@all (~log) -@all +get)', 'on ~log) -@all +get', undefined],
+  ['on ~a -@all +set (~log -@all +get)', 'on ~a -@all +set', 'lacks +get ~log'],
+];
+
+for (const [from, to, expected] of cases)
+  test(`a user with "${from}" that moves to "${to}" ${expected ?? 'loses nothing'}`, () =>
+    assert.equal(lack(server(from), server(to)), expected));
+
+test('the default user must keep a password, since AUTH fails without one', () => {
+  const [from, to] = ['#1', 'nopass'].map((rule) => ({ users: usersIn([`user default on ${rule} +@all`]) }));
+  assert.match(lack(from ?? {}, to ?? {}) ?? '', /AUTH fails/);
+});
+
+test('between releases, command rules compare by their categories or not at all', () => {
+  const old = { version: 'Redis 6.2.6', categories: { read: ['get', 'mget'], admin: ['config'] } };
+  const categories = { read: ['get', 'mget', 'vsim'], admin: ['config|get', 'config|set'], slow: ['config'] };
+  const from = server('on -@all +get +mget +config', old);
+  const to = (rules: string) => server(`on -@all ${rules}`, { version: 'Redis 8.8.0', categories });
+  assert.equal(lack(from, to('+@read +@admin')), undefined);
+  assert.equal(lack(from, to('+@read -mget +config|get')), 'lacks +config|set +mget');
+  assert.equal(lack(to('+@read'), from), undefined);
+  assert.equal(lack(from, server('on -@all +@read', { version: 'Redis 8.8.0' })), undefined);
+});
+
+test('a server that does not list its users shows no difference', () => {
+  assert.deepEqual(userGaps(server('on +@all'), {}), []);
+  assert.equal(lack({ users: usersIn(['user constructor on']) }, { users: {} }), 'is missing');
+});
