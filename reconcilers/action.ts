@@ -202,6 +202,8 @@ export type Effect =
       readonly replicationLogin: boolean;
       /** The setting may change again in a moment: the config file is written once it has lasted. */
       readonly mayPass?: boolean;
+      /** The setting is for the running process only, and is never saved. */
+      readonly isTransient?: boolean;
       /** The `tcp-keepalive` of the node's config file, if its host can tell, replaces the one in `settings`. */
       readonly restoresKeepalive?: boolean;
     }

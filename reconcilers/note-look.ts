@@ -1,4 +1,5 @@
 import { setbacksNow } from './facts/causes/setbacks.ts';
+import { requiredReplicas } from './facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
 import { sightsNow } from './facts/last-seen.ts';
 import { longestUnseenMs, type Memory, type NodeMemory, roleName, withRole } from './facts/memory.ts';
@@ -283,7 +284,7 @@ function whyKeyIsStuck({ name, data, primary, memory }: NodeFacts, since: number
   if (primary.writeBlock !== undefined) return `Redis on ${name} accepts no writes.`;
   if (memory.outOfMemoryAt !== undefined && memory.outOfMemoryAt >= since)
     return `Redis on ${name} refuses writes, since it has reached maxmemory.`;
-  return primary.replicas.length < Number(primary.config['min-replicas-to-write'] ?? 0)
+  return primary.replicas.length < requiredReplicas(primary)
     ? `Redis on ${name} refuses writes, since it has too few replicas.`
     : undefined;
 }

@@ -8,7 +8,8 @@ import { failed, holdMs, type Preserving } from './facts/replication/preserving.
 import { withPromotion } from './lineage/update-ledger.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
-import { acceptConfig, opensToWrites, refuseConfig } from './plan/settings/redis-config.ts';
+import { acceptConfig, refuseConfig } from './plan/settings/redis-config.ts';
+import { opensToWrites } from './plan/settings/write-fence.ts';
 import { isLasting } from './transition/failed-attempt.ts';
 import { type Deed, isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
 

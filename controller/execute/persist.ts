@@ -1,5 +1,6 @@
 /** Makes a server's role, settings and passwords outlive a restart (docs/design/settings.md). */
 import { type Failure, type Outcome, unknown } from '../../reconcilers/action.ts';
+import { awakeFence, isDormant } from '../../reconcilers/facts/closed-to-writes.ts';
 import { isItsRole } from '../../reconcilers/facts/observation.ts';
 import {
   errnoDetail,
@@ -54,9 +55,19 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   if (config !== undefined && config.kind !== 'done') return notPersisted(config);
   const hazard = config && rewriteHazard(config.value);
   if (hazard !== undefined) return { kind: 'done', detail: { [unsavedDetail]: hazard, [skippedDetail]: 1 } };
-  const outcome = await node.redis.persistConfig();
+  const awake = await wakeFence(node);
+  const outcome = awake.kind === 'done' ? await node.redis.persistConfig() : awake;
   if (outcome.kind !== 'done') return notPersisted(outcome);
   return config?.value.mayInclude === false ? done : roleIsKept(node);
+}
+
+/** The file gets the running values, and Redis must not start with a dormant write fence. The next pass undoes this. */
+async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
+  // safeguard: saved-fence
+  if (host === undefined) return done;
+  const view = await redis.observe();
+  if (view.state !== 'answers') return unknown('Redis does not answer.');
+  return isDormant(view) ? redis.setConfig(awakeFence) : done;
 }
 
 function notPersisted(outcome: Failure): Outcome {

@@ -190,7 +190,7 @@ export async function applyConfig(
     () => redis.claim(epoch),
     ...(terms.replicationLogin ? [() => redis.setReplicationLogin()] : []),
     () => setEach(node, settings),
-    ...(terms.mayPass === true ? [] : [() => persist(node, epoch)]),
+    ...(terms.mayPass === true || terms.isTransient === true ? [] : [() => persist(node, epoch)]),
   ]);
 }
 

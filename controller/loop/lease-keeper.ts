@@ -23,8 +23,9 @@ export class LeaseKeeper {
   ): Promise<T> {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
-    const renew = async (name: string, terms: LeaseTerms): Promise<void> => {
-      const view = await nodes.get(name)?.host?.observe(terms);
+    // Nothing probes Redis meanwhile, so these renewals put no hold on its write fence.
+    const renew = async (name: string, { seconds, epoch }: LeaseTerms): Promise<void> => {
+      const view = await nodes.get(name)?.host?.observe({ seconds, epoch });
       if (view?.state !== 'answers') due.delete(name);
       renewals.delete(name);
     };

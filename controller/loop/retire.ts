@@ -1,6 +1,6 @@
 import type { FailoverGroup, NodeSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
-import { refusesAlone } from '../../reconcilers/facts/closed-to-writes.ts';
+import { awakeFence, hasWriteFence, isDormant } from '../../reconcilers/facts/closed-to-writes.ts';
 import { derive } from '../../reconcilers/facts/derive.ts';
 import type { Memory } from '../../reconcilers/facts/memory.ts';
 import { isBehindGate } from '../../reconcilers/facts/observation.ts';
@@ -31,8 +31,8 @@ export async function withoutLeases(nodes: Iterable<GroupNode>, epoch: number): 
 export async function takeWritesAlone(primary: GroupNode | undefined, epoch: number): Promise<void> {
   const view = await primary?.redis.observe();
   if (primary === undefined || view?.state !== 'answers') return;
-  if (view.role !== 'primary' || !refusesAlone(view)) return;
-  const settings = { 'min-replicas-to-write': '0' };
+  if (view.role !== 'primary' || !(hasWriteFence(view) || isDormant(view))) return;
+  const settings = { 'min-replicas-to-write': '0', ...(isDormant(view) && awakeFence) };
   await applyConfig(primary, { settings, replicationLogin: false }, epoch);
 }
 

@@ -14,6 +14,8 @@ export interface LeaseTerms {
    */
   readonly seconds: number;
   readonly epoch: number;
+  /** The watchdog leaves a dormant write fence to the controller for `leaseTimes.fenceHoldMs`. */
+  readonly holdsFence?: true;
 }
 
 /** A program on a host, and its own end of the connection to a Redis. */

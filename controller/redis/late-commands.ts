@@ -30,7 +30,7 @@ export const isHarmfulLate = ([name, verb, setting]: Command): boolean =>
   name === 'replicaof' ||
   (name === 'client' && verb === 'PAUSE') ||
   (name === 'acl' && verb === 'SETUSER') ||
-  (name === 'config' && verb === 'SET' && setting === 'min-replicas-to-write');
+  (name === 'config' && verb === 'SET' && String(setting).startsWith('min-replicas-'));
 
 /** Runs the commands so that none that is harmful outlives our end of the connection. */
 export async function runWhileOpen(

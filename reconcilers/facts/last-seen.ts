@@ -3,7 +3,7 @@ import { isShortOf } from '../lineage/compare.ts';
 import { type History, historyOf } from '../lineage/history.ts';
 import type { Past } from '../lineage/ranking.ts';
 import { idleFrom, type Run } from '../lineage/run.ts';
-import { refusesAlone } from './closed-to-writes.ts';
+import { hasWriteFence, isDormant } from './closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
 import { isoTime } from './iso-time.ts';
 import type { Memory, NodeMemory, Pace } from './memory.ts';
@@ -84,9 +84,16 @@ export function sightsNow(
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
     ...replicaFiles(primary, nodes),
     // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
-    refusesAlone: refusesAlone(primary) && !hasOutsideReplica,
+    refusesAlone: hasWriteFence(primary) && (!isDormant(primary) || wouldWake(node)) && !hasOutsideReplica,
   };
   return { lastSeen, pace };
+}
+
+/** Whether the watchdog would wake a dormant write fence. A partition may begin between the two halves of a probe. */
+function wouldWake({ host, memory }: NodeFacts): boolean {
+  if (host.state !== 'answers') return memory.hostAnswers === true && memory.lastSeen?.refusesAlone === true;
+  // safeguard: fence-waker
+  return host.lease?.wakesFence === true;
 }
 
 function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<LastSeen, 'replicaFiles'> {

@@ -273,6 +273,8 @@ export interface LeaseView {
   readonly refusesAll?: boolean;
   /** The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a looser bound. */
   readonly killAfterSeconds?: number;
+  /** The watchdog has a connection to Redis, over which it can wake a dormant write fence. */
+  readonly wakesFence?: boolean;
 }
 
 /** A copy of a node's data on its host's disk. */

@@ -1,10 +1,7 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import { refusesAlone } from '../facts/closed-to-writes.ts';
+import { hasWriteFence, maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { PrimaryView } from '../facts/observation.ts';
-
-/** An isolated primary refuses writes after this long (redis.conf: min-replicas-max-lag). */
-export const maxLagSeconds = 3;
 
 /** After a stall, a standby must acknowledge for this long (ms) before the primary depends on it again. */
 const steadyMs = 10_000;
@@ -29,11 +26,11 @@ export function canUseRefusal(
  */
 export function shouldRefuseAlone(node: NodeFacts, view: PrimaryView): boolean {
   if (!isAcknowledged(view)) return false;
-  return refusesAlone(view) || node.memory.quietAt === undefined;
+  return hasWriteFence(view) || node.memory.quietAt === undefined;
 }
 
 function isAcknowledged(view: PrimaryView): boolean {
-  const patience = refusesAlone(view) ? maxLagSeconds - 1 : 1;
+  const patience = hasWriteFence(view) ? maxLagSeconds - 1 : 1;
   return view.replicas.some(
     ({ state, lagSeconds }) => state === 'online' && lagSeconds >= 0 && lagSeconds <= patience,
   );
@@ -47,6 +44,6 @@ export function lastQuiet({ data, primary, memory }: NodeFacts, now: number): nu
   const { quietAt } = memory;
   if (data === undefined) return quietAt;
   if (primary === undefined) return undefined;
-  if (!isAcknowledged(primary)) return refusesAlone(primary) || quietAt !== undefined ? now : undefined;
+  if (!isAcknowledged(primary)) return hasWriteFence(primary) || quietAt !== undefined ? now : undefined;
   return quietAt === undefined || now - quietAt >= steadyMs ? undefined : quietAt;
 }

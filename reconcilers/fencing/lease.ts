@@ -13,6 +13,8 @@ import { endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './w
 export interface LeaseRenewal {
   readonly seconds: number;
   readonly epoch: number;
+  /** Redis answered the last probe, so the controller can lift its write fence, and the watchdog need not wake it. */
+  readonly holdsFence?: true;
 }
 
 /**
@@ -36,8 +38,13 @@ export function renewals(
     const concerns = isWanted ? (!spec.paused && !agent) || isArmed : isArmed;
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
-    if (concerns && remembered.hostAnswers === true)
-      due.set(name, { seconds: isWanted ? leaseSeconds : 0, epoch: epochOf(status) });
+    if (!concerns || remembered.hostAnswers !== true) continue;
+    const holdsFence = remembered.previousView?.role === 'primary';
+    due.set(name, {
+      seconds: isWanted ? leaseSeconds : 0,
+      epoch: epochOf(status),
+      ...(holdsFence && { holdsFence }),
+    });
   }
   return due;
 }

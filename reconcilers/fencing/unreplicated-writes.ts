@@ -1,10 +1,12 @@
+import { maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { sightAheadOf } from '../facts/last-seen.ts';
+import { longestUnseenMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { addressOf } from '../facts/observation.ts';
-import { maxLagSeconds } from './isolated-writes.ts';
-import { refusesWritesAt } from './lease.ts';
+import { isWatched, refusesWritesAt } from './lease.ts';
 import { lastReplicaContact } from './replica-contact.ts';
+import { leaseTimes } from './watchdog-times.ts';
 
 /** redis.conf, repl-timeout: a silent replication link is closed after this long (s). */
 const defaultGivingUpSeconds = 60;
@@ -117,5 +119,8 @@ function offSince({ off, fence }: NodeFacts): number | undefined {
 /** When (ms) it has certainly begun to refuse writes, because no replica acknowledges them or because of its watch. */
 function refusedSince(from: NodeFacts, now: number): number | undefined {
   if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, now);
-  return lastReplicaContact(from, now) + (maxLagSeconds + 1) * 1000;
+  const aloneAt = lastReplicaContact(from, now) + (maxLagSeconds + 1) * 1000;
+  if (!isWatched(from)) return aloneAt;
+  // A dormant fence is woken only once the controller has lost Redis too.
+  return Math.max(aloneAt, (from.memory.redisDownSince ?? seenUntil(from)) + longestUnseenMs + leaseTimes.fenceHoldMs);
 }

@@ -15,6 +15,11 @@ export const leaseTimes = {
   /** Units that have not ended by then are killed, unless the spec says sooner. */
   stopDeadlineMs: 3_000,
   killMs: 1_000,
+  /**
+   * A renewal keeps a dormant write fence from being woken for this long. The last such renewal is sent at most
+   * `longestUnseenMs` after Redis counts as down, so with `slackMs` the fence is awake within the 5 s that a failover waits.
+   */
+  fenceHoldMs: 2_500,
 } as const;
 
 export const killAfterSecondsOf = ({ killAfterSeconds }: FailoverGroupSpec['failover']): number =>

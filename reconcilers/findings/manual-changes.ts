@@ -76,7 +76,9 @@ function advice(
     return say`${name} was stopped manually on ${node}, or exited cleanly, and the controller started it again at ${at}. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
   if (kind === 'start' && here.some((one) => one.kind === 'stopUnits' && one.units.includes(name)))
     return say`${name} was started on the standby ${node}, and the controller stopped it at ${at}. To move the programs there, run: ${switchover}`;
-  if (kind === 'set' && here.some((one) => one.kind === 'applyConfig' && name in one.settings)) {
+  // The watchdog changes a transient setting too.
+  const resets = (one: Effect) => one.kind === 'applyConfig' && !one.isTransient && name in one.settings;
+  if (kind === 'set' && here.some(resets)) {
     const fact = `${name} was changed manually on ${node}, and the controller reset it at ${at}.`;
     return Object.hasOwn(group.spec.redis.config, name)
       ? say`${fact} To change it, edit spec.redis.config.${name}.`

@@ -1,11 +1,11 @@
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
+import { maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { othersThan } from '../facts/group-facts.ts';
 import { wholeSecond } from '../facts/iso-time.ts';
 import { confirmOff } from '../facts/operator-command.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
-import { maxLagSeconds } from '../fencing/isolated-writes.ts';
 import { isKeptWriting, isWatched, refusesWritesInMs } from '../fencing/lease.ts';
 import { proofOfFence, proofOfStop } from '../fencing/proofs.ts';
 import { lastReplicaContact, missingNode } from '../fencing/replica-contact.ts';

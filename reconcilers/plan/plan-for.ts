@@ -2,7 +2,7 @@ import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
-import { isClosedSinceStart, refusesAlone } from '../facts/closed-to-writes.ts';
+import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -25,7 +25,7 @@ import { withSafeResyncs } from './resync-gate.ts';
 import { closeRivals } from './rival-primaries.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { withBacklogFor } from './settings/raised-backlog.ts';
-import { liftWriteFence, openReplicas, openToWrites } from './settings/redis-config.ts';
+import { liftWriteFence, openReplicas, openToWrites } from './settings/write-fence.ts';
 import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
 import { switchover } from './switchover.ts';
@@ -107,7 +107,7 @@ function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   const primary = group.nodes.find(({ name }) => name === current);
   if (primary?.primary === undefined) return [];
   // The controller or the watchdog has closed it. Unlike the lift of a write fence, this waits for the record.
-  if (refusesAlone(primary.primary)) return [openToWrites(primary.name)];
+  if (hasWriteFence(primary.primary)) return [openToWrites(primary.name)];
   if (primary.memory.isRoleWritten === false) return [];
   return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);
 }

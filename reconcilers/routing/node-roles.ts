@@ -1,9 +1,9 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { NodeStatus, Status } from '../../crd/status.ts';
+import { maxLagSeconds, requiredReplicas } from '../facts/closed-to-writes.ts';
 import { nodeAt } from '../facts/derive.ts';
 import type { NodeObservation, ServerView } from '../facts/observation.ts';
 import { hears } from '../facts/replication/replication-link.ts';
-import { maxLagSeconds } from '../fencing/isolated-writes.ts';
 import { Reason } from '../reasons.ts';
 import { recordedRival } from '../report/unconnected.ts';
 
@@ -80,5 +80,5 @@ function lacksReplicas(view: ServerView): boolean {
   const good = view.replicas.filter(
     ({ state, lagSeconds }) => state === 'online' && lagSeconds <= maxLagSeconds,
   );
-  return good.length < Number(view.config['min-replicas-to-write'] ?? 0);
+  return good.length < requiredReplicas(view);
 }

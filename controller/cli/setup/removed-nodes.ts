@@ -1,7 +1,7 @@
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
+import { maxLagSeconds } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { operatorCommand } from '../../../reconcilers/facts/operator-command.ts';
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
-import { maxLagSeconds } from '../../../reconcilers/fencing/isolated-writes.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { lookBeforeChange } from '../../operations/look.ts';
 import { sshConfigOf } from '../../operations/survey/ssh-program.ts';

@@ -142,13 +142,14 @@ function number(text: string | undefined, shape: RegExp): number | undefined {
   return text !== undefined && shape.test(text) ? Number(text) : undefined;
 }
 
-/** `STATE UNTIL TERMS [refuses-all] [kills-after=SECONDS]` */
+/** `STATE UNTIL TERMS [wakes-fence] [refuses-all] [kills-after=SECONDS]` */
 function leaseOf(text: string | undefined): NodeLook['lease'] | undefined {
   const [word = '', , terms, ...facts] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;
   const refusal = facts.includes('refuses-all') ? { refusesAll: true } : {};
+  const waking = facts.includes('wakes-fence') ? { wakesFence: true } : {};
   const seconds = /^kills-after=(\d+)$/.exec(facts.at(-1) ?? '')?.[1];
   const kill = seconds === undefined ? {} : { killAfterSeconds: Number(seconds) };
-  return terms === undefined || terms === '-' ? { state } : { state, terms, ...refusal, ...kill };
+  return terms === undefined || terms === '-' ? { state } : { state, terms, ...waking, ...refusal, ...kill };
 }

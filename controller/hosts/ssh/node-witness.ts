@@ -1,5 +1,6 @@
 import { isTimer } from '../../../crd/spec/unit-spec.ts';
 import type { HostView, UnitView } from '../../../reconcilers/facts/observation.ts';
+import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { LeaseTerms } from '../../ports/host.ts';
 import type { Deadline } from '../../redis/transport/deadline.ts';
 import { type LeaseOptions, type LeaseOrder, leaseOrder } from './lease-order.ts';
@@ -41,6 +42,8 @@ export class NodeWitness {
   readonly #onLook: (look: NodeLook | undefined) => void;
   readonly #time = new NodeTime();
   /** The password is not part of the terms: a watch that somebody else armed may have an older one. */
+  /** The last reply said so. An older script refuses a hold on the write fence. */
+  #wakesFence = false;
   #isToldByUs = false;
   #arming: Promise<boolean> | undefined;
   /** Units that can only be looked at there, as of the last look. */
@@ -84,7 +87,7 @@ export class NodeWitness {
     if (lease.state === 'absent' || lease.terms !== order.terms || !this.#isToldByUs) {
       const isArmed = await this.#armBy(deadline, renewal, order);
       // Until the next look tells of the new watch, it counts as one like the last; with other terms, as one of the slowest.
-      const { killAfterSeconds: _seconds, ...slowest } = lease;
+      const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
       const next = lease.terms === order.terms ? lease : slowest;
       return this.#view(first.look, isArmed ? { ...next, state: 'armed' } : next);
     }
@@ -113,11 +116,8 @@ export class NodeWitness {
   ): Promise<{ readonly look: NodeLook; readonly isRenewed: boolean } | Unreached> {
     const { group, redisUnit, units } = this.#options;
     const names = [redisUnit, ...this.#refused.without(units)];
-    const until = renewal && this.#time.after(renewal.askedAt, renewal.terms.seconds);
-    const lease =
-      renewal === undefined || until === undefined
-        ? []
-        : ['--lease', until.until, until.bootId, String(renewal.terms.epoch)];
+    const lease = renewal === undefined ? [] : this.#leaseWords(renewal);
+    this.#wakesFence = false;
     const call = { verb: 'observe', words: [group, ...names, ...lease], limitSeconds: scriptSeconds };
     const asked = await this.#commands.ask(call, deadline);
     if ('state' in asked) return asked;
@@ -128,6 +128,7 @@ export class NodeWitness {
     const seen = nodeLook(reply.value, names);
     if (seen === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
     this.#time.note(seen.bootId, seen.uptime, ran);
+    this.#wakesFence = seen.lease.wakesFence === true;
     const all = units.map((name) => seen.units.find((unit) => unit.name === name) ?? refusedView(name));
     this.#notSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
     const isCurrent = ['piped', this.#options.script.version].some((one) =>
@@ -137,6 +138,14 @@ export class NodeWitness {
       look: { ...seen, units: all, ...(!isCurrent && { isOutdated: true }) },
       isRenewed: lease.length > 0,
     };
+  }
+
+  #leaseWords({ terms, askedAt }: Renewal): string[] {
+    const lease = this.#time.after(askedAt, terms.seconds);
+    if (lease === undefined) return [];
+    const isHeld = terms.holdsFence === true && this.#wakesFence;
+    const hold = isHeld ? this.#time.after(askedAt, leaseTimes.fenceHoldMs / 1000) : undefined;
+    return ['--lease', lease.until, lease.bootId, String(terms.epoch), ...(hold ? [hold.until] : [])];
   }
 
   #deadline(): Deadline {

@@ -1,3 +1,4 @@
+import { requiredReplicas } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { RedisView, WriteBlock } from '../../../reconcilers/facts/observation.ts';
 import { errorOf } from '../answers.ts';
 import { connectTrips, type RedisNodeOptions } from '../options.ts';
@@ -32,7 +33,7 @@ export class WriteTrial {
   readonly #writers = new HeldWriters();
   #block: WriteBlock | undefined;
   /** The write fence under which that was found. */
-  #fence: string | undefined;
+  #fence: number | undefined;
   /** Trials in a row without an answer. */
   #unanswered = 0;
   #last: Deadline | undefined;
@@ -55,7 +56,7 @@ export class WriteTrial {
     }
     const isSuspect = this.#block !== undefined || this.#unanswered > 0 || view.diskFailing;
     const isDue = (this.#last?.left ?? 0) <= (isSuspect ? restMs - troubleMs : 0);
-    const fence = view.config['min-replicas-to-write'];
+    const fence = requiredReplicas(view);
     if (isDue && !this.#isRunning) void this.#run(fence);
     const isOutdated = this.#block === 'replicas' && this.#fence !== fence;
     return this.#block === undefined || isOutdated || view.writeBlock !== undefined
@@ -74,7 +75,7 @@ export class WriteTrial {
     this.#held.close();
   }
 
-  async #run(fence: string | undefined): Promise<void> {
+  async #run(fence: number): Promise<void> {
     const generation = this.#generation;
     this.#isRunning = true;
     this.#last = new Deadline(restMs);

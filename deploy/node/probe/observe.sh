@@ -49,7 +49,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
   look_at_record
 }
 
-observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH]: adds to $unsent. FINDER gets the words, and finds the lasting facts.
+observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]: adds to $unsent. FINDER gets the words, and finds the lasting facts.
   local finder='' data cpu lease terms watched refusing_pid timely_pid deadline taken ended free copy_line gate_lines word
   while [ $# -gt 0 ] && [ "$1" != --lease ]; do
     case $1 in '' | *[$IFS]*) bad 'a unit is not valid' ;; esac
@@ -57,10 +57,11 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH]: adds to $unsent. FINDER
     shift
   done
   if [ $# -gt 0 ]; then
-    [ $# = 4 ] || bad 'a lease has three words'
+    [ $# = 4 ] || [ $# = 5 ] || bad 'a lease has three or four words'
     need seconds "$2" 'the end of the lease'
     need boot "$3" 'the boot id'
     need number "$4" 'the epoch'
+    need seconds "${5-0}" 'the end of the hold on the write fence'
   fi
   $finder
   read_epoch
@@ -69,7 +70,12 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH]: adds to $unsent. FINDER
   [ "$word" = 0 ] || { cpu_of "$word" && check_data "$word"; }
   lease='absent - -'
   if [ $watches = yes ] && [ -r "$run/terms" ]; then
-    if [ "${1-}" = --lease ] && [ "$3" = "$boot" ] && [ "$4" -ge "$epoch_here" ]; then renew "$2"; else read_lease; fi
+    if [ "${1-}" = --lease ] && [ "$3" = "$boot" ] && [ "$4" -ge "$epoch_here" ]; then
+      renew "$2"
+      [ $# = 4 ] || hold_fence "$5"
+    else
+      read_lease
+    fi
     uptime_now
     read -r terms deadline _ <"$run/terms"
     # Seeing other terms than its own, the controller arms it again.
@@ -79,6 +85,7 @@ observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH]: adds to $unsent. FINDER
     # Between the lease's end and the watch's next look nothing is ended yet.
     if is_before "$up" "$until"; then watched=armed; elif [ "${watched:-armed}" = armed ]; then watched=carrying-on; fi
     lease="$watched $until $terms"
+    ! can_wake_fence "$watch_pid" || lease="$lease wakes-fence"
     # Since min-replicas-to-write 1000: no replica keeps this node taking writes once its lease is over.
     refusing_pid=none
     [ ! -r "$run/refuses-all" ] || read -r refusing_pid <"$run/refuses-all" || :

@@ -25,6 +25,8 @@ before_redis_start() { # CONFIG_FILE OPTION...
     [ "$own_user" = - ] || options="$options --masterauth $placeholder"
     # The recorded password may not work. The later option wins.
     options="$options --min-replicas-to-write $(UNDERSTUDY_REDIS_OPENER=no fence_at_start)"
+    # Somebody's CONFIG REWRITE may have saved a dormant fence.
+    options="$options --min-replicas-max-lag 3"
   }
   replace "$run/redis-options" "UNDERSTUDY_REDIS_OPTIONS=$options${newline}UNDERSTUDY_REDIS_ROOT=$config_root"
 }

@@ -87,6 +87,7 @@ watch() {
   # For observe: a watch that an older script started is another process.
   note refuses-all "$$"
   note kills-on-time "$$"
+  [ ! -x "$root/bin/bash" ] || keep_fence_waker &
   while [ -r "$run/terms" ]; do
     watch_once
     [ "$interval" = 0 ] || pause "$interval"

@@ -26,7 +26,9 @@ refuse_writes() {
   # No replica may open what a controller or a start has closed.
   case $(ask_redis config get min-replicas-to-write) in *"$replaced_fence"* | *"$closed_at_start"*) return 0 ;; esac
   note refusing ''
-  [ "$(ask_redis config set min-replicas-to-write $never)" = OK ]
+  [ "$(ask_redis config set min-replicas-to-write $never)" = OK ] || return 1
+  # The fence may still be dormant if its waker has failed.
+  [ ! -e "$run/wakes-fence" ] || [ "$(ask_redis $wake_command)" = OK ]
 }
 # redis-cli may be broken, or Redis may be slow or listen on another address than the watchdog knows.
 retry_refuse_writes() {

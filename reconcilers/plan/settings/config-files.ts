@@ -9,7 +9,7 @@ import { hasTrait } from '../action-order.ts';
 
 /** Actions that set something on a node and then have its config file written. A controller may die between the two. */
 const sets = (action: Action) =>
-  hasTrait(action, 'setsConfig') ||
+  (hasTrait(action, 'setsConfig') && !('isTransient' in action)) ||
   // For a former primary, the record shows the demotion as unfinished until its file is written.
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 

@@ -1,20 +1,13 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import type { Action, Effect, EffectOf } from '../../action.ts';
+import type { Effect } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { logSettings } from '../../facts/causes/redis-log.ts';
-import {
-  closedAtStart,
-  closedToWrites,
-  isClosedSinceStart,
-  isClosedToWrites,
-} from '../../facts/closed-to-writes.ts';
+import { awakeFence, isDormant } from '../../facts/closed-to-writes.ts';
 import { conditionOf } from '../../facts/condition-of.ts';
-import { hasNoHeir } from '../../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
-import { canUseRefusal, maxLagSeconds, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { defaultKeepalive, hasImposedKeepalive, keepalive } from './imposed-keepalive.ts';
@@ -22,6 +15,7 @@ import { mayLogInAnew } from './password-rotation.ts';
 import { backlogSize, raisedOn } from './raised-backlog.ts';
 import { bufferLimit } from './resync-buffer.ts';
 import { syncDelay, waitsInVain } from './sync-delay.ts';
+import { alone, canBeReplaced, dormancyChange, wantedAlone } from './write-fence.ts';
 
 /** Settings that change what clients meet, or what survives a crash, when another node becomes the primary. */
 export const comparedSettings: readonly string[] = [
@@ -41,7 +35,7 @@ export const comparedSettings: readonly string[] = [
  */
 const ownSettings: Readonly<Record<string, string>> = {
   'repl-ping-replica-period': '1',
-  'min-replicas-max-lag': String(maxLagSeconds),
+  ...awakeFence,
   // Redis 7 ends a replica whose disk is full (redis.conf); the standby must go on, and FailoverReady reports it.
   'replica-ignore-disk-write-errors': 'yes',
   // A writable replica acknowledges writes that its next resync drops.
@@ -73,8 +67,6 @@ function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
 export const isManaged = ({ data }: NodeFacts): boolean =>
   data?.config['repl-backlog-ttl'] === ownSettings['repl-backlog-ttl'];
 
-const alone = 'min-replicas-to-write';
-
 /** The settings that the controller changes although the spec does not name them. */
 export const implicitSettings: readonly string[] = [
   ...Object.keys({ ...ownSettings, ...defaultSettings }),
@@ -97,19 +89,6 @@ export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Stat
       ...logSettings,
     ]),
   ];
-}
-
-/**
- * The wanted min-replicas-to-write. 1 on a primary whose replica acknowledges, if a failover can make use of it
- * (isolated-writes.ts): once isolated, the primary refuses writes that would be lost. 0 when its replicas are known to be
- * away. Also 0 on every replica, so that it accepts writes as soon as it is promoted.
- */
-function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
-  if (node.primary === undefined) return '0';
-  // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
-  if (node.name !== primary.name)
-    return (isClosedSinceStart(node.primary) ? closedAtStart : closedToWrites)[alone];
-  return canRefuse && shouldRefuseAlone(node, node.primary) ? '1' : '0';
 }
 
 const units: Readonly<Record<string, number>> = {
@@ -142,30 +121,13 @@ export function appliedSettings(
   config: Readonly<Record<string, string>>,
 ): (readonly [string, string])[] {
   return Object.entries(wantedEverywhere(spec)).flatMap(([name, wanted]) => {
-    const shown = config[name];
+    // Redis never starts with a dormant write fence.
+    const shown = name in awakeFence && isDormant({ config }) ? wanted : config[name];
     return shown !== undefined && (isSame(shown, wanted) || respelled.includes(name)) ? [[name, shown]] : [];
   });
 }
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now' | 'drained'>;
-
-/** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone before that. */
-function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
-  const away = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
-  return !spec.paused && canUseRefusal(primary, spec) && !hasNoHeir(spec.nodes, away, primary.name);
-}
-
-/**
- * Lets the primary accept writes alone, after its start, once its standby is lost or when no failover could follow. It is
- * an action of its own, because clients wait for it. A primary that the controller or its watchdog has closed is opened
- * with its other settings.
- */
-export function liftWriteFence(group: Group, primary: NodeFacts): Effect | undefined {
-  const canRefuse = canBeReplaced(group, primary);
-  const isFenced = ['1', closedAtStart[alone]].includes(primary.primary?.config[alone] ?? '');
-  if (!isFenced || wantedAlone(primary, primary, canRefuse) !== '0') return undefined;
-  return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
-}
 
 /** Sets the settings that differ. A setting that Redis accepted but shows in another form counts as set. */
 export function configActions(
@@ -178,13 +140,18 @@ export function configActions(
   const everywhere = Object.entries(wantedEverywhere(spec));
   const canRefuse = canBeReplaced(group, primary);
   const isLifted = lift !== undefined;
-  return nodes.flatMap((node): Effect[] => {
+  const isMoving = (name: string): boolean =>
+    moving.some((action) => 'node' in action && action.node === name);
+  const lasting = nodes.flatMap((node): Effect[] => {
     const { name, data } = node;
     // A node that changes its role in this plan gets its settings in the next one, for its new role.
-    if (data === undefined || moving.some((action) => 'node' in action && action.node === name)) return [];
+    if (data === undefined || isMoving(name)) return [];
     const fence =
       isLifted && name === primary.name ? [] : [[alone, wantedAlone(node, primary, canRefuse)] as const];
-    const wanted = [...fence, ...everywhere].filter(([key]) => !isOverridden(group, node, key));
+    const wanted = [...fence, ...everywhere].filter(
+      ([key]) =>
+        !isOverridden(group, node, key) && !(key in awakeFence && name === primary.name && isDormant(data)),
+    );
     const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
     const isComplete = Object.keys(settings).length === 0;
     const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
@@ -209,6 +176,7 @@ export function configActions(
       isPassing(node, settings, now);
     return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
   });
+  return [...lasting, ...(isMoving(primary.name) ? [] : dormancyChange(primary, canRefuse))];
 }
 
 /** Whether the controller keeps another value there for the moment. */
@@ -300,28 +268,6 @@ export function refuseConfig(before: Memory, node: string, refusal: Refusal, at:
   const settings = { ...earlier?.settings, ...those(true) };
   const count = (earlier?.count ?? 0) + 1;
   return withNodeMemory(memory, node, { refusedConfig: { settings, count, at, message } });
-}
-
-/**
- * The controller closed this node as a second primary, and somebody made it a replica before the controller could. It has to
- * accept writes as soon as somebody promotes it, even while the primary is out of the controller's sight.
- */
-export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
-  return nodes
-    .filter(({ replica }) => replica !== undefined && isClosedToWrites(replica))
-    .map(({ name }) => openToWrites(name));
-}
-
-export const openToWrites = (node: string): EffectOf<'applyConfig'> => ({
-  kind: 'applyConfig',
-  node,
-  settings: { [alone]: '0' },
-  replicationLogin: false,
-});
-
-/** Whether the action may let a primary accept writes that no replica acknowledges, even if its outcome is unknown. */
-export function opensToWrites(action: Action): action is EffectOf<'applyConfig'> {
-  return action.kind === 'applyConfig' && action.settings[alone] === '0';
 }
 
 /** After Redis accepted the settings of an applyConfig: the values that it shows next count as the ones that were set. */

@@ -1,4 +1,5 @@
 import type { Action } from '../../action.ts';
+import { isDormant } from '../../facts/closed-to-writes.ts';
 
 /** An action as a sentence for an operator. Settings are named; their values are left out. */
 export function actionText(action: Action): string {
@@ -84,6 +85,10 @@ export function actionText(action: Action): string {
         ? `Make ${action.node} accept the new password as well as the old one.`
         : `Make ${action.node} accept only the new password.`;
     case 'applyConfig':
+      if (action.isTransient === true)
+        return isDormant({ config: action.settings })
+          ? `Make the write fence of ${action.node} dormant: its watchdog wakes it in a partition.`
+          : `Wake the write fence of ${action.node}.`;
       return `Set ${[...Object.keys(action.settings), ...(action.replicationLogin ? ['masterauth and masteruser'] : [])].join(', ')} on ${action.node} and save that for its next start.`;
   }
 }

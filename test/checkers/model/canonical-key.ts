@@ -10,7 +10,7 @@ import { bytesPerWrite } from './model-redis.ts';
 import type { ModelScope, ModelState } from './model-state.ts';
 import { maxLagBytes } from './model-state.ts';
 import type { ModelHost } from './model-world.ts';
-import { tickMs } from './model-world.ts';
+import { slowClockMs, tickMs } from './model-world.ts';
 
 /**
  * The key of a state: states with the same key count as one. Times are relative to now, and cut off where the code stops
@@ -241,6 +241,7 @@ class KeyWriter {
     for (const { replicationId, offset, log } of host.copies)
       this.#put('k', this.#id(replicationId), offset, this.#log(log));
     this.#put(this.#left(host.leaseUntil, longest.leaseOver));
+    this.#put(host.wakesFence ? Math.max(0, this.#left(host.fenceHeldUntil + slowClockMs)) : 'o');
   }
 
   #lastSeen(seen: LastSeen | undefined): void {

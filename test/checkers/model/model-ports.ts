@@ -14,6 +14,7 @@ import type {
   RedisView,
   UnitView,
 } from '../../../reconcilers/facts/observation.ts';
+import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { History } from '../../../reconcilers/lineage/history.ts';
 import { HostDouble } from '../../support/fakes/host-double.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
@@ -325,8 +326,10 @@ export class ModelHostPort extends HostDouble {
     const host = this.#host;
     const { now } = this.#between.world;
     if (lease?.seconds === 0) host.leaseUntil = undefined;
-    else if (lease !== undefined && lease.epoch >= host.epoch)
+    else if (lease !== undefined && lease.epoch >= host.epoch) {
       host.leaseUntil = Math.max(host.leaseUntil ?? 0, now + lease.seconds * 1000);
+      if (lease.holdsFence) host.fenceHeldUntil = now + leaseTimes.fenceHoldMs;
+    }
     return {
       state: 'answers',
       bootId: host.name,
@@ -339,7 +342,9 @@ export class ModelHostPort extends HostDouble {
       epoch: host.epoch,
       lease: {
         state: this.#leaseState(host.leaseUntil),
-        ...(host.leaseUntil === undefined ? {} : { refusesAll: true, killAfterSeconds: 2 }),
+        ...(host.leaseUntil === undefined
+          ? {}
+          : { refusesAll: true, killAfterSeconds: 2, wakesFence: host.wakesFence }),
       },
       ...(host.copies.length === 0 ? {} : { copies: host.copies }),
     };

@@ -72,7 +72,7 @@ const defaults = {
 export function takesWrites(redis: ModelRedis, now: number): boolean {
   if (redis.process !== 'running' || redis.role !== 'primary' || redis.pausedUntil > now) return false;
   const needed = Number(redis.config['min-replicas-to-write']);
-  if (needed === 0) return true;
+  if (needed === 0 || redis.config['min-replicas-max-lag'] === '0') return true;
   const patienceMs = (Number(redis.config['min-replicas-max-lag']) + 1) * 1000;
   return [...redis.acknowledgedAt.values()].filter((at) => now - at < patienceMs).length >= needed;
 }

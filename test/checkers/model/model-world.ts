@@ -34,6 +34,7 @@ interface Fresh {
   readonly units: readonly string[];
   readonly appendOnly?: boolean;
   readonly warm?: boolean;
+  readonly olderScript?: boolean;
 }
 
 /** A copy of diverged data on a host's disk. */
@@ -47,6 +48,9 @@ export interface ModelHost {
   epoch: number;
   units: ModelUnit[];
   leaseUntil: number | undefined;
+  /** Its watchdog wakes a dormant write fence, once the controller's hold on it has ended. */
+  readonly wakesFence: boolean;
+  fenceHeldUntil: number;
   /** What its out-of-band fence does: it may be tried, and fail in either way. */
   fence: 'works' | 'refuses' | 'unsure';
   /** The newest first. */
@@ -91,7 +95,7 @@ export class ModelWorld {
   loss: Loss | undefined;
   violations: string[] = [];
 
-  static fresh({ nodes: names, units, appendOnly = false, warm = false }: Fresh): ModelWorld {
+  static fresh({ nodes: names, units, appendOnly = false, warm = false, olderScript }: Fresh): ModelWorld {
     const world = new ModelWorld();
     for (const name of names) {
       world.redis.push({ ...freshRedis(name), appendOnly });
@@ -109,6 +113,8 @@ export class ModelWorld {
         epoch: 0,
         units: own,
         leaseUntil: undefined,
+        wakesFence: olderScript !== true,
+        fenceHeldUntil: 0,
         fence: 'works',
         copies: [],
       });
@@ -233,13 +239,21 @@ export class ModelWorld {
     if (!host.powered || host.leaseUntil === undefined) return;
     const redis = this.get(host.name);
     const heard = this.#goesOnUntil(host);
+    if (host.wakesFence) this.#wakeFence(host, redis);
     // Figures of deploy/understudy-node, not of the planner: a planner that believes in shorter ones is wrong.
     if (this.now < Math.max(host.leaseUntil, heard) + watchEndsWithinMs) return;
     for (const unit of host.units) if (isAtWork(unit)) unit.state = 'stopped';
     // A second primary that a controller has closed is left at that.
     const isClosed = Number(redis.config['min-replicas-to-write']) > 1000;
     if (redis.process === 'running' && redis.role === 'primary' && !isClosed)
-      redis.config = { ...redis.config, 'min-replicas-to-write': '1000' };
+      redis.config = { ...redis.config, 'min-replicas-to-write': '1000', ...(host.wakesFence && { 'min-replicas-max-lag': '3' }) };
+  }
+
+  #wakeFence({ fenceHeldUntil }: ModelHost, redis: ModelRedis): void {
+    const isHeard = [...redis.acknowledgedAt.values()].some((at) => this.now < at + fenceWakesAfterMs);
+    if (isHeard || this.now < fenceHeldUntil + slowClockMs) return;
+    if (redis.process === 'running' && redis.role === 'primary')
+      redis.config = { ...redis.config, 'min-replicas-max-lag': '3' };
   }
 
   promote(name: string): void {
@@ -412,6 +426,9 @@ export class ModelWorld {
 const watchEndsWithinMs = 3_000;
 /** By how much a replica extends a short lease (deploy/node/watchdog/extension.sh). */
 const extensionMs = 5_000;
+/** After the last acknowledgement (deploy/node/watchdog/dormant-fence.sh). */
+const fenceWakesAfterMs = 3_500;
+export const slowClockMs = 1_000;
 
 function sameData(one: SimData, other: SimData): boolean {
   return (

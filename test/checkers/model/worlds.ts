@@ -39,6 +39,14 @@ const losses = ['pause', 'pull', 'kill'];
 const failovers = { events: 2, amidst: 'anything', writes: 1, roots: ['at rest'] } as const;
 /** Servers that are there and answer nobody: the old primary may come back whatever is being done about it. */
 const strains = { events: 1, amidst: 'anything', writes: 1, roots: ['at rest'] } as const;
+/** The primary loses its standby, the controller and its own Redis, in any order. */
+const partitions = {
+  events: 3,
+  amidst: 'nothing',
+  writes: 1,
+  only: ['cut @-a', 'cut @host-a', 'cut a-b', 'crash a (disk full)', 'start a'],
+  roots: ['at rest'],
+} as const;
 const pairs = { events: 2, amidst: 'nothing', only: telling, roots: ['at rest'] } as const;
 
 /**
@@ -75,6 +83,8 @@ export const worlds: readonly SmallWorld[] = [
         name: 'what strikes in the middle of a failover',
         only: ['pull a'],
       },
+      { ...two, ...partitions, name: 'a dormant write fence' },
+      { ...two, ...partitions, name: 'a write fence that no watchdog can wake', olderScript: true },
       { ...two, ...controllers, name: 'edits and deposed controllers', writes: 1 },
       {
         ...two,

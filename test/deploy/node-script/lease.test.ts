@@ -117,6 +117,28 @@ onShells('observe', (stage) => {
     assert.equal(await stage().get(`${run}/lease`), '1015.25\n');
   });
 
+  it('takes a hold on the write fence only with a renewal of the present boot and epoch', async () => {
+    await arm();
+    await observe('--lease', '1015', otherBoot, '3', '1002.5');
+    await observe('--lease', '1015', bootId, '2', '1002.5');
+    await observe('--lease', '1015', bootId, '3');
+    assert.equal(await stage().get(`${run}/fence-held`), undefined);
+    await observe('--lease', '1015', bootId, '3', '1002.5');
+    assert.equal(Number(await stage().get(`${run}/fence-held`)), 100250);
+    assert.match(verdict(await observe('--lease', '1015', bootId, '3', 'soon')), /^refused InvalidArgument /);
+  });
+
+  it('says that the write fence can be woken only while Redis answers the present watchdog', async () => {
+    await arm();
+    await stage().unit(`understudy-lease-${group}.service`, 'active', { MainPID: '77' });
+    const shown = [];
+    for (const note of ['77 99600', '77 99500', '76 99600', '']) {
+      await stage().put(`${run}/wakes-fence`, `${note}\n`);
+      shown.push((await lease())?.includes(' wakes-fence'));
+    }
+    assert.deepEqual(shown, [true, false, false, false]);
+  });
+
   it('a renewal never shortens: one that was overtaken on its way changes nothing', async () => {
     await arm();
     await observe('--lease', '1020', bootId, '3');

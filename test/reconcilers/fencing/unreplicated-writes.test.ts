@@ -66,6 +66,20 @@ const cases: readonly (readonly [string, GroupTerms['nodes'], number, boolean])[
     {
       ct100: silent({
         lastSeen: seen(90, true),
+        redisDownSince: before(90),
+        replicaContact: { ct101: { until: before(30), isOver: true } },
+      }),
+      ct101: { ...linkDown(30), memory: heardAt(30) },
+    },
+    4,
+    false,
+  ],
+  [
+    'ct101 lost its link 30 s ago, and the controller kept the write fence of ct100 dormant 2 s longer',
+    {
+      ct100: silent({
+        lastSeen: seen(28, true),
+        redisDownSince: before(28),
         replicaContact: { ct101: { until: before(30), isOver: true } },
       }),
       ct101: { ...linkDown(30), memory: heardAt(30) },

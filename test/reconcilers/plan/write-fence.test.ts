@@ -8,6 +8,8 @@ import { settledGroup } from '../../support/world/sim-steps.ts';
 /** The first probe after the standby of a write-fenced primary has died. */
 async function standbyLost() {
   const group = await settledGroup(['a', 'b'], 15);
+  group.world.host('a').wakesFence = false;
+  await group.settle();
   group.leaveCrashedRedisDown();
   endProcess(group.world.get('b'), 'crashed', group.world.now);
   group.world.advance(4_000);

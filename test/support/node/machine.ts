@@ -41,6 +41,10 @@ export interface Machine {
   killAfterSeconds: number | undefined;
   /** false: its script is older still, and any replica lifts its write fence. */
   refusesAll: boolean;
+  /** false: its script is that of 0.3.0 or older, or its watchdog has no connection to Redis. */
+  wakesFence: boolean;
+  /** Until when (ms) the watchdog leaves a dormant write fence to the controller. */
+  fenceHeldUntil: number;
 }
 
 export interface MachineOptions {
@@ -73,6 +77,8 @@ export function freshMachine(name: string, options: MachineOptions): Machine {
     watchHaste,
     killAfterSeconds: { oldest: undefined, older: undefined, usual: 3, fast: 2 }[watchdog],
     refusesAll: watchdog !== 'oldest',
+    wakesFence: watchdog === 'usual' || watchdog === 'fast',
+    fenceHeldUntil: 0,
   };
 }
 

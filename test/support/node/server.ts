@@ -180,7 +180,7 @@ export const deadPeerMs = ({ config }: Server): number => Number(config['tcp-kee
 export function writesEndAt(server: Server): number {
   if (server.process !== 'running' || server.role !== 'primary' || server.isDiskBlocking) return 0;
   const wanted = Number(server.config['min-replicas-to-write']);
-  if (wanted === 0) return Number.POSITIVE_INFINITY;
+  if (wanted === 0 || server.config['min-replicas-max-lag'] === '0') return Number.POSITIVE_INFINITY;
   // A second primary is made to wait for more replicas than there are.
   if (wanted > 1 && wanted > server.acknowledgedAt.size) return 0;
   const patienceMs = (Number(server.config['min-replicas-max-lag']) + 1) * 1000;

@@ -332,8 +332,10 @@ export class Stage {
   /** Nothing happened for so long, and all leases that were renewed last went on being renewed. */
   leapt(milliseconds: number, since: number): void {
     for (const machine of this.machines.values())
-      if (machine.leaseUntil !== undefined && (machine.renewed?.at ?? 0) >= since)
+      if (machine.leaseUntil !== undefined && (machine.renewed?.at ?? 0) >= since) {
         machine.leaseUntil += milliseconds;
+        if (machine.fenceHeldUntil >= since) machine.fenceHeldUntil += milliseconds;
+      }
     for (const server of this.servers.values()) if (server.askedAt >= since) server.askedAt += milliseconds;
   }
 

@@ -1,4 +1,5 @@
 import type { LeaseTerms } from '../../../controller/ports/host.ts';
+import { awakeFence } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { LeaseView } from '../../../reconcilers/facts/observation.ts';
 import { endingMs, leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Machine } from './machine.ts';
@@ -31,6 +32,7 @@ export function renew(machine: Machine, lease: LeaseTerms, at: { askedAt: number
   machine.leaseUntil = Math.max(machine.leaseUntil ?? 0, at.askedAt + forMs);
   machine.leaseSeconds = lease.seconds;
   machine.renewed = { at: at.now, forMs };
+  if (lease.holdsFence) machine.fenceHeldUntil = at.askedAt + leaseTimes.fenceHoldMs;
 }
 
 /** Until when a replica extends the lease. */
@@ -43,10 +45,11 @@ const isExtended = (watched: Watched): boolean =>
   isPrimary(watched.server) && watched.now < extendedUntil(watched);
 
 export function leaseView(watched: Watched): LeaseView {
-  const { leaseUntil, killAfterSeconds, refusesAll } = watched.machine;
+  const { leaseUntil, killAfterSeconds, refusesAll, wakesFence } = watched.machine;
   if (leaseUntil === undefined) return { state: 'absent' };
   const script = {
     ...(refusesAll && { refusesAll }),
+    ...(wakesFence && watched.server.process === 'running' && { wakesFence }),
     ...(killAfterSeconds !== undefined && { killAfterSeconds }),
   };
   if (watched.now < leaseUntil) return { state: 'armed', ...script };
@@ -58,10 +61,21 @@ export function runWatchdog(watched: Watched): void {
   const { machine, server, now } = watched;
   const { leaseUntil, leaseSeconds: seconds, killAfterSeconds, watchHaste } = machine;
   if (leaseUntil === undefined) return;
+  if (machine.wakesFence) wakeFence(watched);
   const graceMs = Math.max(0, endingMs({ seconds, killAfterSeconds }) - watchHaste);
   if (now >= Math.max(leaseUntil, extendedUntil(watched)) + graceMs) fenceSelf(watched);
   else if (Number(server.config['min-replicas-to-write']) === watchdogFence && isExtended(watched))
     server.config['min-replicas-to-write'] = '1';
+}
+
+/** A lag above 2 s, and half a second until the next check (deploy/node/watchdog/dormant-fence.sh). */
+const aloneAfterMs = 3_500;
+
+function wakeFence({ machine, server, now }: Watched): void {
+  const earlyMs = Math.min(machine.watchHaste, leaseTimes.slackMs);
+  const isHeld = now < machine.fenceHeldUntil + leaseTimes.slackMs - earlyMs;
+  const isHeard = [...server.acknowledgedAt.values()].some((at) => now < at + aloneAfterMs - earlyMs);
+  if (isPrimary(server) && !isHeld && !isHeard) Object.assign(server.config, awakeFence);
 }
 
 function fenceSelf({ machine, server, now }: Watched): void {
@@ -70,5 +84,6 @@ function fenceSelf({ machine, server, now }: Watched): void {
   if (!isPrimary(server) || now - server.askedAt < leaseTimes.heardMs) return;
   const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;
   if (!machine.refusesAll) server.config['min-replicas-to-write'] = '1';
-  else if (!isClosed) server.config['min-replicas-to-write'] = String(watchdogFence);
+  else if (!isClosed)
+    Object.assign(server.config, { 'min-replicas-to-write': String(watchdogFence) }, machine.wakesFence && awakeFence);
 }

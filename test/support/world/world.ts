@@ -136,6 +136,7 @@ export class World extends Stage {
     for (const machine of this.machines.values()) {
       machine.killAfterSeconds = isOld ? undefined : 3;
       machine.refusesAll = !isOld;
+      machine.wakesFence = !isOld;
     }
   }
 

@@ -196,6 +196,18 @@ export const mutants: readonly Mutant[] = [
     mutation: { 'refuses-alone': '$refuses !== true -> false' },
   },
   {
+    name: 'relies on a dormant write fence that no watchdog can wake',
+    breaks: 'S3',
+    world: after(1, ['pull a'], { ...alone, writes: 1, olderScript: true }),
+    mutation: { 'dormant-if-watched': 'true', 'fence-waker': 'true' },
+  },
+  {
+    name: 'saves a dormant write fence, so that Redis restarts without one',
+    breaks: 'S3',
+    world: after(3, ['pull a', 'power off a', 'power on a'], { ...alone, writes: 1 }),
+    mutation: { 'saved-fence': 'true' },
+  },
+  {
     name: 'never turns the resync guard on',
     breaks: 'S3',
     world: after(1, ['crash']),

@@ -1,0 +1,85 @@
+/** Sets and lifts the write fence (docs/design/fencing.md#write-fencing). */
+import type { Action, Effect, EffectOf } from '../../action.ts';
+import {
+  awakeFence,
+  closedAtStart,
+  closedToWrites,
+  dormantFence,
+  isClosedSinceStart,
+  isClosedToWrites,
+  isDormant,
+} from '../../facts/closed-to-writes.ts';
+import { hasNoHeir } from '../../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
+import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
+import { canUseRefusal, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
+
+export const alone = 'min-replicas-to-write';
+
+type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
+
+/**
+ * The wanted min-replicas-to-write. 1 on a primary whose replica acknowledges, if a failover can make use of it
+ * (isolated-writes.ts): once isolated, the primary refuses writes that would be lost. 0 when its replicas are known to be
+ * away. Also 0 on every replica, so that it accepts writes as soon as it is promoted.
+ */
+export function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
+  if (node.primary === undefined) return '0';
+  // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
+  if (node.name !== primary.name)
+    return (isClosedSinceStart(node.primary) ? closedAtStart : closedToWrites)[alone];
+  return canRefuse && shouldRefuseAlone(node, node.primary) ? '1' : '0';
+}
+
+/** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone before that. */
+export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
+  if (losesReplicaToResync({ nodes, spec }, primary)) return false;
+  const away = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
+  return !spec.paused && canUseRefusal(primary, spec) && !hasNoHeir(spec.nodes, away, primary.name);
+}
+
+/**
+ * Lets the primary accept writes alone, after its start, once its standby is lost or when no failover could follow. It is
+ * an action of its own, because clients wait for it. A primary that the controller or its watchdog has closed is opened
+ * with its other settings.
+ */
+export function liftWriteFence(group: Group, primary: NodeFacts): Effect | undefined {
+  const canRefuse = canBeReplaced(group, primary);
+  const isFenced = ['1', closedAtStart[alone]].includes(primary.primary?.config[alone] ?? '');
+  if (!isFenced || wantedAlone(primary, primary, canRefuse) !== '0') return undefined;
+  return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
+}
+
+/**
+ * An awake fence refuses writes as soon as the standby's link closes, before the controller can lift it. So it is dormant for
+ * as long as the primary's watchdog can wake it.
+ */
+export function dormancyChange({ name, primary, host }: NodeFacts, canRefuse: boolean): Effect[] {
+  // safeguard: dormant-if-watched
+  const mayBeDormant = canRefuse && host.state === 'answers' && host.lease?.wakesFence === true;
+  if (primary === undefined || isDormant(primary) === mayBeDormant) return [];
+  const settings = mayBeDormant ? dormantFence : awakeFence;
+  return [{ kind: 'applyConfig', node: name, settings, replicationLogin: false, isTransient: true }];
+}
+
+/**
+ * The controller closed this node as a second primary, and somebody made it a replica before the controller could. It has to
+ * accept writes as soon as somebody promotes it, even while the primary is out of the controller's sight.
+ */
+export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
+  return nodes
+    .filter(({ replica }) => replica !== undefined && isClosedToWrites(replica))
+    .map(({ name }) => openToWrites(name));
+}
+
+export const openToWrites = (node: string): EffectOf<'applyConfig'> => ({
+  kind: 'applyConfig',
+  node,
+  settings: { [alone]: '0' },
+  replicationLogin: false,
+});
+
+/** Whether the action may let a primary accept writes that no replica acknowledges, even if its outcome is unknown. */
+export function opensToWrites(action: Action): action is EffectOf<'applyConfig'> {
+  return action.kind === 'applyConfig' && action.settings[alone] === '0';
+}
