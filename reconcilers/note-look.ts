@@ -107,6 +107,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     acceptedConfig: data === undefined ? before.acceptedConfig : shown(before.acceptedConfig, data.config),
     // A node that is primary again, whoever promoted it, is no longer demoted.
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
+    lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
     ...roleNow(node, begunAt),
     preserving: preservingAfterLook(before.preserving, node, now),
     closed: closedNow(before.closed, node, now),
