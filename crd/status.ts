@@ -339,6 +339,13 @@ export const statusSchema = z.strictObject({
           node: nodeName,
           name: z.string().describe('Name of the Redis setting'),
           previous: z.string().optional().describe('The value that the spec replaced, if it is known'),
+          wanted: z.string().optional().describe('The value in the spec, if a change of it can have a cost'),
+          edit: z
+            .strictObject({
+              replaces: z.string().optional().describe('The value that Redis had at the edit'),
+            })
+            .optional()
+            .describe('The value was edited in the spec, and is yet to be applied whatever it costs'),
           leftOver: z
             .strictObject({ value: z.string().describe('The value that Redis still has'), until: time })
             .optional()
@@ -347,7 +354,7 @@ export const statusSchema = z.strictObject({
         .describe('One setting on one node'),
     )
     .optional()
-    .describe('The settings of spec.redis.config on each node, kept to report one that leaves the spec'),
+    .describe('The settings of spec.redis.config on each node, kept to notice an edit or a removal'),
   raisedBuffer: z
     .strictObject({
       node: nodeName,

@@ -24,6 +24,7 @@ import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { lastGrowth, lastOutOfMemory } from './findings/redis-limits.ts';
 import { processAfter } from './lineage/run.ts';
+import { hasUnsavedSetting } from './plan/settings/costly-settings.ts';
 import { writeBlockNow } from './primary/blocked-writes.ts';
 import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
@@ -109,6 +110,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
     lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
     ...roleNow(node, begunAt),
+    ...(hasUnsavedSetting(group, node) && { saved: false }),
     preserving: preservingAfterLook(before.preserving, node, now),
     closed: closedNow(before.closed, node, now),
     hostSilentSince: isHostHeard ? undefined : (before.hostSilentSince ?? now),

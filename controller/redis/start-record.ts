@@ -1,6 +1,7 @@
 /** Builds the start record of a running server (docs/design/start-hook.md). */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { ServerView } from '../../reconcilers/facts/observation.ts';
+import { deviatingSettings } from '../../reconcilers/plan/settings/costly-settings.ts';
 import { appliedSettings } from '../../reconcilers/plan/settings/redis-config.ts';
 import type { StartRecord } from '../ports/host.ts';
 import { list } from './answers.ts';
@@ -43,7 +44,9 @@ async function directivesOf(
     const [, name, state] = line.split(' ');
     return view.guard?.isOn !== true && isGuardUser(name) && state === 'on';
   });
-  const settings = appliedSettings(spec, view.config).flatMap(([name, value]) => linesOf(name, value));
+  const settings = [...appliedSettings(spec, view.config), ...deviatingSettings(spec, view)].flatMap(
+    ([name, value]) => linesOf(name, value),
+  );
   const marks = spec.nodes.flatMap(({ name }) => {
     const mark = membership?.markOf(name);
     return mark ? [`# mark ${guardUser(name)} ${mark}`] : [];

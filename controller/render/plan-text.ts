@@ -1,6 +1,7 @@
 import { say } from '../../reconcilers/facts/advice.ts';
 import { derive, nodeOf } from '../../reconcilers/facts/derive.ts';
 import { understudy } from '../../reconcilers/facts/operator-command.ts';
+import { editCosts, withheldSettings } from '../../reconcilers/plan/settings/costly-settings.ts';
 import type { Advice, Finding } from '../../reconcilers/reasons.ts';
 import { formatSeconds } from '../../reconcilers/report/quantities.ts';
 import { actionText } from '../../reconcilers/report/timeline/action-text.ts';
@@ -25,13 +26,15 @@ export function planText(look: Look, page: Page): string {
         ];
   const blocked = [verdict.blocked, plan.blocked, plan.unitsBlocked].filter((one) => one !== undefined);
   const distinct = [...new Map(blocked.map((one) => [one.reason, one])).values()];
+  const group = derive(look.situation);
   const lines = [
     name,
     ...[...analysis, ...what].flatMap((text) => wrap(text, page.columns)),
     '',
     ...(actions.length === 0 ? ['No planned actions.'] : ['Planned actions:']),
     ...actions.flatMap((action, index) => numbered(index + 1, actionText(action), page.columns)),
-    ...blockedLines(distinct, page),
+    ...editCosts(group).flatMap(({ message }) => ['', ...wrap(`Cost: ${message}`, page.columns)]),
+    ...blockedLines([...distinct, ...withheldSettings(group)], page),
     ...(verdict.decidesInMs === undefined
       ? []
       : [`This may change in ${formatSeconds(verdict.decidesInMs / 1000)}.`]),

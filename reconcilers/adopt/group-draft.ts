@@ -29,12 +29,19 @@ const flow = (fields: Readonly<Record<string, string | number>>): string =>
     .map(([name, value]) => `${name}: ${value}`)
     .join(', ')}}`;
 
+interface DraftOptions {
+  /** Makes it a manifest for a cluster. */
+  readonly namespace?: string | undefined;
+  /** For a draft that a person reviews. Otherwise limits and persistence stay with redis.conf. */
+  readonly copiesSettings?: boolean;
+}
+
 /** The group's file for machines that are at work already, with what a reader should know beside each line. */
 export function groupDraft(
   name: string,
   hosts: readonly SurveyedHost[],
   schema: URL,
-  namespace?: string,
+  { namespace, copiesSettings = false }: DraftOptions = {},
 ): string {
   const target = namespace === undefined ? targets.service : targets.cluster;
   const primary = primaryAmong(hosts) ?? hosts[0];
@@ -53,6 +60,7 @@ export function groupDraft(
     ...hosts.flatMap(nodeLines),
     '  redis:',
     ...redisLines(primary, target.password),
+    ...(copiesSettings ? copiedSettings(primary) : noSettings),
     '  ssh:',
     `    privateKeyFrom: ${target.ssh('ssh-key')}`,
     `    knownHostsFrom: ${target.ssh('known-hosts')}`,
@@ -69,13 +77,24 @@ const nodeLines = ({ name, address, redis, ssh = { host: address, port: 22 } }: 
 ];
 
 function redisLines(primary: SurveyedHost | undefined, passwordFrom: string): string[] {
-  const { unit = '', password, settings = {} } = primary?.redis ?? {};
-  const said = Object.entries(settings).filter(([name, value]) => name !== 'maxmemory' || value !== '0');
+  const { unit = '', password } = primary?.redis ?? {};
   return [
     ...(unit === '' || unit === 'redis-server.service' ? [] : [`    unit: ${unit}`]),
     ...(password === undefined
       ? ['    # Redis has no password. Once it has: auth: {passwordFrom: {file: …}}']
       : [`    auth: {passwordFrom: ${passwordFrom}}`]),
+  ];
+}
+
+const noSettings: readonly string[] = [
+  '    # Settings to keep on every node. Without them, status reports where the nodes differ.',
+  '    config: {}',
+];
+
+function copiedSettings(primary: SurveyedHost | undefined): string[] {
+  const { settings = {} } = primary?.redis ?? {};
+  const said = Object.entries(settings).filter(([name, value]) => name !== 'maxmemory' || value !== '0');
+  return [
     '    # As the primary has them now. Every node gets the same.',
     '    config:',
     ...said.map(([name, value]) => `      ${name}: ${JSON.stringify(value)}`),

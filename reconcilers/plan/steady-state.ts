@@ -21,6 +21,7 @@ import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
 import { assignments, redisStarts } from './redis-starts.ts';
 import { backupRetries, saveRetries } from './retries.ts';
 import { unsavedWrites } from './settings/config-files.ts';
+import { isWithheld } from './settings/costly-settings.ts';
 import { newPasswordActions, rotationActions } from './settings/password-rotation.ts';
 import { backlogChanges } from './settings/raised-backlog.ts';
 import { configActions, refusedSetting } from './settings/redis-config.ts';
@@ -44,7 +45,9 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const revived = redisStarts(group);
   const resumed = resumedWrites(group, primary);
   const unfinished = unfinishedSteps(group, primary);
-  const settings = configActions(group, primary, replicas.actions, lift);
+  const settings = configActions(group, primary, replicas.actions, lift, (node, setting) =>
+    isWithheld(group, node, setting),
+  );
   // Programs must be able to write when they start.
   const isClosed = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
   const arranged: readonly Effect[] = [

@@ -17,6 +17,7 @@ export interface Disruption {
     | 'standby'
     | 'address'
     | 'memory'
+    | 'setting'
     | 'request'
     | 'group'
     | 'rejected';

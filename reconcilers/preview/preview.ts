@@ -4,6 +4,7 @@ import { isSame } from '../facts/is-same.ts';
 import type { NodeObservation, UnitView } from '../facts/observation.ts';
 import type { Situation } from '../facts/situation.ts';
 import { canonical } from '../plan/settings/redis-config.ts';
+import { costOf, loadOf } from '../plan/settings/setting-costs.ts';
 import { type Decision, reconcile } from '../reconcile.ts';
 import { formatBytes } from '../report/quantities.ts';
 import { type Disruption, movesAndStops, primaryIn, runningOn } from './disruptions.ts';
@@ -40,7 +41,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
       ...lostNodes(live, spec),
       ...unmanagedPrograms(live, spec),
       ...lostAddress(live.spec, spec),
-      ...tooLittleMemory(live, spec),
+      ...settingCosts(live, spec),
       ...newRequests(live, proposal),
     ],
     notes: [
@@ -129,6 +130,26 @@ function tooLittleMemory(live: Situation, { redis, paused }: FailoverGroupSpec):
   const isTooLow = maxmemory !== live.spec.redis.config.maxmemory && limit > 0 && limit <= used;
   const message = `maxmemory would be below the ${formatBytes(used)} in use, so Redis would refuse writes or evict keys.`;
   return isTooLow ? [{ kind: 'memory', when: paused ? 'later' : 'now', message }] : [];
+}
+
+/** For a node that was not probed, the running spec stands for its settings. */
+function settingCosts(live: Situation, spec: FailoverGroupSpec): Disruption[] {
+  const { nodes } = derive(live);
+  const primary = nodes.find(({ name }) => name === primaryIn(live))?.data;
+  const before = live.spec.redis.config;
+  return Object.entries(spec.redis.config).flatMap(([name, wanted]): Disruption[] => {
+    const memory = name === 'maxmemory' ? tooLittleMemory(live, spec) : [];
+    if (memory.length > 0 || before[name] === wanted) return memory;
+    const costs = nodes.flatMap(({ name: node, data }) => {
+      const cost = costOf(name, data?.config[name] ?? before[name] ?? wanted, wanted, loadOf(data, primary));
+      return cost === undefined ? [] : { node, effect: cost.effect };
+    });
+    return [...Map.groupBy(costs, ({ effect }) => effect)].map(([effect, on]) => ({
+      kind: name === 'maxmemory' ? 'memory' : 'setting',
+      when: spec.paused ? 'later' : 'now',
+      message: `With ${name} "${wanted}", Redis on ${on.map(({ node }) => node).join(' and ')} would ${effect}.`,
+    }));
+  });
 }
 
 /** These take several passes, and whether they count depends on the time and the epoch of the merge. */

@@ -137,6 +137,7 @@ export const catalogue = {
   "ForeignServer": {"title":"A node's address leads to another server"},
   "DnsSilent": {"title":"DNS does not answer"},
   "PodNotListed": {"title":"A Redis pod is not in the group"},
+  "SettingWithheld": {"title":"A setting of the spec is not applied","advice":"judgement"},
   "SettingLeftOver": {"title":"A setting has left the spec but still applies","advice":"judgement"},
   "SplitBrain": {},
   "UnitHeld": {"severity":"info","advice":"safe","failsDoctor":true,"inDoctor":{"subject":"held","urgency":3}},

@@ -137,6 +137,14 @@ reasons:
     meaning: The StatefulSet has a pod that `spec.nodes` does not list.
     remedy: Add it to `spec.nodes`, or scale the StatefulSet down.
     repaired: { ground: choice }
+  SettingWithheld:
+    title: A setting of the spec is not applied
+    meaning: A node has another value than `spec.redis.config`, and the spec's would [cost keys, persistence or writes](../design/settings.md#settings-that-have-a-cost).
+    remedy: Put the node's value into the spec, or accept the cost with the command in the message.
+    advice: judgement
+    repaired:
+      ground: choice
+      detail: the controller applies the value once it costs nothing
   SettingLeftOver:
     title: A setting has left the spec but still applies
     meaning: In the last 24 hours a setting was removed from `spec.redis.config`, and Redis still has its value.

@@ -22,6 +22,7 @@ import { setbackFindings } from '../findings/setbacks.ts';
 import { unguardedUnits } from '../findings/unguarded-units.ts';
 import { unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
+import { withheldSettings } from '../plan/settings/costly-settings.ts';
 import { leftOverSettings } from '../plan/settings/removed-settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
@@ -72,6 +73,7 @@ const checks: readonly Check[] = [
   { find: ({ group }) => membershipFindings(group) },
   { find: ({ group }) => unguardedUnits(group) },
   { find: ({ group }) => outdatedScripts(group) },
+  { find: ({ group }) => withheldSettings(group) },
   { find: ({ group }) => leftOverSettings(group) },
   { find: ({ group }) => cooldownFindings(group) },
   { find: ({ group }) => preservedSnapshots(group) },

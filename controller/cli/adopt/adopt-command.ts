@@ -57,7 +57,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   const name = groupName(options.name, hosts);
   const written = file(name);
   await checkFree(dirname(written), hosts);
-  const draft = groupDraft(name, hosts, groupSchemaUrl(), namespace);
+  const draft = groupDraft(name, hosts, groupSchemaUrl(), { namespace, copiesSettings: true });
   checkNew(written);
   await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
   const kept = namespace === undefined ? await keepPassword(hosts, terms) : undefined;

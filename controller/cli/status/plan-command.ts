@@ -1,5 +1,7 @@
 import { withFormerNames } from '../../../crd/former-names.ts';
 import type { Action } from '../../../reconcilers/action.ts';
+import { derive } from '../../../reconcilers/facts/derive.ts';
+import { editCosts } from '../../../reconcilers/plan/settings/costly-settings.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { reliableLook } from '../../operations/look.ts';
@@ -30,6 +32,7 @@ export function asResumed(look: Look): Look {
 
 function planDocument({ document, controllerRunning, situation, decision }: Look): object {
   const { verdict, epoch, plan, actions, lookAgainInMs } = decision;
+  const costs = editCosts(derive(situation));
   return {
     group: document.group.metadata.name,
     controllerRunning,
@@ -37,6 +40,7 @@ function planDocument({ document, controllerRunning, situation, decision }: Look
     lead: verdict,
     epoch,
     actions: actions.map((action) => actionDocument(action, epoch)),
+    ...(costs.length > 0 && { costs }),
     blocked: plan.blocked,
     unitsBlocked: plan.unitsBlocked,
     lookAgainInMs,

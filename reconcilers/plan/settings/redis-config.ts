@@ -135,6 +135,7 @@ export function configActions(
   primary: NodeFacts,
   moving: readonly Effect[],
   lift: Effect | undefined,
+  isWithheld: (node: NodeFacts, setting: string) => boolean,
 ): Effect[] {
   const { nodes, spec, now } = group;
   const everywhere = Object.entries(wantedEverywhere(spec));
@@ -150,7 +151,9 @@ export function configActions(
       isLifted && name === primary.name ? [] : [[alone, wantedAlone(node, primary, canRefuse)] as const];
     const wanted = [...fence, ...everywhere].filter(
       ([key]) =>
-        !isOverridden(group, node, key) && !(key in awakeFence && name === primary.name && isDormant(data)),
+        !isOverridden(group, node, key) &&
+        !isWithheld(node, key) &&
+        !(key in awakeFence && name === primary.name && isDormant(data)),
     );
     const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
     const isComplete = Object.keys(settings).length === 0;

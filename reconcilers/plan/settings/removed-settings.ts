@@ -8,6 +8,7 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { wholeSecond } from '../../facts/iso-time.ts';
 import { lastingRedisCommand } from '../../facts/redis-command.ts';
 import { type Finding, Reason } from '../../reasons.ts';
+import { editOnRecord } from './costly-settings.ts';
 import { canonical, implicitSettings } from './redis-config.ts';
 
 type Setting = NonNullable<Status['settings']>[number];
@@ -24,16 +25,20 @@ export function settingsOnRecord(group: GroupFacts): Pick<Status, 'settings'> {
 }
 
 /** Status is written before the plan runs, so a new entry has the value that the plan overwrites. */
-function inSpec({ spec, status }: GroupFacts, { name: node, data }: NodeFacts): Setting[] {
+function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
+  const [{ spec, status }, { name: node, data }] = [group, facts];
   return Object.entries(spec.redis.config).flatMap(([name, wanted]) => {
     const recorded = status.settings?.find((one) => one.node === node && one.name === name);
+    const edited = editOnRecord(group, facts, name);
     if (recorded !== undefined) {
-      const { leftOver: _report, ...setting } = recorded;
-      return setting;
+      const { leftOver: _report, edit: _edit, ...setting } = recorded;
+      return { ...setting, ...edited };
     }
     const shown = data?.config[name];
-    if (shown === undefined || !isTracked(name)) return [];
-    return { node, name, ...(canonical(shown) === canonical(wanted) ? {} : { previous: shown }) };
+    // An edit waits for a node that is unreachable.
+    if (shown === undefined) return edited.edit === undefined ? [] : { node, name, ...edited };
+    if (!isTracked(name)) return [];
+    return { node, name, ...(canonical(shown) === canonical(wanted) ? {} : { previous: shown }), ...edited };
   });
 }
 

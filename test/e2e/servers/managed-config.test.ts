@@ -4,6 +4,7 @@ import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { rotatePassword } from '../../../controller/execute/passwords.ts';
+import { persist } from '../../../controller/execute/persist.ts';
 import { applyConfig, setGuard } from '../../../controller/execute/roles.ts';
 import { roleAtStart } from '../../../controller/hosts/local/redis/redis-config.ts';
 import { StartRecorder } from '../../../controller/hosts/ssh/start-recorder.ts';
@@ -14,6 +15,7 @@ import { startRecordOf } from '../../../controller/redis/start-record.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import { group, verdict } from '../../deploy/node-script/node-stage.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
+import { until } from '../../support/redis/until.ts';
 import { HookedNode } from './hooked-node.ts';
 
 const done = { kind: 'done' };
@@ -96,6 +98,17 @@ test('managed settings outlive a crash, and every other setting follows the file
   await restart();
   assert.deepEqual(await shown(), before);
   assert.deepEqual([await setting('maxclients'), await setting('databases')], ['200', '4']);
+});
+
+test('a limit and an AOF that were set by hand outlive a crash, whatever the spec and the files say', async (t) => {
+  const { server, machine, restart, setting } = await hooked(t, 'maxmemory 10mb\nappendonly no');
+  const node = connect(t, machine, { config: { maxmemory: '10mb', appendonly: 'no' } });
+  await server.call('CONFIG', 'SET', 'maxmemory', '100000000');
+  await server.call('CONFIG', 'SET', 'appendonly', 'yes');
+  await until('the AOF is written', async () => Number(await server.info('aof_base_size')) > 0);
+  assert.deepEqual(await persist(node, 1), done);
+  await restart();
+  assert.deepEqual([await setting('maxmemory'), await setting('appendonly')], ['100000000', 'yes']);
 });
 
 const ofEarlierRelease =

@@ -135,14 +135,14 @@ const schema = new URL('file:///opt/my tools/failovergroup.json');
 test('a file and a manifest both begin with the modeline that names the schema', () => {
   for (const namespace of [undefined, 'shop'])
     assert.equal(
-      groupDraft('bots', [a, b], schema, namespace).split('\n')[0],
+      groupDraft('bots', [a, b], schema, { namespace }).split('\n')[0],
       '# yaml-language-server: $schema=file:///opt/my%20tools/failovergroup.json',
     );
 });
 
 test('the draft is a valid group with the program, whatever the settings hold', () => {
   const odd = onA({ settings: { maxmemory: '512mb', save: '', 'maxmemory-policy': 'noeviction' } });
-  const parsed = parseFailoverGroup(groupDraft('bots', odd, schema), 'bots.yaml');
+  const parsed = parseFailoverGroup(groupDraft('bots', odd, schema, { copiesSettings: true }), 'bots.yaml');
   assert.ok(parsed.ok, JSON.stringify(parsed));
   const { primary, paused, units, nodes, redis: settings } = parsed.group.spec;
   assert.deepEqual([primary, paused, units.map(({ name }) => name)], ['a', true, [bot]]);
@@ -151,6 +151,12 @@ test('the draft is a valid group with the program, whatever the settings hold', 
     Object.entries(at),
   );
   assert.deepEqual(settings.config, { maxmemory: '512mb', save: '', 'maxmemory-policy': 'noeviction' });
+});
+
+test('the draft of setup copies no limit and no persistence setting', () => {
+  const hosts = onA({ settings: { maxmemory: '512mb', appendonly: 'no' } });
+  const parsed = parseFailoverGroup(groupDraft('bots', hosts, schema), 'bots.yaml');
+  assert.deepEqual(parsed.ok && parsed.group.spec.redis.config, {});
 });
 
 test('a program that runs on both machines stands in the draft as a comment', () => {

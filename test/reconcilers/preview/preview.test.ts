@@ -81,6 +81,19 @@ test('the plan has the programs and settings that the probe did not know', () =>
     assert.partialDeepStrictEqual(previewOf({ spec }).decision?.actions, [action]);
 });
 
+test('an edit that ends persistence names its cost, and a value that stays does not', () => {
+  const withAof = (appendonly: string) => ({ spec: { redis: { ...redis, config: { appendonly } } } });
+  assert.deepEqual(previewOf({ live: withAof('yes'), ...withAof('no') }).disruptions, [
+    {
+      kind: 'setting',
+      when: 'now',
+      message: 'With appendonly "no", Redis on ct100 and ct101 would stop its append-only file.',
+    },
+  ]);
+  assert.equal(kindsOf({ live: withAof('no'), ...withAof('no') }), '');
+  assert.equal(kindsOf({ live: withAof('no'), ...withAof('yes') }), '');
+});
+
 test('a maxmemory below what the primary uses is a disruption', () => {
   const kinds = ['1kb', '100gb', '0'].map((maxmemory) =>
     kindsOf({ spec: { redis: { ...redis, config: { maxmemory } } } }),

@@ -2278,7 +2278,7 @@ spec:
                     description: Name of a node
                     type: string
                 settings:
-                  description: The settings of spec.redis.config on each node, kept to report one that leaves the spec
+                  description: The settings of spec.redis.config on each node, kept to notice an edit or a removal
                   type: array
                   items:
                     description: One setting on one node
@@ -2296,6 +2296,16 @@ spec:
                       previous:
                         description: The value that the spec replaced, if it is known
                         type: string
+                      wanted:
+                        description: The value in the spec, if a change of it can have a cost
+                        type: string
+                      edit:
+                        description: The value was edited in the spec, and is yet to be applied whatever it costs
+                        type: object
+                        properties:
+                          replaces:
+                            description: The value that Redis had at the edit
+                            type: string
                       leftOver:
                         description: The setting has left the spec, which is reported until this time
                         type: object

@@ -21,14 +21,14 @@ async function oneSettingMore(): Promise<Situation> {
   const group = await settledGroup(['a', 'b']);
   const situation = await group.situation();
   const { spec } = situation;
-  return { ...situation, spec: { ...spec, redis: { ...spec.redis, config: { maxmemory: '1mb' } } } };
+  return { ...situation, spec: { ...spec, redis: { ...spec.redis, config: { maxmemory: '1gb' } } } };
 }
 
 /** As the servers show it once it is set, whether their files have it or not. */
 function set(situation: Situation, decision: Decision): Situation {
   const nodes = situation.observation.nodes.map((node) =>
     node.redis.state === 'answers'
-      ? { ...node, redis: { ...node.redis, config: { ...node.redis.config, maxmemory: '1mb' } } }
+      ? { ...node, redis: { ...node.redis, config: { ...node.redis.config, maxmemory: '1gb' } } }
       : node,
   );
   return { ...situation, status: decision.status, observation: { ...situation.observation, nodes } };

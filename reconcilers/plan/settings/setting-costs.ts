@@ -1,0 +1,120 @@
+/** Which changes of a Redis setting cost keys, persistence or writes. */
+import type { ServerView } from '../../facts/observation.ts';
+import { canonical } from './redis-config.ts';
+
+/** What a server has to carry. For a replica that includes its primary's load, which a failover gives it. */
+export interface Load {
+  readonly usedBytes: number;
+  readonly clients: number;
+  /** `maxmemory`; 0: no limit. */
+  readonly limitBytes: number;
+  readonly isDiskFailing: boolean;
+}
+
+/** `memory` is measured. `persistence` ends it. `margin` gives up a reserve whose use no probe can show. */
+type Kind = 'memory' | 'persistence' | 'writes' | 'margin';
+
+export interface Cost {
+  readonly kind: Kind;
+  /** Completes "Redis would …". It has no figure, so that status stays the same between probes. */
+  readonly effect: string;
+}
+
+/** Both values are canonical, and differ. */
+type Rule = (from: string, to: string, load: Load) => Cost | false;
+
+/** Memory and connections hover just below a limit that they have reached. */
+const fullShare = 0.9;
+
+const isFull = (used: number, limit: number): boolean => limit > 0 && used >= limit * fullShare;
+/** 0 means no limit. */
+const isLowered = (from: string, to: string): boolean =>
+  to !== '0' && (from === '0' || Number(to) < Number(from));
+
+const noRoom: Cost = { kind: 'memory', effect: 'have no room for its data, and evict keys or refuse writes' };
+const diskErrors: Cost = { kind: 'writes', effect: 'refuse writes, because its snapshots fail' };
+const laterSync: Cost = { kind: 'margin', effect: 'lose more writes in a power cut' };
+const largeWrites: Rule = (from, to) =>
+  isLowered(from, to) && { kind: 'margin', effect: 'refuse large writes that it accepts now' };
+const evictsAsReplica: Rule = (_from, to, { usedBytes, limitBytes }) =>
+  to === 'no' && isFull(usedBytes, limitBytes) && { kind: 'writes', effect: 'evict keys as a replica' };
+const lastSnapshot: Rule = (from, to) =>
+  (to.includes('nosave') || (/\bsave/.test(from) && !/\bsave/.test(to))) && {
+    kind: 'margin',
+    effect: 'skip the snapshot when it stops',
+  };
+
+/** Which keys a policy may evict: `allkeys`, `volatile` or `noeviction`. */
+const scopeOf = (policy: string): string => policy.replace(/-.*/, '');
+
+function savePoints(value: string): (readonly [seconds: number, changes: number])[] {
+  return [...value.matchAll(/(\d+) (\d+)/g)].map(([, seconds, changes]) => [
+    Number(seconds),
+    Number(changes),
+  ]);
+}
+
+const fsyncOrder: readonly string[] = ['no', 'everysec', 'always'];
+
+const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>(
+  Object.entries({
+    maxmemory: (from, to, { usedBytes }) => isLowered(from, to) && isFull(usedBytes, Number(to)) && noRoom,
+    'maxmemory-policy': (from, to, { usedBytes, limitBytes }) => {
+      if (scopeOf(from) === scopeOf(to) || !isFull(usedBytes, limitBytes)) return false;
+      const evicts = from === 'noeviction' || scopeOf(to) === 'allkeys';
+      const what = evicts ? 'evict keys that it keeps now' : 'refuse writes that it accepts now';
+      return { kind: 'memory', effect: `${what}, because its memory is nearly full` };
+    },
+    // The backlog counts towards maxmemory.
+    'repl-backlog-size': (from, to, { usedBytes, limitBytes }) =>
+      Number(to) > Number(from) && isFull(usedBytes + Number(to) - Number(from), limitBytes) && noRoom,
+    'replica-ignore-maxmemory': evictsAsReplica,
+    'slave-ignore-maxmemory': evictsAsReplica,
+    maxclients: (from, to, { clients }) =>
+      isLowered(from, to) &&
+      isFull(clients, Number(to)) && { kind: 'writes', effect: 'reject new connections' },
+    // A percentage cannot be compared with bytes, so such a change may be a cut.
+    'maxmemory-clients': (from, to) =>
+      to !== '0' &&
+      (from === '0' ||
+        from.endsWith('%') !== to.endsWith('%') ||
+        Number.parseInt(to, 10) < Number.parseInt(from, 10)) && {
+        kind: 'margin',
+        effect: 'disconnect clients that it serves now',
+      },
+    'proto-max-bulk-len': largeWrites,
+    'client-query-buffer-limit': largeWrites,
+    'stop-writes-on-bgsave-error': (_from, to, { isDiskFailing }) =>
+      to === 'yes' && isDiskFailing && diskErrors,
+    appendonly: (_from, to) => to === 'no' && { kind: 'persistence', effect: 'stop its append-only file' },
+    save: (from, to, { isDiskFailing }) => {
+      if (to === '') return { kind: 'persistence', effect: 'stop taking snapshots' };
+      if (from === '') return isDiskFailing && diskErrors;
+      const isKept = ([seconds, changes]: readonly [number, number]): boolean =>
+        savePoints(to).some((point) => point[0] <= seconds && point[1] <= changes);
+      return !savePoints(from).every(isKept) && { kind: 'margin', effect: 'take snapshots less often' };
+    },
+    appendfsync: (from, to) =>
+      fsyncOrder.slice(0, Math.max(0, fsyncOrder.indexOf(from))).includes(to) && laterSync,
+    'no-appendfsync-on-rewrite': (_from, to) => to === 'yes' && laterSync,
+    'shutdown-on-sigterm': lastSnapshot,
+    'shutdown-on-sigint': lastSnapshot,
+  } satisfies Record<string, Rule>),
+);
+
+export const mayCost = (name: string): boolean => rules.has(name);
+
+export function costOf(name: string, shown: string, wanted: string, load: Load): Cost | undefined {
+  const [from, to] = [canonical(shown), canonical(wanted)];
+  return (from !== to && rules.get(name)?.(from, to, load)) || undefined;
+}
+
+const countedBytes = (view: ServerView | undefined): number =>
+  (view?.usedMemoryBytes ?? 0) - (view?.uncountedMemoryBytes ?? 0);
+
+export const loadOf = (view: ServerView | undefined, primary: ServerView | undefined): Load => ({
+  usedBytes: Math.max(countedBytes(view), countedBytes(primary)),
+  clients: Math.max(view?.clients ?? 0, primary?.clients ?? 0),
+  limitBytes: view?.maxMemoryBytes ?? 0,
+  isDiskFailing: view?.diskFailing === true,
+});
