@@ -122,5 +122,8 @@ function refusedSince(from: NodeFacts, now: number): number | undefined {
   const aloneAt = lastReplicaContact(from, now) + (maxLagSeconds + 1) * 1000;
   if (!isWatched(from)) return aloneAt;
   // A dormant fence is woken only once the controller has lost Redis too.
-  return Math.max(aloneAt, (from.memory.redisDownSince ?? seenUntil(from)) + longestUnseenMs + leaseTimes.fenceHoldMs);
+  return Math.max(
+    aloneAt,
+    (from.memory.redisDownSince ?? seenUntil(from)) + longestUnseenMs + leaseTimes.fenceHoldMs,
+  );
 }

@@ -246,7 +246,11 @@ export class ModelWorld {
     // A second primary that a controller has closed is left at that.
     const isClosed = Number(redis.config['min-replicas-to-write']) > 1000;
     if (redis.process === 'running' && redis.role === 'primary' && !isClosed)
-      redis.config = { ...redis.config, 'min-replicas-to-write': '1000', ...(host.wakesFence && { 'min-replicas-max-lag': '3' }) };
+      redis.config = {
+        ...redis.config,
+        'min-replicas-to-write': '1000',
+        ...(host.wakesFence && { 'min-replicas-max-lag': '3' }),
+      };
   }
 
   #wakeFence({ fenceHeldUntil }: ModelHost, redis: ModelRedis): void {

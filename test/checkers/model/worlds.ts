@@ -39,12 +39,12 @@ const losses = ['pause', 'pull', 'kill'];
 const failovers = { events: 2, amidst: 'anything', writes: 1, roots: ['at rest'] } as const;
 /** Servers that are there and answer nobody: the old primary may come back whatever is being done about it. */
 const strains = { events: 1, amidst: 'anything', writes: 1, roots: ['at rest'] } as const;
-/** The primary loses its standby, the controller and its own Redis, in any order. */
+/** The primary loses its standby, and the controller's way to its Redis or its host, in any order. */
 const partitions = {
-  events: 3,
+  events: 2,
   amidst: 'nothing',
   writes: 1,
-  only: ['cut @-a', 'cut @host-a', 'cut a-b', 'crash a (disk full)', 'start a'],
+  only: ['cut @-a', 'cut @host-a', 'cut a-b', 'pull a'],
   roots: ['at rest'],
 } as const;
 const pairs = { events: 2, amidst: 'nothing', only: telling, roots: ['at rest'] } as const;

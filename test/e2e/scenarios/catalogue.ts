@@ -12,6 +12,7 @@ import * as hosts from './cases/hosts.ts';
 import { incidents, slowLoad } from './cases/incidents.ts';
 import * as installer from './cases/interrupted-install.ts';
 import * as lifeCycle from './cases/life-cycle.ts';
+import { lostStandby } from './cases/lost-standby.ts';
 import * as network from './cases/network.ts';
 import * as ordinary from './cases/ordinary-days.ts';
 import * as programs from './cases/programs.ts';
@@ -92,6 +93,7 @@ export const catalogue: readonly Row[] = [
   [heartbeats.hungProgram, 'long'],
   [heartbeats.hangAcrossRestart],
   [heartbeats.hangEndedBySystemd],
+  [lostStandby, 'gate deb'],
   [repairs.crashedStandby],
   [repairs.standbyLeftAlone, 'variant'],
   [repairs.secondCrash],

@@ -79,6 +79,16 @@ export abstract class Installation {
     await until(`INFO on ${node} has ${text}`, says, { timeoutMs: 120_000, everyMs: 100 });
   }
 
+  /** Waits until the primary has its write fence, and its watchdog has taken that over. */
+  async writeFenced(node: string): Promise<void> {
+    const settings = () => this.lab.redis(node, 'CONFIG', 'GET', 'min-replicas-*').catch(() => '');
+    const isFenced = (text: string) => /^min-replicas-to-write\n1$/m.test(text) && /-lag\n0$/m.test(text);
+    await until(`${node} has a dormant write fence`, async () => isFenced(await settings()), {
+      timeoutMs: 120_000,
+      everyMs: 200,
+    });
+  }
+
   replicates(node: string): Promise<void> {
     return this.redisSays(node, 'master_link_status:up');
   }

@@ -85,5 +85,9 @@ function fenceSelf({ machine, server, now }: Watched): void {
   const isClosed = Number(server.config['min-replicas-to-write']) > watchdogFence;
   if (!machine.refusesAll) server.config['min-replicas-to-write'] = '1';
   else if (!isClosed)
-    Object.assign(server.config, { 'min-replicas-to-write': String(watchdogFence) }, machine.wakesFence && awakeFence);
+    Object.assign(
+      server.config,
+      { 'min-replicas-to-write': String(watchdogFence) },
+      machine.wakesFence && awakeFence,
+    );
 }

@@ -118,7 +118,7 @@ export const distantHosts = (roundTripMs: number): Scenario => ({
     await connectClients(stage, 'ct100');
     for (const [name, [begin, end]] of Object.entries(standbyOutages)) {
       // Only a primary that depends on its standby can refuse writes without it.
-      await stage.redisSays('ct100', 'min_slaves_good_slaves:1');
+      await stage.writeFenced('ct100');
       const outage = { begin: () => stage.on('ct101', begin), end: () => stage.on('ct101', end) };
       const refusedMs = await step(name, () => outlasts(stage, 'ct100', outage));
       assert.ok(refusedMs <= refusalMs, `${name}: writes were refused for ${refusedMs} ms`);

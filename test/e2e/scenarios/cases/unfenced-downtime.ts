@@ -39,7 +39,7 @@ function delayed(failure: Failure, side: 'standby' | 'primary', phaseMs: number)
     ...scenario,
     async run(site, start) {
       // Until write fencing is back on, an isolated primary would go on writing, and so shorten the gap.
-      if (failure === primaryIsolated) await site.redisSays(start.primary, 'min_slaves_good_slaves:1');
+      if (failure === primaryIsolated) await site.writeFenced(start.primary);
       return (await scenario.run(site, start)) ?? { primary: start.standby };
     },
   };

@@ -12,7 +12,8 @@ async function watchedGroup({ wakesFence = true } = {}) {
   return group;
 }
 
-const fenceOf = (config: Record<string, string>) => `${config['min-replicas-to-write']}/${config['min-replicas-max-lag']}`;
+const fenceOf = (config: Record<string, string>) =>
+  `${config['min-replicas-to-write']}/${config['min-replicas-max-lag']}`;
 
 /** When (ms) the old primary first refused a write, and when the standby was promoted. */
 async function timeline(group: SimGroup, seconds: number) {
