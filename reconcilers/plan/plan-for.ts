@@ -25,7 +25,7 @@ import { withSafeResyncs } from './resync-gate.ts';
 import { closeRivals } from './rival-primaries.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { withBacklogFor } from './settings/raised-backlog.ts';
-import { liftWriteFence, openReplicas, openToWrites } from './settings/write-fence.ts';
+import { dormancyChange, liftWriteFence, openReplicas, openToWrites } from './settings/write-fence.ts';
 import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
 import { switchover } from './switchover.ts';
@@ -108,7 +108,8 @@ function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   if (primary?.primary === undefined) return [];
   // The controller or the watchdog has closed it. Unlike the lift of a write fence, this waits for the record.
   if (hasWriteFence(primary.primary)) return [openToWrites(primary.name)];
-  if (primary.memory.isRoleWritten === false) return [];
+  const waking = dormancyChange(primary, false);
+  if (waking.length > 0 || primary.memory.isRoleWritten === false) return waking;
   return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);
 }
 

@@ -71,6 +71,13 @@ test('Redis would restart with its write fence awake', async () => {
   assert.equal(fenceOf(group.world.get('a').savedConfig), '1/3');
 });
 
+test('a pause leaves no dormant setting behind', async () => {
+  const group = await watchedGroup();
+  group.edit({ paused: true });
+  await runLoop(group, 2);
+  assert.equal(fenceOf(group.world.get('a').config), '0/3');
+});
+
 const isolations = {
   'from everything': ['b', '@', '@host'],
   'from everything but SSH': ['b', '@'],
