@@ -7,7 +7,7 @@ env = os.environ
 # Without a timeout, a host that falls silent would be waited for.
 settings = dict(password=env['PASSWORD'], socket_timeout=1)
 if env['BY'] == 'sentinel':
-    sentinel = Sentinel([(env['HOST'], int(env['PORT']))], socket_timeout=1)
+    sentinel = Sentinel([(env['HOST'], int(env['PORT']))], socket_timeout=10)
     client = sentinel.master_for(env['NAME'], **settings)
 else:
     client = redis.Redis(host=env['HOST'], port=int(env['PORT']), **settings)
