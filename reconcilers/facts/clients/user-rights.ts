@@ -63,9 +63,10 @@ function missingCommands(
   const named = [...wanted, ...offered].map((rule) => rule.slice(1)).filter((name) => !name.startsWith('@'));
   const all = [...new Set([...before.keys(), ...after.keys(), ...named])];
   const containers = new Set([...before.keys(), ...after.keys()].map(parentOf));
-  // A command that one server does not have is no matter of rights.
+  // A command that one server lacks, or that a release has moved to another category, is no matter of rights.
   const isLost = (name: string): boolean =>
-    mayRun(wanted, name, before) === true && mayRun(offered, name, after) === false;
+    [before, after].every((commands) => mayRun(wanted, name, commands) === true) &&
+    mayRun(offered, name, after) === false;
   return all
     .filter((name) => !containers.has(name) && isLost(name))
     .map((name) => `+${name}`)
