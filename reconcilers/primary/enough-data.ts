@@ -195,7 +195,9 @@ function howToResync({ group, node, data, from, isStale }: Candidacy): Advice | 
   if (obstacle === 'primaryDisk')
     return ` It needs a full resync, which waits until ${from.name} can write a snapshot.`;
   if (obstacle === 'cannotLoad') {
-    const fix = isOlder(data, from.primary) ? `Install ${from.primary.version}` : 'Load every module';
+    const fix = isOlder(data, from.primary)
+      ? `Install ${from.primary.version}`
+      : `Set the modules and databases of ${from.name}`;
     return ` ${fix} on ${node.name}: it needs a full resync, and may not be able to load the data before that.`;
   }
   if (node.replica !== undefined && node.replica.link !== 'up') return '';

@@ -7,7 +7,7 @@ import { lacksCommands, mayNotLoad } from './server-abilities.ts';
 type Group = Pick<GroupFacts, 'spec' | 'nodes'>;
 
 /** A process that still loses data after this many full resyncs has a cause that a person must find. */
-const mostResyncs = 3;
+export const mostResyncs = 3;
 
 /**
  * - cannotLoad: the replica might end up empty.
@@ -24,6 +24,8 @@ export function resyncObstacle(
   { data: source, host }: NodeFacts,
 ): ResyncObstacle | undefined {
   if (data === undefined || source === undefined || mayNotLoad(data, source)) return 'cannotLoad';
+  // Redis exits on a snapshot with a database that it lacks.
+  if (Number(data.config.databases) < Number(source.config.databases)) return 'cannotLoad';
   const freeBytes = host.state === 'answers' ? host.freeDiskBytes : undefined;
   const isDiskShort = source.syncsViaDisk === true && (freeBytes ?? Infinity) < source.usedMemoryBytes;
   if (source.diskFailing || isDiskShort) return 'primaryDisk';

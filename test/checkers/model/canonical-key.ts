@@ -186,7 +186,9 @@ class KeyWriter {
         known?.integrity?.fault ?? '',
         known?.integrity?.errorReplies ?? -1,
         known?.integrity?.link?.fullResyncs ?? -1,
+        known?.integrity?.resyncs ?? 0,
       );
+    this.#put(memory.nodes[name]?.integrity?.resyncsTo === undefined ? 0 : 1);
   }
 
   #redis(redis: ModelRedis): void {

@@ -1,3 +1,4 @@
+import { mostResyncs } from '../../../reconcilers/facts/replication/full-resync.ts';
 import { changeIntegrity } from '../../support/node/sim-integrity.ts';
 import type { ModelRedis } from './model-redis.ts';
 import type { ModelState } from './model-state.ts';
@@ -27,11 +28,12 @@ export function dataEvents(node: string): readonly ModelEvent[] {
   ];
 }
 
-/** The operator runs the command that status prints for an incomplete replica. */
+/** The operator runs the command that status prints once the controller has used up its resyncs. */
 export function resyncAsAdvised({ world, status }: ModelState): void {
   for (const { name, integrity } of status.nodes ?? []) {
     const { of, link } = world.get(name);
     if (integrity?.fault === undefined || of === undefined || link !== 'up') continue;
+    if ((integrity.resyncs ?? 0) < mostResyncs) continue;
     world.promote(name);
     world.follow(name, of);
   }

@@ -180,6 +180,13 @@ export class ModelRedisPort implements RedisNodePort {
     return outcome.kind === 'done' && promoted !== undefined ? { ...outcome, promoted } : outcome;
   }
 
+  resyncFrom({ host }: Endpoint): Promise<Outcome> {
+    return this.#mutate('resync', () => {
+      this.#between.world.promote(this.#name);
+      this.#between.world.follow(this.#name, host);
+    });
+  }
+
   async dropClients(): Promise<Outcome> {
     return this.#mutate('dropClients', () => undefined);
   }

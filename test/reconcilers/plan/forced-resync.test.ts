@@ -44,6 +44,10 @@ const leftAlone: Readonly<Record<string, Case>> = {
   'it has rejected nothing': { replica: { errorReplies: 0 } },
   'it is still older': { replica: { version: 'Redis 7.0.15' } },
   'it still lacks a module': { primary: { modules: ['ReJSON'] } },
+  'it has fewer databases': {
+    primary: { config: { databases: '32' } },
+    replica: { config: { databases: '16' } },
+  },
   'it still lacks a command': { primary: { commands: 240 }, replica: { commands: 239 } },
   'it still evicts': { replica: { errorReplies: 0, evictedKeys: 1, evictsAsReplica: true } },
   'its link is down': { replica: { link: 'down' } },
