@@ -9,6 +9,9 @@ type Allowance = Pick<Excuse, 'row'> & ({ readonly boundMs: number } | { readonl
 export const allowances = {
   // A Sentinel client repeats a query whose connection was open and then closed, as when the controller exits at that moment.
   'sentinel-query-cut': { row: 'No controller is at work', times: 1 },
+  // A requested move closes the connection of a client of HAProxy this often, a subscriber's too: by the handover, by its
+  // last kill, and while HAProxy has no server.
+  'proxy-closes-sessions': { row: 'A proxy learns of a move late', times: 3 },
   // A new controller on a distant link gets this long to claim the primary before the standby stops.
   'distant-controller-start': { row: 'No controller is at work', boundMs: 5_000 },
   // A reply takes this much longer than the twin's slowest.

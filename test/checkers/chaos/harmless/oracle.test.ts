@@ -107,6 +107,16 @@ test("a requested move may close each writer's connection and stop each program,
   assert.deepEqual(judgeMove(lost({ from: 17_000, to: 17_100 })), ['disconnected']);
 });
 
+test("through HAProxy, a requested move may close a connection three times, and a subscriber's too", () => {
+  const cut = (): Harm => lost({ victim: 'subscriber', route: 'HAProxy' });
+  const missed = { ...gone('missed message', 'subscriber'), route: 'HAProxy' };
+  assert.deepEqual(judgeMove(cut(), cut(), cut(), missed), []);
+  assert.deepEqual(judgeMove(cut(), cut(), cut(), cut()), ['disconnected']);
+  assert.deepEqual(judgeMove(missed), ['missed message']);
+  assert.deepEqual(judgeMove(cut(), { ...missed, route: 'Sentinel' }), ['missed message']);
+  assert.deepEqual(judgeMove(error('READONLY', 15_000, { route: 'HAProxy' })), ['READONLY']);
+});
+
 test('a requested move may cost nothing else', () => {
   const harms = [
     lost({ victim: 'subscriber' }),

@@ -58,16 +58,24 @@ const isRefusal = ({ side, cause }: Harm): boolean => side === 'managed' && caus
 
 const subscribers = clientKinds.filter(isSubscriber).map(({ name }) => name);
 
-/** A requested move stops each program, and closes the connection of each client that is no subscriber. */
-const isCostOfMove = ({ side, victim, cause }: Harm): boolean =>
-  side === 'managed' &&
-  (cause === 'stopped' || ([disconnected, turnedAway].includes(cause) && !subscribers.includes(victim)));
+/** How often a requested move may cost the victim this: it stops the programs, and closes connections except those of subscribers. */
+function timesPerMove({ side, victim, route, cause }: Harm): number {
+  if (side === 'twin') return 0;
+  if (cause === 'stopped') return 1;
+  if (cause !== disconnected && cause !== turnedAway) return 0;
+  if (route === 'HAProxy') return allowances['proxy-closes-sessions'].times;
+  return subscribers.includes(victim) ? 0 : 1;
+}
 
-/** Takes away one such harm for each victim and move. */
 function withoutCostOf(harms: readonly Harm[], move: Interval): readonly Harm[] {
-  const costs = harms.filter((harm) => isCostOfMove(harm) && overlaps(harm, move));
-  const firsts = new Set([...Map.groupBy(costs, nameOf).values()].map(([first]) => first));
-  return harms.filter((harm) => !firsts.has(harm));
+  const possible = harms.filter((harm) => timesPerMove(harm) > 0 && overlaps(harm, move));
+  const costs = [...Map.groupBy(possible, nameOf).values()].flatMap((own) =>
+    own.filter((harm, earlier) => earlier < timesPerMove(harm)),
+  );
+  // A subscriber that may be disconnected misses what is published until it is back.
+  const isCost = (harm: Harm): boolean =>
+    costs.includes(harm) || (harm.cause === missedMessage && costs.map(nameOf).includes(nameOf(harm)));
+  return harms.filter((harm) => !isCost(harm));
 }
 
 /** What the managed side has suffered and the twin has not. */
