@@ -110,8 +110,14 @@ async function raiseMaxmemory(scene: Scene): Promise<void> {
   await onBothSides(scene, async ({ name, primary, standby }) => {
     const raised = String(limit + 200 * megabyte);
     await call(scene, standby, 'CONFIG', 'SET', 'maxmemory', raised);
-    await call(scene, primary, 'CONFIG', 'SET', 'maxmemory', raised);
-    await call(scene, primary, 'EVAL', fill, String(keys.length), ...keys);
+    // In one step, since the controller rightly restores the spec's limit as long as the data fits.
+    await stage.admin(primary, (admin) =>
+      admin
+        .multi()
+        .config('SET', 'maxmemory', raised)
+        .eval(fill, keys.length, ...keys)
+        .exec(),
+    );
     workload.receipts[name].expect(keys);
   });
   demand(Number((await stage.info(twin.primary)).used_memory) > limit, 'the data outgrew the limit');

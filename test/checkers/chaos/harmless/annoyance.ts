@@ -26,6 +26,8 @@ export interface Annoyance {
   readonly play: (scene: Scene) => Promise<unknown>;
   /** The harm that it must do to the twin, as further evidence of its effect. */
   readonly causes?: string;
+  /** It begins when the write fence is set, which takes a while after the previous loss. */
+  readonly losesStandby?: true;
   /** The store that it needs. Absent: any. */
   readonly store?: Store;
 }

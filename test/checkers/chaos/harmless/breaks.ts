@@ -31,7 +31,13 @@ export const harmfulBreaks: readonly HarmfulBreak[] = [
     name: 'lists-all-clients',
     mutation: { 'few-clients': 'Infinity' },
     annoyance: 'controller-distant-and-standby-stopped',
-    foundAs: /writes were refused for/,
+    foundAs: /NOREPLICAS/,
+  },
+  {
+    name: 'fence-stays-awake',
+    mutation: { 'dormant-if-watched': 'false' },
+    annoyance: 'standby-killed',
+    foundAs: /NOREPLICAS/,
   },
   {
     name: 'imposes-short-keepalive',

@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { fair, type Weather } from '../../../support/network/passage.ts';
-import { allowances } from '../../excuses/allowances.ts';
 import { controllerName } from '../chaos-stage.ts';
 import type { Door } from '../door.ts';
 import {
@@ -105,11 +104,11 @@ export const controllerAnnoyances: readonly Annoyance[] = [
   {
     // Without a replica, the watchdog depends on the new controller.
     name: 'controller-distant-and-standby-stopped',
+    losesStandby: true,
     play: (scene) =>
       whileDistant(scene, async () => {
         await restartController(scene, 'SIGKILL', 0);
         await untilManaged(scene);
-        await delay(allowances['distant-controller-start'].boundMs);
         await whileStandbyIsStopped(scene, () => outlastLease(scene));
       }),
   },
@@ -121,6 +120,7 @@ export const controllerAnnoyances: readonly Annoyance[] = [
   {
     // Without a replica, only the controller's renewals keep the lease alive.
     name: 'action-fails-and-standby-stopped',
+    losesStandby: true,
     play: (scene) =>
       whileStandbyIsStopped(scene, () =>
         onLink({ delayMs: 75 })(scene, () => whileActionFails(scene, () => last(scene, 20_000, 24_000))),

@@ -57,7 +57,7 @@ const loginOnlyOnPrimary = (name: string, prepare: (scene: Scene) => Promise<unk
     await onPrimaries(scene, 'ACL', 'SETUSER', user, ...rights, `>${password}`);
     await workload.withClients(application, async () => {
       const { code, out, err } = await understudy(scene, 'switchover', managed.standby);
-      demand(code === ExitCode.refused && out.includes(user), `the refusal named ${user}: ${out}${err}`);
+      demand(code === ExitCode.refused && err.includes(user), `the refusal named ${user}: ${out}${err}`);
       await stage.ask({ primary: managed.standby });
       await last(scene, 6_000, 8_000);
       await stage.ask({ primary: managed.primary });

@@ -24,8 +24,6 @@ test('the first rounds with both stores play every annoyance once', () => {
 test('a long run plays what has harmed applications even when its time is up, and the upgrade last', () => {
   assert.deepEqual(namesOf(7, 'file', 0).slice(openings.file.length), [
     'standby-stopped',
-    'standby-killed',
-    'controller-restarted',
     'maxmemory-raised-by-hand',
     'user-only-on-primary',
     'password-only-on-primary',

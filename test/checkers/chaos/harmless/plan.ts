@@ -28,6 +28,8 @@ export const openings: Readonly<Record<Store, readonly string[]>> = {
     'subscriber-network-away',
     'action-fails-and-standby-stopped',
     'short-batches',
+    'controller-restarted',
+    'standby-killed',
     'slow-command',
   ],
   database: ['database-down'],
@@ -36,8 +38,6 @@ export const openings: Readonly<Record<Store, readonly string[]>> = {
 /** What has harmed real applications. A long run plays these next, however slow the machine is. */
 const ofApplications: readonly string[] = [
   'standby-stopped',
-  'standby-killed',
-  'controller-restarted',
   'maxmemory-raised-by-hand',
   'user-only-on-primary',
   'password-only-on-primary',

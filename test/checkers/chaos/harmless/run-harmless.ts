@@ -9,6 +9,7 @@ import {
   onBothSides,
   type Scene,
   type Store,
+  settingOf,
   untilManaged,
 } from './annoyance.ts';
 import { DatabaseTwinStage } from './database-twin-stage.ts';
@@ -135,6 +136,13 @@ const untilConfigured = ({ controller }: Scene): Promise<unknown> =>
 const untilWatched = ({ stage }: Scene): Promise<unknown> =>
   eventually('the watchdog to hold the lease', () => stage.isWatched(managed.primary));
 
+/** The managed primary is ready for a partition, as it is on an ordinary day. */
+const untilFenced = (scene: Scene): Promise<unknown> =>
+  eventually(
+    'the write fence',
+    async () => (await settingOf(scene, managed.primary, 'min-replicas-to-write')) === '1',
+  );
+
 async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> {
   const { stage, workload, controller } = scene;
   const failures: string[] = [];
@@ -142,6 +150,7 @@ async function playEpisode(scene: Scene, annoyance: Annoyance): Promise<Played> 
     work.catch((error: Error) => failures.push(`${what}: ${error.message}`));
   await attempt('it could not begin', untilManaged(scene));
   await attempt('it could not begin', untilWatched(scene));
+  if (annoyance.losesStandby) await attempt('it could not begin', untilFenced(scene));
   const before = await rolesOf(scene);
   const from = monotonicMs();
   await attempt('it did not take effect', annoyance.play(scene));

@@ -69,7 +69,7 @@ const overflowBuffer = (scene: Scene): Promise<unknown> =>
     }),
   );
 
-export const standbyAnnoyances: readonly Annoyance[] = [
+const losses: readonly Annoyance[] = [
   { name: 'standby-stopped', play: (scene) => whileStandbyIsStopped(scene, () => outlastLease(scene)) },
   {
     name: 'standby-killed',
@@ -100,3 +100,5 @@ export const standbyAnnoyances: readonly Annoyance[] = [
       ),
   },
 ];
+
+export const standbyAnnoyances: readonly Annoyance[] = losses.map((one) => ({ ...one, losesStandby: true }));

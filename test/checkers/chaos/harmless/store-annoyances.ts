@@ -88,6 +88,7 @@ export const storeAnnoyances: readonly Annoyance[] = [
   {
     name: 'controller-disk-full-and-standby-stopped',
     store: 'file',
+    losesStandby: true,
     play: (scene) => whileDiskIsFull(scene, () => whileStandbyIsStopped(scene, () => outlastLease(scene))),
   },
   ...ofDatabase.map((one): Annoyance => ({ ...one, store: 'database' })),
