@@ -5,7 +5,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { isSame } from '../facts/is-same.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { keepInAcl, lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
-import { missingModules } from '../facts/replication/integrity.ts';
+import { missingModules, releaseOf } from '../facts/replication/server-abilities.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
@@ -96,12 +96,6 @@ function moduleDifferences(pair: Pair): Difference[] {
     ...lacking(node, missingModules(shown, wanted)),
     ...lacking(primary, missingModules(wanted, shown)),
   ];
-}
-
-/** 'Redis 7.2.4' is release 7.002 of Redis. */
-function releaseOf(version = ''): { readonly server: string; readonly release: number } | undefined {
-  const [, server, major, minor] = /^(\w+) (\d+)\.(\d+)/.exec(version) ?? [];
-  return server === undefined ? undefined : { server, release: Number(major) + Number(minor) / 1000 };
 }
 
 /** Settings in spec.redis.config are left out: the controller keeps them the same everywhere. */

@@ -201,5 +201,3 @@ export function integrityOnRecord(
 /** What a new controller knows. */
 export const integrityFromRecord = ({ integrity, server }: Recorded = {}): KnownIntegrity | undefined =>
   server === undefined ? integrity : { runId: server.runId, errorReplies: 0, ...integrity, server };
-
-export { missingModules } from './server-abilities.ts';
