@@ -80,7 +80,6 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     metrics,
     over,
     note,
-    proxyLagMs: (key) => served.directory?.proxyLagMs(key) ?? 0,
   });
   const { store, secrets } = replica;
   const lease = new LeaseProbe<ApiFault>(

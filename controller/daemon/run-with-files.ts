@@ -108,7 +108,6 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
       ...(await certificateFindings(options)),
     ],
     probeMs: options.probeMs,
-    proxyLagMs: (key) => directory.proxyLagMs(key),
     tell: (event) => {
       // First, since clients wait for it.
       directory.note(event);

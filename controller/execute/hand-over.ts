@@ -60,10 +60,7 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Te
       pauseMs: terms.holdsWrites === true ? holdMs : undefined,
     });
     promoted ??= reply.promoted;
-    if (step.next.run === 'dropClients' && reply.kind === 'done') {
-      detail = reply.detail;
-      await dropLatecomers(reach, from, terms);
-    }
+    if (step.next.run === 'dropClients' && reply.kind === 'done') detail = reply.detail;
     step = advanceHandOver({ ...step.state, reserveMs: reserveMs() }, reply, reach.clock.now());
   }
   if (step.next.kind !== 'done') return step.next;
@@ -72,14 +69,6 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, terms: Te
     detail: { ...detail, writeGapMs: step.next.writeGapMs, polls: step.next.polls },
     ...(promoted && { promoted }),
   };
-}
-
-/** Writers that a proxy sends back to the old primary wait in its pause, and would get READONLY at its end. */
-async function dropLatecomers(reach: Reach, { redis }: GroupNode, terms: Terms): Promise<void> {
-  const lagMs = reach.proxyLagMs?.() ?? 0;
-  if (lagMs === 0) return;
-  await reach.clock.sleep(lagMs);
-  await redis.dropClients(terms.keepSubscribers);
 }
 
 /** A replica takes its primary's replication ID when it continues the stream. */

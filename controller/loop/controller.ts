@@ -49,8 +49,6 @@ export interface ControllerOptions extends Connecting {
   readonly commandTimeoutMs: number;
   readonly findingSources?: readonly FindingSource[];
   readonly specSource?: SpecSource | undefined;
-  /** See `Reach`. Absent: no proxy asks this controller. */
-  readonly proxyLagMs?: (key: string) => number;
   readonly tell: (event: ControllerEvent) => void;
 }
 
@@ -247,7 +245,6 @@ export class Controller {
         return decision;
       },
       mayAct: (observation: Observation) => this.#owners.mayAct(stored, nodes, observation),
-      proxyLagMs: () => this.#options.proxyLagMs?.(key) ?? 0,
       demoting: (node: string) => tell({ kind: 'demoting', key, node }),
       tell: note,
     };

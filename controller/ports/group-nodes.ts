@@ -83,8 +83,6 @@ export interface Reach {
   readonly commandTimeoutMs: number;
   /** Called in a handover just before the primary's clients are disconnected and it is demoted. */
   readonly demoting?: (node: string) => void;
-  /** For how long (ms) after a promotion a proxy may still send clients to the old primary. */
-  readonly proxyLagMs?: () => number;
   /** Called as soon as a node is the primary in a handover. */
   readonly promoted?: (node: string) => void;
 }

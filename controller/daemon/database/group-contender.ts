@@ -40,7 +40,6 @@ export interface ContenderOptions {
   readonly findingSources: readonly FindingSource[];
   readonly portFindings: () => readonly Finding[];
   readonly specSource?: SpecSource | undefined;
-  readonly proxyLagMs?: (key: string) => number;
   readonly hasDatabase: () => boolean;
   readonly flapping: () => string | undefined;
   /** Gets the events of the loop, and `waiting` when a term has ended. */
@@ -192,7 +191,6 @@ export class GroupContender {
     await runTerm(term, {
       ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource },
       store: new PostgresStore(mirror, { group: key, identity }),
-      proxyLagMs: () => this.#options.proxyLagMs?.(key) ?? 0,
       firstMemory: (now) => this.#sightings.memory(now),
       connect: expectingSilence(over(logins.connect), seen),
       performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),

@@ -106,7 +106,6 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     findingSources: [settingFindings(log, slips), ...(await certificateFindings(options))],
     portFindings: ports.findings,
     specSource: follower,
-    proxyLagMs: (key) => directory.proxyLagMs(key),
     hasDatabase: () => watch.isHere,
     flapping: () => outage.flapping,
     onLook: (key, look) => ports.show(key, look),

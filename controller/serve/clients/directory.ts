@@ -31,8 +31,6 @@ export interface ReplicaChange {
 interface Entry {
   readonly doubt: Doubt;
   routes?: Routes;
-  /** When (ms) HAProxy's agent check last asked. */
-  polledAt?: number;
   /** The last pass of this controller, while it leads. */
   pass?: Knowledge | undefined;
   /** Otherwise its last probe, and the status that it had then. */
@@ -54,9 +52,6 @@ interface DirectoryTerms {
 
 /** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
 export const settleMs = 1_000;
-
-/** Three polls (ms) of the HAProxy configuration in docs/clients.md. */
-const agentLagMs = 150;
 
 /** Keeps the routes of each group (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
 export class Directory {
@@ -149,16 +144,6 @@ export class Directory {
       if (isSure && this.find(name)?.primary === node.name) return group;
       await changed;
     }
-  }
-
-  noteAgentPoll(key: string): void {
-    this.#entry(key).polledAt = performance.now();
-  }
-
-  /** How long (ms) a proxy needs to learn of a new primary; 0 if none has asked in the last second. */
-  proxyLagMs(key: string): number {
-    const { polledAt = Number.NEGATIVE_INFINITY } = this.#entry(key);
-    return performance.now() - polledAt < 1_000 ? agentLagMs : 0;
   }
 
   /** The role in which a node answered the last probe. */

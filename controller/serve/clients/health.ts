@@ -72,7 +72,6 @@ export async function healthAnswer(directory: Directory, url: string): Promise<H
   if (lag === undefined) return { status: 400, text: 'lag must be a size, such as 10MB' };
   const role = directory.roleOf(group.key, node);
   const isSo = check({ group, node, role, lag });
-  if (isAgent) directory.noteAgentPoll(group.key);
   if (isAgent) return { status: 200, text: isSo ? 'up' : 'down', isBare: true };
   const text = `${node}: ${group.primary === node ? 'primary' : role}`;
   return { status: isSo ? 200 : searchParams.get('no') === '404' ? 404 : 503, text };

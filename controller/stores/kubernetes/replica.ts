@@ -36,7 +36,6 @@ export interface ReplicaTerms {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly findingSources?: readonly FindingSource[];
-  readonly proxyLagMs?: (key: string) => number;
   readonly performTask?: PerformTask;
   /** Also hears of everything that the loop does. */
   readonly note?: (event: ControllerEvent) => void;
@@ -130,7 +129,6 @@ export class Replica {
     await runTerm(term, {
       ...{ store, connect, secrets, performTask, findingSources, commandTimeoutMs, probeMs, log, tell },
       identity: this.#terms.identity,
-      proxyLagMs: (key) => this.#terms.proxyLagMs?.(key) ?? 0,
       onEnd: () => passwords?.stop(),
     });
     this.#publisher.resign();

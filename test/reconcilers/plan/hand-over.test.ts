@@ -141,17 +141,6 @@ test('handOver demotes the old primary before it promotes the new one, and only 
   );
 });
 
-test('behind a proxy, handOver disconnects clients again before it ends the pause', async () => {
-  const [world, meddling, commands] = [pair(), calm(), [] as string[]];
-  meddling.between = (command, node) => void commands.push(`${command} ${node}`);
-  const nodes = simNodes(world, meddling);
-  const [from, to] = [nodes.get('old'), nodes.get('new')];
-  assert.ok(from !== undefined && to !== undefined);
-  const reach = { nodes, clock: simClock(world), commandTimeoutMs: 500, proxyLagMs: () => 150 };
-  assert.equal((await handOver(reach, from, to, { epoch: 1, budgetMs })).kind, 'done');
-  assert.deepEqual(commands.slice(-4), ['promote new', 'dropClients old', 'dropClients old', 'resume old']);
-});
-
 test('handOver asks the replica itself until its own offset has arrived', async () => {
   const world = pair();
   const meddling = calm();
