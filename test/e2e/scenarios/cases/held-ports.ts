@@ -20,6 +20,7 @@ const patience = { timeoutMs: 60_000, everyMs: 100 };
 const restartWith = (setting: string): string =>
   `mkdir -p ${dropIns}; printf '[Service]\\n${setting}\\n' >${dropIns}/case.conf
   systemctl daemon-reload; systemctl restart understudy || :`;
+const crash = 'systemctl kill -s KILL understudy';
 const restartAsShipped = `rm -r ${dropIns}; systemctl daemon-reload; systemctl restart understudy`;
 
 /** Asks both ports for the primary on new connections, without a retry, until a new process has answered. */
@@ -34,6 +35,10 @@ async function answersThrough(site: Site, primary: string, script: string): Prom
     [`busybox wget -qO- http://${host}:8080/quantshift/${primary}/primary`, `${primary}: primary`],
     [`busybox wget -qO- http://${host}:8080/readyz`, 'ok'],
   ];
+  const pid = (): Promise<string> => site.on(controller, 'systemctl show -P MainPID understudy');
+  const before = await pid();
+  // A connection that the process has accepted dies with it, so the questions begin after a crash.
+  if (script === crash) await site.on(controller, script);
   const wrong: string[] = [];
   const state = { isOver: false };
   const asking = questions.map(async ([command, expected]) => {
@@ -44,9 +49,7 @@ async function answersThrough(site: Site, primary: string, script: string): Prom
     }
   });
   try {
-    const pid = (): Promise<string> => site.on(controller, 'systemctl show -P MainPID understudy');
-    const before = await pid();
-    await site.on(controller, script);
+    if (script !== crash) await site.on(controller, script);
     await until('a new process runs', async () => !['0', before].includes(await pid()), patience);
   } finally {
     state.isOver = true;
@@ -98,7 +101,7 @@ export const heldPorts: Scenario<'deb'> = {
     const both = ['0.0.0.0:26379', '0.0.0.0:8080'];
     await proxyKeepsState(site, standby, async () => {
       await answersThrough(site, primary, 'systemctl restart understudy');
-      await answersThrough(site, primary, 'systemctl kill -s KILL understudy');
+      await answersThrough(site, primary, crash);
       await answersThrough(site, primary, 'dpkg -i understudy_*.deb');
       // Longer than HAProxy waits for its agent.
       await answersThrough(site, primary, restartWith('ExecStartPre=/bin/sleep 5'));
