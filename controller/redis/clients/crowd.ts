@@ -12,6 +12,9 @@ const newcomers = 200;
 /** The longer (ms) a pause lasts, the likelier an idle client is to begin a blocking read, which no pause holds. */
 const trustedMs = 100;
 
+/** With more clients than this that were last used 2 to 4 s ago, one may well wake during the handover. */
+const maxOccasional = 10;
+
 /** Commands that block although writes are paused. A module's may, too. */
 const blocksInPause = /^(xread$|wait)|\./;
 const blocks = /^(b[lrz]|xread|wait)/;
@@ -20,6 +23,13 @@ const isBlocked = (line: ClientLine): boolean => hasFlag(line, /b/);
 
 const isActive = (line: ClientLine): boolean =>
   Number(fieldOf(line, 'idle')) < 2 || isBlocked(line) || blocks.test(fieldOf(line, 'cmd'));
+
+/** A replica refuses a write before a pause can hold it, so a client that wakes just after the demotion gets READONLY. */
+function isOccasional(line: ClientLine): boolean {
+  const idle = Number(fieldOf(line, 'idle'));
+  const isUsedSinceLogin = Number(fieldOf(line, 'age')) > idle + 1;
+  return idle <= 4 && isUsedSinceLogin && !isActive(line) && !hasFlag(line, /[MSP]/);
+}
 
 /**
  * Tells the active clients of a primary from the idle ones, so that closing those need not delay the promotion
@@ -37,10 +47,11 @@ export class Crowd {
     this.#active = active;
   }
 
-  /** From a list of all clients. undefined: too many are active. */
+  /** From a list of all clients. undefined: too many are active, or may soon be. */
   static of(lines: readonly ClientLine[]): Crowd | undefined {
     const active = lines.filter((line) => isActive(line) && !hasFlag(line, /[MSP]/)).map(idOf);
     if (lines.length === 0 || active.length > maxActive) return undefined;
+    if (lines.filter(isOccasional).length > maxOccasional) return undefined;
     const last = lines.reduce((most, line) => Math.max(most, idOf(line)), 0);
     return new Crowd([...active, ...Array.from({ length: newcomers }, (_, at) => last + 1 + at)]);
   }
