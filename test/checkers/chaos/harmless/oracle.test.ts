@@ -114,7 +114,7 @@ test("through HAProxy, a requested move may close a connection three times, and 
   assert.deepEqual(judgeMove(cut(), cut(), cut(), cut()), ['disconnected']);
   assert.deepEqual(judgeMove(missed), ['missed message']);
   assert.deepEqual(judgeMove(cut(), { ...missed, route: 'Sentinel' }), ['missed message']);
-  assert.deepEqual(judgeMove(error('READONLY', 15_000, { route: 'HAProxy' })), ['READONLY']);
+  assert.deepEqual(judgeMove(error('READONLY', 15_000, { route: 'HAProxy' })), []);
 });
 
 test('a requested move may cost nothing else', () => {

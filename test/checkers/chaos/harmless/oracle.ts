@@ -62,9 +62,10 @@ const subscribers = clientKinds.filter(isSubscriber).map(({ name }) => name);
 function timesPerMove({ side, victim, route, cause }: Harm): number {
   if (side === 'twin') return 0;
   if (cause === 'stopped') return 1;
-  if (cause !== disconnected && cause !== turnedAway) return 0;
-  if (route === 'HAProxy') return allowances['proxy-closes-sessions'].times;
-  return subscribers.includes(victim) ? 0 : 1;
+  const isClosed = cause === disconnected || cause === turnedAway;
+  if (route === 'HAProxy' && (isClosed || cause === 'READONLY'))
+    return allowances['proxy-closes-sessions'].times;
+  return isClosed && !subscribers.includes(victim) ? 1 : 0;
 }
 
 function withoutCostOf(harms: readonly Harm[], move: Interval): readonly Harm[] {
