@@ -241,11 +241,14 @@ test('a file stays claimed when the link behind it is swapped', async (context) 
   await symlink('..1', join(stage.folder, '..data'));
   await symlink('..data/one.yaml', stage.file('one'));
   const { release } = await claimPath(stage.file('one'));
-  context.after(release);
-  await symlink('..2', join(stage.folder, '..new'));
-  await rename(join(stage.folder, '..new'), join(stage.folder, '..data'));
-  assert.equal(await isControllerRunning(stage.file('one')), true);
-  await assert.rejects(claimPath(stage.file('one')), /already manages/);
+  try {
+    await symlink('..2', join(stage.folder, '..new'));
+    await rename(join(stage.folder, '..new'), join(stage.folder, '..data'));
+    assert.equal(await isControllerRunning(stage.file('one')), true);
+    await assert.rejects(claimPath(stage.file('one')), /already manages/);
+  } finally {
+    await release();
+  }
 });
 
 test('a rename is taken up without waiting for it to settle', async (context) => {
