@@ -342,6 +342,7 @@ export const statusSchema = z.strictObject({
           wanted: z.string().optional().describe('The value in the spec, if a change of it can have a cost'),
           edit: z
             .strictObject({
+              from: z.string().optional().describe('The value that the spec had before'),
               replaces: z.string().optional().describe('The value that Redis had at the edit'),
             })
             .optional()

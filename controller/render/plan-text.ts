@@ -34,7 +34,8 @@ export function planText(look: Look, page: Page): string {
     ...(actions.length === 0 ? ['No planned actions.'] : ['Planned actions:']),
     ...actions.flatMap((action, index) => numbered(index + 1, actionText(action), page.columns)),
     ...editCosts(group).flatMap(({ message }) => ['', ...wrap(`Cost: ${message}`, page.columns)]),
-    ...blockedLines([...distinct, ...withheldSettings(group)], page),
+    ...findingLines('Blocked', distinct, page),
+    ...findingLines('Not applied', withheldSettings(group), page),
     ...(verdict.decidesInMs === undefined
       ? []
       : [`This may change in ${formatSeconds(verdict.decidesInMs / 1000)}.`]),
@@ -66,10 +67,10 @@ function numbered(number: number, text: string, columns: number): string[] {
   return [`${`  ${number}.`.padEnd(5)}${first.trimStart()}`, ...rest];
 }
 
-function blockedLines(findings: readonly Finding[], { columns, paint }: Page): string[] {
+function findingLines(label: string, findings: readonly Finding[], { columns, paint }: Page): string[] {
   return findings.flatMap(({ reason, ...advice }) => [
     '',
-    `Blocked: ${paint.yellow(reason)}`,
+    `${label}: ${paint.yellow(reason)}`,
     ...wrap(advice, columns, indent),
   ]);
 }

@@ -32,14 +32,18 @@ export function editOnRecord(
     last === undefined
       ? (status.observedGeneration ?? generation) !== generation
       : last.leftOver !== undefined || canonical(last.wanted ?? wanted) !== canonical(wanted);
-  const edit = isEdited ? {} : own?.edit;
+  const from = own?.edit === undefined ? last?.wanted : own.edit.from;
+  const isTakenBack =
+    from !== undefined && last?.leftOver === undefined && canonical(from) === canonical(wanted);
+  const begun: Setting['edit'] = from === undefined ? {} : { from };
+  const edit = isTakenBack ? undefined : isEdited ? begun : own?.edit;
   const shown = data?.config[name];
   if (edit === undefined) return { wanted };
   if (shown === undefined) return { wanted, edit };
   const { replaces = shown } = edit;
   // It has been applied, or somebody has set another value since.
   const isOver = replaces !== shown || canonical(shown) === canonical(wanted);
-  return isOver ? { wanted } : { wanted, edit: { replaces } };
+  return isOver ? { wanted } : { wanted, edit: { ...edit, replaces } };
 }
 
 interface CostlyChange {

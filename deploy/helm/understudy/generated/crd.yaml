@@ -2303,6 +2303,9 @@ spec:
                         description: The value was edited in the spec, and is yet to be applied whatever it costs
                         type: object
                         properties:
+                          from:
+                            description: The value that the spec had before
+                            type: string
                           replaces:
                             description: The value that Redis had at the edit
                             type: string

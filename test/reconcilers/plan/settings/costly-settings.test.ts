@@ -144,6 +144,10 @@ const stories: Readonly<Record<string, readonly [readonly Pass[], string]>> = {
   'a setting that is added is an edit': [[{ ...raised, wanted: undefined }, raised], 'applied a,b'],
   'an edit is used up': [[before, raised, applied, raised], 'withheld a,b'],
   'an edit waits for the resume': [[before, { ...raised, paused: true }, raised], 'applied a,b'],
+  'an edit that is taken back before the resume is none': [
+    [raised, { ...raised, wanted: '400', paused: true }, { ...raised, wanted: '300', paused: true }, raised],
+    'withheld a,b',
+  ],
   'an edit does not override a later change by hand': [
     [before, { ...raised, paused: true }, { ...raised, shown: '2000' }],
     'withheld a,b',
