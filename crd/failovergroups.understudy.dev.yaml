@@ -2191,6 +2191,7 @@ spec:
                       description: What ACL users of the old primary lack on the new one, in words
                       type: array
                       items:
+                        description: One user, and what it lacks
                         type: string
                 failedAttempt:
                   description: The last switchover that failed and was rolled back
@@ -4267,6 +4268,7 @@ spec:
                       description: What ACL users of the old primary lack on the new one, in words
                       type: array
                       items:
+                        description: One user, and what it lacks
                         type: string
                     disconnectedSubscribers:
                       description: Subscribers that lost their connection in a planned change, and may have missed messages
@@ -4504,6 +4506,7 @@ spec:
                         description: What ACL users of the old primary lack on the new one, in words
                         type: array
                         items:
+                          description: One user, and what it lacks
                           type: string
                       disconnectedSubscribers:
                         description: Subscribers that lost their connection in a planned change, and may have missed messages

@@ -49,7 +49,7 @@ const unreplicatedSeconds = seconds
   .describe('How long the old primary may have accepted further writes that the new one did not receive');
 
 const userDifferences = z
-  .array(z.string())
+  .array(z.string().describe('One user, and what it lacks'))
   .optional()
   .describe('What ACL users of the old primary lack on the new one, in words');
 
