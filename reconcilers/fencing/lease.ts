@@ -39,7 +39,7 @@ export function renewals(
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     if (!concerns || remembered.hostAnswers !== true) continue;
-    const holdsFence = remembered.previousView?.role === 'primary';
+    const holdsFence = remembered.previousView !== undefined;
     due.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
       epoch: epochOf(status),
