@@ -27,4 +27,4 @@ async function inline(text: string, folder: string): Promise<string> {
 
 /** A piped script is one argument, which Linux limits to 128 KiB. Here-documents stay as they are. */
 const withoutLayout = (code: string): string =>
-  code.replace(/(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|^ +|^\n/gm, '$1');
+  code.replace(/(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|(?<=^\w+\(\) [{(]) #.*|^ +|^\n/gm, '$1');
