@@ -16,7 +16,7 @@ const fenceOf = (config: Record<string, string>) =>
   `${config['min-replicas-to-write']}/${config['min-replicas-max-lag']}`;
 
 /** When (ms) the old primary first refused a write, and when the standby was promoted. */
-async function timeline(group: SimGroup, seconds: number) {
+async function timeline(group: SimGroup, seconds: number, probeMs = 1_000) {
   const { world } = group;
   const begun = world.now;
   const times: { refused?: number; promoted?: number } = {};
@@ -26,7 +26,7 @@ async function timeline(group: SimGroup, seconds: number) {
   };
   for (let step = 0; step < seconds * 10; step += 1) {
     note();
-    if (step % 10 === 5) while ((await group.pass()) === 'acted') note();
+    if ((step * 100) % probeMs === 500) while ((await group.pass()) === 'acted') note();
     world.advance(100);
   }
   return times;
@@ -37,15 +37,21 @@ const cut = (group: SimGroup, ...others: string[]) => {
 };
 
 const standbyLosses = {
-  crashes: ({ world }: SimGroup) => endProcess(world.get('b'), 'crashed', world.now),
+  crashes: ({ world }: SimGroup) => {
+    endProcess(world.get('b'), 'crashed', world.now);
+    // Its connection closes.
+    world.get('a').acknowledgedAt.delete('b');
+  },
   hangs: ({ world }: SimGroup) => world.hang('b'),
   'is cut off': (group: SimGroup) => cut(group, 'b'),
 };
 for (const [how, lose] of Object.entries(standbyLosses))
   test(`a primary with a watchdog refuses no write when its standby ${how}`, async () => {
-    const group = await watchedGroup();
-    lose(group);
-    assert.deepEqual(await timeline(group, 20), {});
+    const [dormant, awake] = [await watchedGroup(), await watchedGroup({ wakesFence: false })];
+    for (const group of [dormant, awake]) lose(group);
+    // A probe that waits for the standby delays the next one.
+    assert.notEqual((await timeline(awake, 20, 2_000)).refused, undefined);
+    assert.deepEqual(await timeline(dormant, 20, 2_000), {});
   });
 
 test('a primary whose watchdog cannot wake the write fence keeps it awake', async () => {
