@@ -37,8 +37,8 @@ test('a setting that Redis refuses is told, and tried again with growing pauses'
   await stage.run(60_000);
   assert.equal(readyOf(stage)?.reason, 'SettingRefused');
   assert.match(readyOf(stage)?.message ?? '', /appendonly/);
-  const tries = stage.effects.slice(before).filter((effect) => effect === 'config a');
-  assert.ok(tries.length <= 7, `${tries.length} tries in a minute`);
+  const tries = stage.effects.slice(before).filter((effect) => effect === 'refusal a');
+  assert.ok(tries.length > 1 && tries.length <= 7, `${tries.length} tries in a minute`);
 });
 
 test('settings that Redis refuses are all named, and those after them are set and saved', async () => {

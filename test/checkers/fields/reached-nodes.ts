@@ -75,6 +75,7 @@ function redisAt(machine: string, inner: RedisNodePort, machines: Machines, show
       if (at < 0) return inner.setConfig(asShown(settings));
       const before = Object.fromEntries(names.slice(0, at).map((name) => [name, settings[name] ?? '']));
       const outcome = await inner.setConfig(asShown(before));
+      machines.meddling.effects.push(`refusal ${machine}`);
       return outcome.kind === 'done' ? refused('InvalidSetting', `${names[at]}: CONFIG SET failed`) : outcome;
     },
   });
