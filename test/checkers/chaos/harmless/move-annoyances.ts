@@ -38,7 +38,8 @@ export async function move(scene: Scene, to: string, request: () => Promise<unkn
 export async function switchOver(scene: Scene, from: string, to: string): Promise<void> {
   await untilProtected(scene, from);
   await move(scene, to, async () => {
-    const { code, out, err } = await understudy(scene, 'switchover', to);
+    // A program that an earlier annoyance has killed on that node gets a trial of up to 120 s.
+    const { code, out, err } = await understudy(scene, 'switchover', to, '--timeout', '150');
     demand(code === ExitCode.done, `the switchover to ${to} succeeded: ${out}${err}`);
   });
 }
