@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { fair, type Weather } from '../../../support/network/passage.ts';
+import { allowances } from '../../excuses/allowances.ts';
 import { controllerName } from '../chaos-stage.ts';
 import type { Door } from '../door.ts';
 import {
@@ -109,6 +110,7 @@ export const controllerAnnoyances: readonly Annoyance[] = [
       whileDistant(scene, async () => {
         await restartController(scene, 'SIGKILL', 0);
         await untilManaged(scene);
+        await delay(allowances['distant-controller-start'].boundMs);
         await whileStandbyIsStopped(scene, () => outlastLease(scene));
       }),
   },
