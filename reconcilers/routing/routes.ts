@@ -1,7 +1,9 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Status } from '../../crd/status.ts';
+import { conditionOf } from '../facts/condition-of.ts';
 import { isSame } from '../facts/is-same.ts';
 import { epochOf } from '../facts/situation.ts';
+import { lacksWrites } from '../report/downtime/outage.ts';
 import { recordedRival } from '../report/unconnected.ts';
 import { isPlanned } from '../transition/change.ts';
 import { type Knowledge, type NodeRole, rolesOf } from './node-roles.ts';
@@ -17,6 +19,8 @@ export interface Routes {
   readonly isKnown: boolean;
   /** Another primary may follow in a moment, so a client that asks now does well to wait for it. */
   readonly isInDoubt: boolean;
+  /** The primary accepts writes, as far as this controller knows. Only for those who ask: no route depends on it. */
+  readonly isWritable: boolean;
   /** Nodes that were primaries beside it, and so did not take over from it. */
   readonly extraPrimaries: readonly string[];
   /** Every node but the primary. */
@@ -52,6 +56,7 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
     primary,
     isKnown,
     isInDoubt: hasEnded(roles, primary) || (probe === undefined && isMoving(status, primary)),
+    isWritable: roles.some((node) => node.name === primary && acceptsWrites(node, status)),
     extraPrimaries: extraPrimaries(roles, primary, before),
     readers: readersOf(known, roles, primary, before?.readers).filter(({ name }) => isOwn(name)),
   };
@@ -114,10 +119,17 @@ const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined):
 const hasEnded = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
-/** The routes after an action that promoted `primary`. */
+/** By its own answer. Without one, a linked replica or the record must show it as a primary, and status no fault. */
+function acceptsWrites({ role, view, isFenced }: NodeRole, status: Status): boolean {
+  if (view !== undefined) return view.role === 'primary' && view.writeBlock === undefined && !isFenced;
+  const isFaulty = conditionOf(status, 'PrimaryAvailable')?.status === 'False' || lacksWrites(status.outage);
+  return role === 'primary' && !isFaulty;
+}
+
+/** The routes after an action that promoted `primary`. Only the next probe shows that it accepts writes. */
 export function promotedRoutes(before: Routes, primary: string, epoch: number): Routes {
   const readers = before.readers.filter(({ name }) => name !== primary);
-  return { ...before, epoch, primary, isKnown: true, isInDoubt: false, readers };
+  return { ...before, epoch, primary, isKnown: true, isInDoubt: false, isWritable: false, readers };
 }
 
 /** The replicas for readers who name no node. */

@@ -17,14 +17,21 @@ const isReplica: Check = ({ group, node, lag }) =>
     ({ name, hasData, isLinked, lagBytes }) =>
       name === node && hasData && (lag === Number.POSITIVE_INFINITY || (isLinked && lagBytes <= lag)),
   );
+const isWritable: Check = (question) => isPrimary(question) && question.group.isWritable;
+/** Any limit on the lag asks for a link. */
+const hasLink: Check = (question) =>
+  isReplica({ ...question, lag: Math.min(question.lag, Number.MAX_SAFE_INTEGER) });
 
-/** What a proxy may ask about a node, by the names that Patroni gave these questions. */
+/** What a proxy may ask about a node. The checks of its role have the names that Patroni gave them. */
 const checks: Readonly<Record<string, Check>> = {
   primary: isPrimary,
   'read-write': isPrimary,
   replica: isReplica,
   'read-only': (question) => isPrimary(question) || isReplica(question),
   health: ({ role }) => role !== 'unknown',
+  writable: isWritable,
+  linked: hasLink,
+  working: (question) => isWritable(question) || hasLink(question),
   // HAProxy's agent-check, whose last answer holds while the controller is away.
   agent: isPrimary,
 };

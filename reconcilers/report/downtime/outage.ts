@@ -49,7 +49,7 @@ export function withOutage(pass: Pass): Status {
   return { ...rest, outage, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
-const lacksWrites = (outage: Outage | undefined): boolean =>
+export const lacksWrites = (outage: Outage | undefined): boolean =>
   outage?.writesStopTime !== undefined && outage.writesResumeTime === undefined;
 
 function outageAfter(pass: Pass): Outage | undefined {

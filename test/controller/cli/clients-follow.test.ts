@@ -62,8 +62,9 @@ test('a Sentinel is asked for a failover: only by who can log in', async () => {
   assert.equal(await client.call('PING'), 'PONG');
 });
 
+const statusOf = async (path: string, method = 'GET') => (await fetch(`${http}${path}`, { method })).status;
+
 test('a proxy asks for the primary, and for a replica that is not far behind', async () => {
-  const statusOf = async (path: string, method = 'GET') => (await fetch(`${http}${path}`, { method })).status;
   await until('b is the primary', async () => (await statusOf('/stage/b/primary')) === 200);
   for (const [path, status] of [
     ['/stage/a/primary', 503],
@@ -83,6 +84,24 @@ test('a proxy asks for the primary, and for a replica that is not far behind', a
   assert.equal(await statusOf('/stage/b/primary', 'OPTIONS'), 200);
 });
 
+async function untilAnswers(answers: Readonly<Record<string, number>>): Promise<void> {
+  for (const [path, status] of Object.entries(answers))
+    await until(`${path} to answer ${status}`, async () => (await statusOf(`/stage/${path}`)) === status);
+}
+
+test('a primary that refuses writes is still the primary, but is not writable', async () => {
+  await untilAnswers({ 'b/writable': 200, 'b/working': 200, 'b/linked': 503 });
+  await untilAnswers({ 'a/writable': 503, 'a/working': 200, 'a/linked': 200 });
+  await stage.command('pause');
+  const admin = await stage.pair.replica.admin();
+  await admin.config('SET', 'maxmemory-policy', 'noeviction');
+  await admin.config('SET', 'maxmemory', '1');
+  await untilAnswers({ 'b/writable': 503, 'b/working': 503, 'b/primary': 200, 'b/read-write': 200 });
+  await admin.config('SET', 'maxmemory', '0');
+  await untilAnswers({ 'b/writable': 200 });
+  await stage.command('resume');
+});
+
 const address = (client: Redis) => client.call('SENTINEL', 'get-master-addr-by-name', 'stage');
 
 test('who asks right after a crash is not sent to the dead primary', async () => {
@@ -100,4 +119,8 @@ test('while there is no primary, a Sentinel names none', async () => {
   await stage.command('pause');
   await (await stage.pair.primary.admin()).replicaof('127.0.0.1', stage.pair.replica.port);
   await until('nobody is named', async () => (await address(client)) === null);
+});
+
+test('a replica that has lost its primary is not linked', async () => {
+  await untilAnswers({ 'a/linked': 503, 'a/working': 503, 'b/writable': 503, 'a/health': 200 });
 });

@@ -74,6 +74,42 @@ const annoyances: Readonly<Record<string, RedisView>> = {
   'has reached maxclients': { state: 'unusable', detail: 'max number of clients reached' },
 };
 
+for (const [what, redis, link, isWritable] of [
+  ['is healthy', primaryView(), standby, true],
+  ['has just missed a probe', silent, standby, false],
+  ['has lost its standby', primaryView(), refused, true],
+  ['cannot save, but takes writes', primaryView({ diskFailing: true }), standby, true],
+  ['answers MISCONF', primaryView({ diskFailing: true, writeBlock: 'disk' }), standby, false],
+  ['answers OOM', primaryView({ writeBlock: 'memory' }), standby, false],
+  ['is paused', primaryView({ writeBlock: 'pause' }), standby, false],
+  ['is fenced, before any trial write', { ...fenced, replicas: [] }, refused, false],
+  ['runs a long script', { state: 'busy' }, standby, false],
+  ['is dead, with no successor', refused, refused, false],
+] as const)
+  test(`a primary that ${what} is named, and ${isWritable ? 'is' : 'is not'} writable`, () => {
+    const routes = routesOf(pass(seeing(redis, link)).known);
+    assert.deepEqual([routes.primary, routes.isWritable], ['ct100', isWritable]);
+  });
+
+test('a primary that is cut off only from the controller is writable', () => {
+  const conditions = healthy.status.conditions?.map((one) =>
+    one.type === 'PrimaryAvailable' ? { ...one, status: 'Unknown' as const } : one,
+  );
+  const status = { ...healthy.status, conditions };
+  assert.equal(routesOf(follower(silent, standby, { status })).isWritable, true);
+});
+
+test('a controller that does not lead takes from status whether the primary is writable', () => {
+  const time = new Date(now).toISOString();
+  const outage = { cause: Reason.PrimaryRefusesWrites, startTime: time, writesStopTime: time };
+  const isWritable = (more: Status): boolean =>
+    routesOf({ spec: healthy.spec, status: { ...healthy.status, ...more } }).isWritable;
+  assert.equal(isWritable({}), true);
+  assert.equal(isWritable({ outage }), false);
+  assert.equal(isWritable({ outage: { ...outage, writesResumeTime: time } }), true);
+  assert.equal(routesOf(withoutProbe(pass(seeing(refused, refused)).known)).isWritable, false);
+});
+
 for (const [what, redis] of Object.entries(annoyances)) {
   test(`a primary that ${what} stays named by every controller, without a wait`, () => {
     const { known } = pass(seeing(redis, standby));
