@@ -5,22 +5,23 @@ import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
 import { withoutFormerNames } from './former-names.ts';
 import { mapStrings, maskText, maskValue } from './mask.ts';
 import { listAt, valueAt } from './partial-check.ts';
-import { formatPath, type Path, type Problem, sortProblems } from './problem.ts';
+import { formatPath, formatProblem, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
 import { misleadingTimes } from './spec/schedule-spec.ts';
 import { withinBounds } from './spec/schema-fields.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
 
-export { formatProblem } from './problem.ts';
+export { formatProblem };
 
 export type ParsedGroup =
-  /** `slips`: mistakes that earlier releases stored. They refuse a new document, but cost no group its failover. */
-  | { readonly ok: true; readonly group: FailoverGroup; readonly slips?: readonly Problem[] }
+  /** `warnings`: likely mistakes. A release has accepted them, so they refuse nothing. */
+  | { readonly ok: true; readonly group: FailoverGroup; readonly warnings?: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-/** Everything that is wrong with a document that somebody submits. */
-export const problemsOf = (parsed: ParsedGroup): readonly Problem[] =>
-  parsed.ok ? (parsed.slips ?? []) : parsed.problems;
+export const problemsOf = (parsed: ParsedGroup): readonly Problem[] => (parsed.ok ? [] : parsed.problems);
+
+export const warningsOf = (parsed: ParsedGroup): string[] =>
+  parsed.ok ? (parsed.warnings ?? []).map(formatProblem) : [];
 
 type Checked =
   | { readonly ok: true; readonly group: FailoverGroup }
@@ -119,12 +120,12 @@ function parseValue(
 ): ParsedGroup {
   const checked = checkOf(document);
   if (checked.ok) {
-    const slips = misleadingTimes(checked.group.spec).map(({ path, message }) => ({
+    const warnings = misleadingTimes(checked.group.spec).map(({ path, message }) => ({
       ...placeOf(path),
       path: formatPath(path),
       message,
     }));
-    return slips.length === 0 ? checked : { ...checked, slips };
+    return warnings.length === 0 ? checked : { ...checked, warnings };
   }
   const copy = mapStrings(document, (text) => maskValue(text.slice(0, maskedCharacters)));
   const byPath = (result: Checked) => Map.groupBy(explanationsOf(result), ({ path }) => formatPath(path));

@@ -6,14 +6,12 @@ import { definedTwice } from '../stores/file/group-names.ts';
 export interface ParsedFile {
   readonly file: string;
   readonly parsed: ParsedGroup;
-  /** This very content is in force, so the rules for new documents do not apply. */
-  readonly isInForce?: boolean;
 }
 
 /** All that the files of a commit or folder must pass, both in `validate` and in the controller. */
 export function problemsOfFiles(files: readonly ParsedFile[]): Problem[] {
   return files.flatMap((one, at) => [
-    ...(one.isInForce && one.parsed.ok ? [] : problemsOf(one.parsed)),
+    ...problemsOf(one.parsed),
     ...files
       .slice(0, at)
       .flatMap((earlier) => conflict(earlier, one) ?? [])

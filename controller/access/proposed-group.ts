@@ -37,7 +37,7 @@ export async function readProposed(
   const names = new GroupNames();
   for (const file of files ?? [path]) {
     if (files !== undefined && choice.namespace !== undefined && (await isOtherManifest(file))) continue;
-    const proposed = await readOne(file);
+    const proposed = await readOne(file, choice);
     names.add(file, proposed.group);
     groups.push(proposed);
   }
@@ -53,14 +53,14 @@ const isOtherManifest = async (file: string): Promise<boolean> =>
     () => false,
   );
 
-async function readOne(file: string): Promise<ProposedGroup> {
+async function readOne(file: string, { warn }: GroupChoice): Promise<ProposedGroup> {
   // It could lead to a secret, which a parse error would quote.
   if (await isLink(file))
     throw invalid(`${file} is a link, which a preview does not follow. Name its target.`);
   const text = await readGroupText(file).catch((cause: unknown) => {
     throw invalid(`${file} cannot be read (${codeOf(cause)}).`);
   });
-  const [group, reading] = [validGroup(text, file, { isNew: true }), readYaml(text)];
+  const [group, reading] = [validGroup(text, file, warn), readYaml(text)];
   return { file, group, written: reading.ok ? reading.source.value : undefined };
 }
 

@@ -27,17 +27,12 @@ export async function applyDocuments(
   isDryRun: boolean,
 ): Promise<Applied[]> {
   const database = requiredDatabase(databaseFrom);
-  const documents = await documentsAt(resolve(file));
+  const documents = await documentsAt(resolve(file), warn);
   return withTable(
     database,
     async (table) => {
       const rows = await rowsIfAny(table);
-      const storedText = (name: string): string | undefined =>
-        specValueOf(rowOf(rows, name, 'spec')).document;
-      for (const { file, text, group } of documents) {
-        checkNotFromGit(rows, group.metadata.name);
-        if (text !== storedText(group.metadata.name)) validGroup(text, file, { isNew: true });
-      }
+      for (const { group } of documents) checkNotFromGit(rows, group.metadata.name);
       checkServersFree(
         groupsInForce(rows),
         documents.map(({ group }) => group),
@@ -45,7 +40,7 @@ export async function applyDocuments(
       const results: Applied[] = [];
       for (const { text, group } of documents) {
         const { name } = group.metadata;
-        const before = storedText(name);
+        const before = specValueOf(rowOf(rows, name, 'spec')).document;
         const isChanged = isDryRun ? before !== text : await applyDocument(table, text);
         results.push({
           name,
@@ -68,12 +63,12 @@ export async function storedDocument(
   return { group, yaml: view.group(group)?.spec.document ?? '', problem: view.fault?.message };
 }
 
-async function documentsAt(path: string) {
+async function documentsAt(path: string, warn: GroupChoice['warn']) {
   const found = (await readDocuments(path)).documents.map(async ({ file }) => {
     const text = await readGroupText(file).catch((cause: unknown) =>
       Promise.reject(unreadablePath(file, cause)),
     );
-    const group = validGroup(text, file);
+    const group = validGroup(text, file, warn);
     checkPortable(group, file);
     return { file, text, group };
   });

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { stringify } from 'yaml';
 import type { FailoverGroup } from '../../crd/failover-group.ts';
 import { keptEdits, type Origin, originAnnotation } from '../../crd/git-source.ts';
-import { formatProblem } from '../../crd/parse.ts';
+import { formatProblem, warningsOf } from '../../crd/parse.ts';
 import { decodeText } from '../../crd/yaml/encoding.ts';
 import { maxBytes, tooLarge } from '../../crd/yaml/limits.ts';
 import { readYaml } from '../../crd/yaml/yaml-source.ts';
@@ -18,6 +18,7 @@ export interface CommittedGroup {
   readonly group: FailoverGroup;
   readonly text: string;
   readonly origin: Origin;
+  readonly warnings?: readonly string[];
 }
 
 /** `validate` lists them all. */
@@ -32,7 +33,6 @@ export class UnsignedCommit extends UnderstudyError {}
 export async function groupsOfCommit(
   repository: Repository,
   { otherDefault: _other, ...head }: Head,
-  inForce: readonly Origin[] = [],
 ): Promise<CommittedGroup[]> {
   const { path, ...place } = repository.source.place;
   const unsigned = await repository.signatureProblem(head.commit);
@@ -46,11 +46,12 @@ export async function groupsOfCommit(
     if (bytes > maxBytes) throw invalid(`${file}: ${tooLarge}.`);
     const text = decodeText(await repository.read(blob));
     const parsed = parseUnlessStray(text, file);
-    files.push({ file, parsed, isInForce: inForce.some((origin) => origin.blob === blob) });
+    files.push({ file, parsed });
     if (!parsed.ok) break;
     const { group } = parsed;
     const { primary, paused } = group.spec;
-    groups.push({ group, text, origin: { ...place, ...head, file, blob, committed: { primary, paused } } });
+    const origin = { ...place, ...head, file, blob, committed: { primary, paused } };
+    groups.push({ group, text, origin, warnings: warningsOf(parsed) });
   }
   const problems = problemsOfFiles(files);
   if (problems.length > 0) throw invalid(problems.slice(0, maxProblems).map(formatProblem).join('\n'));

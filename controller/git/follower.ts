@@ -157,7 +157,7 @@ export class GitFollower implements SpecSource {
   async #apply(fetched: Head, inForce: InForce, force: boolean): Promise<Verdict> {
     const head: Commit = { commit: fetched.commit, subject: fetched.subject, author: fetched.author };
     try {
-      const { groups, warnings } = await this.#contentOf(fetched, inForce);
+      const { groups, warnings } = await this.#contentOf(fetched);
       const lost = force ? undefined : await lostCommit(this.#repository, groups, inForce);
       if (lost !== undefined) return { kind: 'rewritten', head, lost };
       await applyCommit(this.#options.destination, groups, inForce);
@@ -165,7 +165,11 @@ export class GitFollower implements SpecSource {
         kind: 'applied',
         head,
         groups: groups.map(({ group }) => group.metadata.name),
-        warnings: [...branchWarnings(fetched, inForce), ...warnings],
+        warnings: [
+          ...branchWarnings(fetched, inForce),
+          ...groups.flatMap((one) => one.warnings ?? []),
+          ...warnings,
+        ],
       };
     } catch (cause) {
       if (!isRejection(cause)) throw cause;
@@ -174,10 +178,10 @@ export class GitFollower implements SpecSource {
   }
 
   /** The files of a commit are parsed once, whether or not they are valid. */
-  #contentOf(head: Head, inForce: InForce): Promise<Content> {
+  #contentOf(head: Head): Promise<Content> {
     const key = `${head.commit} ${head.fixedBranch}`;
     const read = async (): Promise<Content> => ({
-      groups: await groupsOfCommit(this.#repository, head, originsOf(inForce)),
+      groups: await groupsOfCommit(this.#repository, head),
       warnings: (await ignoredInCommit(this.#repository, head.commit)).map(({ message }) => message),
     });
     if (this.#parsed?.key !== key) this.#parsed = { key, content: read() };

@@ -84,12 +84,17 @@ const datedSchedules = (spec: unknown): readonly Fault[] =>
 /** Node.js reads other abbreviations as Java did: BST is Bangladesh, and EST has no summer time. */
 const unambiguous = /^(UTC|UCT|GMT|[CEMW]ET|JST|HST|[CE]AT|PRC|RO[CK])$/i;
 
+/** The zone of a failback window. Read as Dhaka, a window in BST would move the primary in the British working day. */
+export const windowZone = (timeZone = 'UTC'): string =>
+  /^BST$/i.test(timeZone) ? 'Europe/London' : timeZone;
+
 const ambiguousZones = (spec: unknown): readonly Fault[] =>
   [['backup'], ['drill'], ['failback', 'window']].flatMap((section) => {
     const timeZone = valueAt(spec, ...section, 'timeZone');
     if (typeof timeZone !== 'string' || timeZone.length !== 3 || unambiguous.test(timeZone)) return [];
-    const taken = new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone;
-    const message = `must name a place, such as Europe/London or America/New_York: ${timeZone} is ambiguous, and is read as ${taken}`;
+    const zone = section.includes('window') ? windowZone(timeZone) : timeZone;
+    const taken = new Intl.DateTimeFormat('en-US', { timeZone: zone }).resolvedOptions().timeZone;
+    const message = `should name a place, such as Europe/London or America/New_York: ${timeZone} is ambiguous, and is read as ${taken}`;
     return { path: ['spec', ...section, 'timeZone'], message };
   });
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { checkAcross, valueAt } from '../partial-check.ts';
-import { timeZoneName } from './schedule-spec.ts';
+import { timeZoneName, windowZone } from './schedule-spec.ts';
 
 const weekdays = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'] as const;
 
@@ -75,7 +75,7 @@ function offsetsOf(timeZone: string): (time: number) => number {
  * saving skips is in no window, and one that it repeats counts twice.
  */
 export function nextOpenTime(window: Window, start: number): number {
-  const offsetAt = offsetsOf(window.timeZone ?? 'UTC');
+  const offsetAt = offsetsOf(windowZone(window.timeZone));
   const offset = offsetAt(start);
   let [before, after] = [start, start + waitMs(window, start + offset)];
   if (offsetAt(after) === offset) return after;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { formatProblem, parseFailoverGroup, problemsOf } from '../../crd/parse.ts';
+import { formatProblem, parseFailoverGroup, warningsOf } from '../../crd/parse.ts';
 import { EditError, setPaused, setSpecPrimary } from '../../crd/yaml/edit.ts';
 import { decodeText, editBytes } from '../../crd/yaml/encoding.ts';
 import { goodGroup } from './bad-groups.ts';
@@ -143,8 +143,8 @@ test('true and false mean the same in quotes, and can be edited there', () => {
   assert.deepEqual(parse(quoted('True')), parse(setPaused(quoted('false'), true)));
 });
 
-test('a date as a schedule is a problem, but leaves the group in force', () => {
+test('a date as a schedule is accepted with a warning', () => {
   const parsed = parse(`${goodGroup}  drill:\n    schedule: 2027-01-05 06:00\n`);
   assert.ok(parsed.ok);
-  assert.match(problemsOf(parsed).map(formatProblem).join(), /:36:\d+ spec\.drill\.schedule.*with a date/);
+  assert.match(warningsOf(parsed).join(), /:36:\d+ spec\.drill\.schedule.*with a date/);
 });

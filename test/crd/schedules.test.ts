@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { formatProblem, problemsOf, validateFailoverGroup } from '../../crd/parse.ts';
+import { formatProblem, problemsOf, validateFailoverGroup, warningsOf } from '../../crd/parse.ts';
+import { nextOpenTime } from '../../crd/spec/window-spec.ts';
 import { misreadTimes } from '../../reconcilers/report/schedule-findings.ts';
 import { goodGroup } from './bad-groups.ts';
 
@@ -18,12 +19,12 @@ const inZone = (timeZone: string) =>
   });
 
 for (const zone of ['BST', 'bst', 'IST', 'CST', 'AST', 'ART', 'EST', 'PST'])
-  test(`${zone} is refused in a new document, and is a finding in a stored one`, () => {
+  test(`${zone} is accepted, with a warning and a finding`, () => {
     const parsed = inZone(zone);
     assert.ok(parsed.ok);
     const fields = ['backup', 'drill', 'failback.window'].map((section) => `spec.${section}.timeZone`);
     assert.deepEqual(
-      problemsOf(parsed).map(({ path }) => path),
+      parsed.warnings?.map(({ path }) => path),
       fields,
     );
     assert.deepEqual(
@@ -34,8 +35,18 @@ for (const zone of ['BST', 'bst', 'IST', 'CST', 'AST', 'ART', 'EST', 'PST'])
 
 test('a zone with one meaning is accepted', () => {
   for (const zone of ['UTC', 'utc', 'GMT', 'CET', 'JST', 'GB', 'EST5EDT', 'Europe/London'])
-    assert.deepEqual(problemsOf(inZone(zone)), [], zone);
+    assert.deepEqual([...problemsOf(inZone(zone)), ...warningsOf(inZone(zone))], [], zone);
 });
+
+for (const [timeZone, place, opens] of [
+  ['PST', 'America/Los_Angeles', '2027-07-01T19:00Z'],
+  ['BST', 'Europe/London', '2027-07-01T11:00Z'],
+] as const)
+  test(`a window in ${timeZone} follows the clocks of ${place}, as its warning says`, () => {
+    const window = { from: '12:00', to: '13:00', timeZone };
+    assert.equal(nextOpenTime(window, Date.parse('2027-07-01T00:00Z')), Date.parse(opens));
+    assert.match(warningsOf(inZone(timeZone)).at(-1) ?? '', new RegExp(`window.*read as ${place}`));
+  });
 
 for (const [schedule, why] of [
   ['daily', /five fields, and it has 1$/],

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
-import { formatProblem, parseFailoverGroup, problemsOf } from '../../../crd/parse.ts';
+import { formatProblem, parseFailoverGroup, warningsOf } from '../../../crd/parse.ts';
 import type { Status } from '../../../crd/status.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { rebase } from '../file/request-overlay.ts';
@@ -23,11 +23,16 @@ export function rowsForWriting(table: Table): Promise<readonly ListedRow[]> {
   });
 }
 
-/** Throws UnderstudyError with every problem. `isNew`: somebody submits it now, so its slips count too. */
-export function validGroup(document: string, location: string, { isNew = false } = {}): FailoverGroup {
+/** Throws UnderstudyError with every problem. */
+export function validGroup(
+  document: string,
+  location: string,
+  warn?: (warning: string) => void,
+): FailoverGroup {
   const parsed = parseFailoverGroup(document, location);
-  if (parsed.ok && !(isNew && parsed.slips)) return parsed.group;
-  throw new UnderstudyError('GroupInvalid', problemsOf(parsed).map(formatProblem).join('\n'));
+  if (!parsed.ok) throw new UnderstudyError('GroupInvalid', parsed.problems.map(formatProblem).join('\n'));
+  for (const warning of warningsOf(parsed)) warn?.(warning);
+  return parsed.group;
 }
 
 /** Changes a spec row, and starts over if somebody else was faster. Resolves with whether anything changed. */

@@ -49,17 +49,10 @@ test('apply creates a group, and applying it again writes nothing', async (t) =>
   assert.match(String((await run('export')).yaml), /^# our policy\n.*primary: b/s);
 });
 
-test('apply takes an ambiguous time zone only in a document that is already stored', async (t) => {
-  const { stage, save, apply } = await emptyDatabase(t);
-  const inZone = (timeZone: string, head = '') =>
-    save('one', { ...group('one').spec, drill: { schedule: '0 6 * * *', timeZone } }, head);
-  await inZone('Europe/London');
-  await apply();
-  await stage.sql(`UPDATE understudy_state SET value = replace(value::text, 'Europe/London', 'BST')::json`);
-  await inZone('BST');
-  assert.deepEqual((await apply()).groups, [{ name: 'one', change: 'unchanged' }]);
-  await inZone('BST', '# edited\n');
-  assert.match(String((await apply('', [2])).message), /one\.yaml:\d+.*BST is ambiguous/);
+test('apply takes an ambiguous time zone', async (t) => {
+  const { save, apply } = await emptyDatabase(t);
+  await save('one', { ...group('one').spec, drill: { schedule: '0 6 * * *', timeZone: 'EST' } });
+  assert.deepEqual((await apply()).groups, [{ name: 'one', change: 'created' }]);
 });
 
 const elsewhere = [3, 4].map((port, at) => ({ name: 'ab'[at], redis: { host: '127.0.0.1', port } }));

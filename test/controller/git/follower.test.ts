@@ -73,7 +73,6 @@ const badFiles = {
     two({ redis: { auth: { passwordFrom: { file: '/nonexistent/typo' } } } }),
     /passwordFrom.*cannot be read/,
   ],
-  'a date as a schedule': [two(dated), /two\.yaml:\d+.*spec\.backup\.schedule/],
   "another program's file": ['services: {}', /two\.yaml: has no "kind.*--git-path/],
   'a huge file': ['#'.repeat(2 ** 20 + 1), /larger than 1 MiB/],
 } as const;
@@ -280,7 +279,7 @@ test('a renamed branch is followed, but an experiment never replaces a deleted o
   assert.equal(stored().group.spec.primary, 'b');
 });
 
-test('a file that an earlier release put in force passes until it changes, and its branch is fixed', async (t) => {
+test('a file that an earlier release put in force can still be changed, and its branch is fixed', async (t) => {
   const { origin, push, sync, report } = following(t);
   const text = groupText(dated);
   const head = { commit: origin.commit({ 'one.yaml': text }), subject: 'Change', author: 'Test' };
@@ -289,8 +288,20 @@ test('a file that an earlier release put in force passes until it changes, and i
   origin.file('groups/one.yaml', storedCopy({ text, group: validGroup(text, ''), origin: from }, undefined));
   assert.deepEqual([(await sync()).kind, report().source.branch], ['applied', 'main']);
   assert.equal((await push({ 'two.yaml': two() })).kind, 'applied');
-  assert.equal((await push({ 'one.yaml': groupText({ ...dated, primary: 'b' }) })).kind, 'invalid');
+  assert.equal((await push({ 'one.yaml': groupText({ ...dated, primary: 'b' }) })).kind, 'applied');
 });
+
+for (const [field, spec] of [
+  ['spec.backup.schedule', dated],
+  ['spec.drill.timeZone', { drill: { schedule: '0 6 * * *', timeZone: 'PST' } }],
+] as const)
+  test(`a commit is applied with a warning about a misleading ${field}`, async (t) => {
+    const { push, stored } = following(t);
+    await push({ 'one.yaml': groupText(spec) });
+    const result = await push({ 'one.yaml': groupText({ ...spec, primary: 'b' }) });
+    assert.equal(stored().group.spec.primary, 'b');
+    assert.ok(result.kind === 'applied' && result.warnings?.some((one) => one.includes(field)));
+  });
 
 for (const gitPath of ['.', 'prod'])
   test(`the controller and validate name the groups under ${gitPath} that are not read`, async (t) => {

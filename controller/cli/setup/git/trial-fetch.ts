@@ -53,7 +53,7 @@ export async function trialFetch(
     const message = `${source.place.url} cannot be fetched, so nothing was changed. ${cause.message}`;
     throw new UnderstudyError('BadUsage', key ? `${message}\nThe deploy key is: ${key}` : message, { cause });
   });
-  const groups = await groupsOfCommit(repository, head, inForce).catch((cause: Error) => {
+  const groups = await groupsOfCommit(repository, head).catch((cause: Error) => {
     const message = `Commit ${commitText(head)} would be rejected, so nothing was changed. ${cause.message}`;
     throw new UnderstudyError('GroupInvalid', message, { cause });
   });
