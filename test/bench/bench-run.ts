@@ -1,11 +1,13 @@
 import type { RedisPair } from '../support/redis/redis-pair.ts';
 import type { Contender, Contenders } from './contender.ts';
+import { type Contest, type Counted, counted } from './contest.ts';
 
 export interface BenchOptions<C extends Contender> {
   runs: number;
   contenders: Contenders<C>;
-  /** Called after every run. */
-  progress: (line: string) => void;
+  contest: Contest;
+  /** Begins each line of progress. */
+  label?: string;
 }
 
 /** One run of one contender. */
@@ -22,33 +24,36 @@ export interface RunSteps<C extends Contender, M> {
   measure: (run: BenchedRun<C>) => Promise<M>;
 }
 
-/** Runs the contenders in turn, so that a change in the machine's load affects all of them. Gives the measures by name. */
-export async function runInTurn<C extends Contender, M>(
-  options: BenchOptions<C>,
+/** Runs the contenders in turn, so that a change in the machine's load affects all of them. Gives the summaries by name. */
+export async function runInTurn<C extends Contender, M, S extends object>(
+  { runs, contenders, contest, label = '' }: BenchOptions<C>,
   steps: RunSteps<C, M>,
-): Promise<Record<string, M[]>> {
-  const measures: Record<string, M[]> = {};
-  for (let run = 1; run <= options.runs; run += 1) {
-    for (const [name, make] of Object.entries(options.contenders)) {
-      const measured = await runOnce(make(), (run - 0.5) / options.runs, steps);
-      measures[name] = [...(measures[name] ?? []), measured];
-      options.progress(`run ${run}/${options.runs} ${name}: ${JSON.stringify(measured)}`);
+  summarize: (measures: readonly M[]) => S,
+): Promise<Record<string, Counted<S>>> {
+  const entrants = Object.entries(contenders).map(([name, make]) => ({ name, make, measures: [] as M[] }));
+  for (let run = 1; run <= runs; run += 1) {
+    for (const { name, make, measures } of entrants) {
+      const measured = await runOnce(contest, name, { contender: make(), phase: (run - 0.5) / runs }, steps);
+      if (measured !== undefined) measures.push(measured);
+      contest.progress(`${label}run ${run}/${runs} ${name}: ${JSON.stringify(measured) ?? 'failed'}`);
     }
   }
-  return measures;
+  return Object.fromEntries(entrants.map(({ name, measures }) => [name, counted(runs, measures, summarize)]));
 }
 
 async function runOnce<C extends Contender, M>(
-  contender: C,
-  phase: number,
+  contest: Contest,
+  name: string,
+  { contender, phase }: Omit<BenchedRun<C>, 'pair'>,
   steps: RunSteps<C, M>,
-): Promise<M> {
-  const pair = await steps.startPair();
-  try {
+): Promise<M | undefined> {
+  const pair = await contest.attempt(name, steps.startPair);
+  if (pair === undefined) return undefined;
+  const measured = await contest.attempt(name, async () => {
     await contender.setUp(pair);
-    return await steps.measure({ pair, contender, phase });
-  } finally {
-    await contender.tearDown();
-    await pair.stop();
-  }
+    return steps.measure({ pair, contender, phase });
+  });
+  await contest.attempt(name, () => contender.tearDown());
+  await pair.stop();
+  return measured;
 }

@@ -2,6 +2,7 @@ import { monotonicMs } from '../../controller/demo/traffic/monotonic.ts';
 import { startPair } from '../support/redis/redis-pair.ts';
 import { type BenchedRun, type BenchOptions, runInTurn } from './bench-run.ts';
 import type { CrashContender } from './contender.ts';
+import type { Counted } from './contest.ts';
 import { type Percentiles, percentiles } from './percentile.ts';
 import { RoleWatch } from './role-watch.ts';
 import { measureSwitch, type SwitchMeasure } from './switch-run.ts';
@@ -22,14 +23,17 @@ interface CrashSummary extends SwitchSummary {
 export interface CrashResult {
   bench: 'crash';
   runs: number;
-  contenders: Record<string, CrashSummary>;
+  contenders: Record<string, Counted<CrashSummary>>;
 }
 
 /** The primary is SIGKILLed under writers and stays dead. */
 export async function benchCrash(options: BenchOptions<CrashContender>): Promise<CrashResult> {
-  const measures = await runInTurn(options, { startPair: () => startPair(), measure: measureCrash });
-  const contenders = Object.entries(measures).map(([name, runs]) => [name, summarize(runs)] as const);
-  return { bench: 'crash', runs: options.runs, contenders: Object.fromEntries(contenders) };
+  const contenders = await runInTurn(
+    options,
+    { startPair: () => startPair(), measure: measureCrash },
+    summarize,
+  );
+  return { bench: 'crash', runs: options.runs, contenders };
 }
 
 export async function measureCrash(run: BenchedRun<CrashContender>): Promise<CrashMeasure> {

@@ -1,9 +1,11 @@
+import assert from 'node:assert/strict';
 import { startDistantPair } from '../support/redis/distant-pair.ts';
 import { underHeavyWrites } from '../support/redis/heavy-writer.ts';
 import { type BenchedRun, runInTurn } from './bench-run.ts';
 import type { HandoverContender } from './contender.ts';
 import { RedisFailover } from './contenders/redis-failover.ts';
 import { Understudy } from './contenders/understudy.ts';
+import { type Contest, type Counted, own } from './contest.ts';
 import { measureCrash } from './crash.ts';
 import { type Percentiles, percentiles } from './percentile.ts';
 import { measureSwitch, type SwitchMeasure } from './switch-run.ts';
@@ -11,7 +13,7 @@ import { measureSwitch, type SwitchMeasure } from './switch-run.ts';
 interface Options {
   readonly runs: number;
   readonly roundTripsMs: readonly number[];
-  readonly progress: (line: string) => void;
+  readonly contest: Contest;
 }
 
 interface Handovers {
@@ -22,12 +24,12 @@ interface Handovers {
 
 interface Row {
   readonly roundTripMs: number;
-  readonly switchover: Handovers;
-  readonly redisFailover: Handovers;
-  readonly crash: Pick<Handovers, 'writeGapMs'>;
+  readonly switchover: Counted<Handovers>;
+  readonly redisFailover: Counted<Handovers>;
+  readonly crash: Counted<Pick<Handovers, 'writeGapMs'>>;
 }
 
-interface Result extends Record<`${Event}RoundTrips`, number> {
+interface Result extends Record<`${Event}RoundTrips`, number | undefined> {
   readonly bench: 'distance';
   readonly runs: number;
   /** After Understudy's switchovers, at all distances. */
@@ -39,6 +41,7 @@ type Event = 'switchover' | 'crash';
 type Measure = SwitchMeasure & Pick<Handovers, 'fullResyncs'>;
 
 const megabytesPerSecond = 8;
+const reference = 'redis-failover';
 
 /**
  * The writers are beside the servers, so their reconnect costs no round trip. The count of round trips is the growth of the
@@ -49,40 +52,39 @@ export async function benchDistance(options: Options): Promise<Result> {
   for (const ms of options.roundTripsMs.toSorted((a, b) => a - b)) rows.push(await measureAt(ms, options));
   const [near, far] = [rows[0], rows.at(-1)];
   if (near === undefined || far === undefined) throw new Error('no round trip was given');
-  const roundTrips = (event: Event): number => {
-    const grownMs = far[event].writeGapMs.p50 - near[event].writeGapMs.p50;
-    return Math.round((10 * grownMs) / (far.roundTripMs - near.roundTripMs)) / 10;
+  const roundTrips = (event: Event): number | undefined => {
+    const [nearMs, farMs] = [near, far].map((row) => row[event].writeGapMs?.p50);
+    if (nearMs === undefined || farMs === undefined) return undefined;
+    return Math.round((10 * (farMs - nearMs)) / (far.roundTripMs - near.roundTripMs)) / 10;
   };
   return {
     bench: 'distance',
     runs: options.runs,
     switchoverRoundTrips: roundTrips('switchover'),
     crashRoundTrips: roundTrips('crash'),
-    fullResyncs: rows.reduce((sum, { switchover }) => sum + switchover.fullResyncs, 0),
+    fullResyncs: rows.reduce((sum, { switchover }) => sum + (switchover.fullResyncs ?? 0), 0),
     rows,
   };
 }
 
-async function measureAt(roundTripMs: number, { runs, progress }: Options): Promise<Row> {
-  const terms = { runs, progress: (line: string) => progress(`${roundTripMs} ms, ${line}`) };
+async function measureAt(roundTripMs: number, { runs, contest }: Options): Promise<Row> {
   const startPair = () => startDistantPair(roundTripMs);
-  const { switchover = [], redisFailover = [] } = await runInTurn<HandoverContender, Measure>(
+  const moves = await runInTurn<HandoverContender, Measure, Handovers>(
     {
-      ...terms,
-      contenders: { switchover: () => new Understudy(), redisFailover: () => new RedisFailover() },
+      ...{ runs, contest, label: `${roundTripMs} ms, switchover, ` },
+      contenders: { [own]: () => new Understudy(), [reference]: () => new RedisFailover() },
     },
     { startPair, measure: measureHandover },
+    summarize,
   );
-  const { crash = [] } = await runInTurn(
-    { ...terms, contenders: { crash: () => new Understudy() } },
+  const crashes = await runInTurn(
+    { runs, contest, label: `${roundTripMs} ms, crash, `, contenders: { [own]: () => new Understudy() } },
     { startPair, measure: measureCrash },
+    (measures) => ({ writeGapMs: gapsOf(measures) }),
   );
-  return {
-    roundTripMs,
-    switchover: summarize(switchover),
-    redisFailover: summarize(redisFailover),
-    crash: { writeGapMs: gapsOf(crash) },
-  };
+  const [switchover, redisFailover, crash] = [moves[own], moves[reference], crashes[own]];
+  assert.ok(switchover && redisFailover && crash);
+  return { roundTripMs, switchover, redisFailover, crash };
 }
 
 function measureHandover(run: BenchedRun<HandoverContender>): Promise<Measure> {

@@ -6,6 +6,7 @@ import { type RedisPair, startPair } from '../support/redis/redis-pair.ts';
 import { until } from '../support/redis/until.ts';
 import { type BenchOptions, runInTurn } from './bench-run.ts';
 import type { Contender } from './contender.ts';
+import type { Counted } from './contest.ts';
 
 /** Keys, at worst over all runs. */
 interface EmptyRestartSummary {
@@ -20,7 +21,7 @@ interface EmptyRestartSummary {
 export interface EmptyRestartResult {
   bench: 'empty-restart';
   runs: number;
-  contenders: Record<string, EmptyRestartSummary>;
+  contenders: Record<string, Counted<EmptyRestartSummary>>;
 }
 
 interface KeptKeys {
@@ -42,12 +43,15 @@ const HOLD_MS = 1_000;
  * loses the data that only the replica still had. With Redis's default replication settings.
  */
 export async function benchEmptyRestart(options: BenchOptions<Contender>): Promise<EmptyRestartResult> {
-  const measures = await runInTurn(options, {
-    startPair: () => startPair({ save: '900 1', appendonly: false }),
-    measure: ({ pair }) => measureRestart(pair),
-  });
-  const contenders = Object.entries(measures).map(([name, runs]) => [name, summarize(runs)] as const);
-  return { bench: 'empty-restart', runs: options.runs, contenders: Object.fromEntries(contenders) };
+  const contenders = await runInTurn(
+    options,
+    {
+      startPair: () => startPair({ save: '900 1', appendonly: false }),
+      measure: ({ pair }) => measureRestart(pair),
+    },
+    summarize,
+  );
+  return { bench: 'empty-restart', runs: options.runs, contenders };
 }
 
 async function measureRestart(pair: RedisPair): Promise<KeptKeys> {

@@ -3,13 +3,14 @@ import { connect } from 'node:net';
 import { type RedisPair, startPair } from '../support/redis/redis-pair.ts';
 import { type BenchOptions, runInTurn } from './bench-run.ts';
 import type { HandoverContender } from './contender.ts';
+import type { Counted } from './contest.ts';
 import { measureSwitch } from './switch-run.ts';
 import { type SwitchSummary, summarizeSwitches } from './switch-summary.ts';
 
 export interface HandoverResult {
   bench: 'handover';
   runs: number;
-  contenders: Record<string, SwitchSummary>;
+  contenders: Record<string, Counted<SwitchSummary>>;
 }
 
 /** A planned move of the primary between two healthy nodes, under writers. */
@@ -17,12 +18,15 @@ export async function benchHandover(
   options: BenchOptions<HandoverContender>,
   idleClients = 0,
 ): Promise<HandoverResult> {
-  const measures = await runInTurn(options, {
-    startPair: () => startPairWith(idleClients),
-    measure: (run) => measureSwitch(run, () => run.contender.handOver()),
-  });
-  const contenders = Object.entries(measures).map(([name, runs]) => [name, summarizeSwitches(runs)] as const);
-  return { bench: 'handover', runs: options.runs, contenders: Object.fromEntries(contenders) };
+  const contenders = await runInTurn(
+    options,
+    {
+      startPair: () => startPairWith(idleClients),
+      measure: (run) => measureSwitch(run, () => run.contender.handOver()),
+    },
+    summarizeSwitches,
+  );
+  return { bench: 'handover', runs: options.runs, contenders };
 }
 
 /** These clients do not reconnect, and end with their server. */

@@ -10,6 +10,7 @@ import { Nobody } from './contenders/nobody.ts';
 import { RedisFailover } from './contenders/redis-failover.ts';
 import { SentinelContender } from './contenders/sentinel.ts';
 import { Understudy } from './contenders/understudy.ts';
+import { Contest } from './contest.ts';
 import { benchCrash } from './crash.ts';
 import { benchDistance } from './distance.ts';
 import { benchEmptyRestart } from './empty-restart.ts';
@@ -116,7 +117,7 @@ function program(): Command {
     )
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { megabytes: string[]; shape: DataSet['shape'][]; json?: boolean }) =>
-      print(await benchSizes({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, tell), flags),
+      print(await benchSizes({ ...flags, megabytes: flags.megabytes.map(positiveInteger) }, contest), flags),
     );
   bench
     .command('distance')
@@ -126,7 +127,7 @@ function program(): Command {
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: Flags & { roundTripMs: string[] }) => {
       const roundTripsMs = [0, ...flags.roundTripMs.map(positiveInteger)];
-      print(await benchDistance({ runs: flags.runs, roundTripsMs, progress: tell }), flags);
+      print(await benchDistance({ runs: flags.runs, roundTripsMs, contest }), flags);
     });
   bench
     .command('steady')
@@ -144,7 +145,7 @@ function program(): Command {
     .option('--seconds <number>', 'how long to measure', positiveInteger, 60)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { seconds: number; json?: boolean }) =>
-      print(await benchIdle(flags.seconds, tell), flags),
+      print(await benchIdle(flags.seconds, contest), flags),
     );
   bench
     .command('pacemaker')
@@ -153,7 +154,7 @@ function program(): Command {
     .addOption(new Option('--only <event...>', 'only these').choices(Object.keys(causes)))
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: Flags & { only?: string[] }) => {
-      const result = await benchPacemaker(flags, tell);
+      const result = await benchPacemaker(flags, contest);
       if (flags.json) return print(result, flags);
       for (const [event, contenders] of Object.entries(result.events))
         process.stdout.write(`${event}\n${resultTable({ contenders })}\n`);
@@ -186,7 +187,14 @@ function program(): Command {
     .action(async (flags: ScaleFlags) => {
       const atRest = flags.atRest === true;
       const growth = flags.growth && !atRest;
-      const result = await benchScale({ ...flags, atRest, growth, failAtOnce: flags.fail, progress: tell });
+      const result = await benchScale({
+        ...flags,
+        atRest,
+        growth,
+        failAtOnce: flags.fail,
+        progress: tell,
+        contest,
+      });
       print(result, flags);
       result.missed.forEach(tell);
       if (!result.ok) process.exitCode = aboveTheMark;
@@ -200,7 +208,7 @@ function program(): Command {
     .option('--json', 'one JSON document as the last line')
     .action(async ({ runs, cutSeconds, ...flags }: LabFlags) => {
       const run = flags.only === undefined ? benchLab : labParts[flags.only];
-      print(await run({ runs, cutSeconds }, tell), flags);
+      print(await run({ runs, cutSeconds }, contest), flags);
     });
   bench
     .command('warm')
@@ -209,7 +217,7 @@ function program(): Command {
     .option('--load-seconds <number>', 'how long a program loads', positiveInteger, 15)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { runs: number; loadSeconds: number; json?: boolean }) =>
-      print(await benchWarm(flags.runs, flags.loadSeconds, tell), flags),
+      print(await benchWarm(flags.runs, flags.loadSeconds, contest), flags),
     );
   bench
     .command('backup')
@@ -228,7 +236,7 @@ function program(): Command {
     .option('--keys <number>', 'how many', positiveInteger, 1_000_000)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { keys: number; reference?: string; json?: boolean }) => {
-      const result = await benchKeys(flags, tell);
+      const result = await benchKeys(flags, contest);
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
@@ -247,7 +255,7 @@ function program(): Command {
     .option('--megabytes <number>', 'how much data', positiveInteger, 100)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: { megabytes: number; json?: boolean }) => {
-      const result = await benchSftp(flags.megabytes);
+      const result = await benchSftp(flags.megabytes, contest);
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
@@ -275,8 +283,10 @@ function program(): Command {
 }
 
 const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+const contest = new Contest(tell);
 
-function print(result: object, { json }: { json?: boolean }): void {
+function print(figures: object, { json }: { json?: boolean }): void {
+  const result = { ...figures, failures: contest.failures };
   process.stdout.write(`${json ? JSON.stringify(result) : JSON.stringify(result, null, 2)}\n`);
 }
 
@@ -291,13 +301,13 @@ function addBench<C extends Contender>(
     .option('--json', 'one JSON document as the last line')
     .addOption(new Option('--contender <name...>', 'only these').choices(Object.keys(contenders)))
     .action(async (flags: Flags) => {
-      const progress = (line: string) => void process.stderr.write(`${line}\n`);
       const result = await run({
         runs: flags.runs,
         contenders: chosen(contenders, flags.contender),
-        progress,
+        contest,
       });
-      process.stdout.write(`${flags.json ? JSON.stringify(result) : resultTable(result)}\n`);
+      if (flags.json) print(result, flags);
+      else process.stdout.write(`${resultTable(result)}\n`);
     });
 }
 
@@ -318,6 +328,9 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => 
 
 try {
   await program().parseAsync();
+  if (contest.hasOwnFailure) process.exitCode = 1;
+  // An abandoned run may still hold a connection or a process, which is reaped on exit.
+  if (contest.failures.length > 0) process.stdout.write('', () => process.exit());
 } catch (error) {
   process.stderr.write(`${inspect(error)}\n`);
   // What a failed run left behind is reaped on exit.

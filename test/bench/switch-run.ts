@@ -5,6 +5,7 @@ import { countLostWrites } from '../controller/traffic/lost-writes.ts';
 import type { RedisPair } from '../support/redis/redis-pair.ts';
 import type { BenchedRun } from './bench-run.ts';
 import type { Contender } from './contender.ts';
+import { within } from './contest.ts';
 
 /** What the writers saw of one change of primary. */
 export interface SwitchMeasure {
@@ -48,7 +49,10 @@ export async function measureSwitch(
     ...(discovery && { sentinels: discovery }),
   });
   try {
-    await Promise.all([delay(STEADY_MS + phase * REPLICATION_CYCLE_MS), traffic.acked(STEADY_WRITES)]);
+    await Promise.all([
+      delay(STEADY_MS + phase * REPLICATION_CYCLE_MS),
+      within(TRIGGER_TIMEOUT_MS, traffic.acked(STEADY_WRITES)),
+    ]);
     const triggeredAt = monotonicMs();
     await within(TRIGGER_TIMEOUT_MS, trigger());
     const doneAt = monotonicMs();
@@ -78,17 +82,4 @@ async function assertPrimary(pair: RedisPair): Promise<void> {
   const admin = await pair.replica.admin();
   const [role] = await admin.role();
   if (role !== 'master') throw new Error(`the switch was said to be done, but its target says role:${role}`);
-}
-
-async function within<T>(timeoutMs: number, work: Promise<T>): Promise<T> {
-  const over = new AbortController();
-  const timeout = delay(timeoutMs, undefined, { signal: over.signal }).then(() => {
-    throw new Error(`not done within ${timeoutMs} ms`);
-  });
-  try {
-    return await Promise.race([work, timeout]);
-  } finally {
-    over.abort();
-    timeout.catch(() => {});
-  }
 }

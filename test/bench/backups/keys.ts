@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import { GroupStage } from '../../controller/cli/group-stage.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
+import { type Contest, own } from '../contest.ts';
 
 /** The speed-up over c86ff7c that a million keys should show. */
 const mark = 5;
+const limitMs = 1_800_000;
 
 interface Cost {
   readonly seconds: number;
@@ -14,9 +16,9 @@ interface Cost {
 }
 
 interface Row {
-  readonly own: Cost;
-  readonly reference?: Cost;
-  readonly cpuRatio?: number;
+  readonly own: Cost | undefined;
+  readonly reference?: Cost | undefined;
+  readonly cpuRatio?: number | undefined;
 }
 
 const reportUsage =
@@ -26,12 +28,12 @@ const rounded = (value: number): number => Math.round(value * 10) / 10;
 /** `diff` and `restore --keys`, in turn with the reference, if any. CPU and memory are those of the command's own process. */
 export async function benchKeys(
   { keys, reference }: { readonly keys: number; readonly reference?: string },
-  tell: (line: string) => void,
+  contest: Contest,
 ): Promise<{ ok: boolean; keys: number; diff: Row; restore: Row }> {
   putRedisOnPath();
   const stage = await GroupStage.start();
   const run = async (checkout: string, args: readonly string[], expected: string): Promise<Cost> => {
-    tell(`${args[0]} in ${checkout}`);
+    contest.progress(`${args[0]} in ${checkout}`);
     const command = [process.execPath, '--import', reportUsage, join(checkout, 'controller/main.ts')];
     const began = performance.now();
     const { out, err } = await runCommand(['--file', stage.file, ...args, '--to', stage.folder, '--json'], {
@@ -47,9 +49,14 @@ export async function benchKeys(
   };
   const here = join(import.meta.dirname, '../../..');
   const inTurn = async (measure: (checkout: string) => Promise<Cost>): Promise<Row> => {
-    if (reference === undefined) return { own: await measure(here) };
-    const costs = { own: await measure(here), reference: await measure(reference) };
-    return { ...costs, cpuRatio: rounded(costs.reference.cpuSeconds / costs.own.cpuSeconds) };
+    const ours = await contest.attempt(own, () => measure(here), limitMs);
+    if (reference === undefined) return { own: ours };
+    const theirs = await contest.attempt('reference', () => measure(reference), limitMs);
+    return {
+      own: ours,
+      reference: theirs,
+      cpuRatio: ours && theirs && rounded(theirs.cpuSeconds / ours.cpuSeconds),
+    };
   };
   try {
     await stage.runController();

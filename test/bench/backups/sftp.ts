@@ -13,6 +13,7 @@ import { reapOnExit } from '../../../controller/demo/reap-on-exit.ts';
 import { Secret } from '../../../controller/ports/secret.ts';
 import { run } from '../../e2e/lab/command.ts';
 import { FaultProxy } from '../../support/network/fault-proxy.ts';
+import { type Contest, own, ratioOf } from '../contest.ts';
 
 const roundTripMs = 30;
 const mark = 1.5;
@@ -20,9 +21,10 @@ const host = '127.0.0.1';
 const user = 'backup';
 
 interface Row {
-  readonly ownMs: number;
-  readonly scpMs: number;
-  readonly ratio: number;
+  // Each is absent if all three runs have failed.
+  readonly ownMs: number | undefined;
+  readonly scpMs: number | undefined;
+  readonly ratio: number | undefined;
 }
 
 /** OpenSSH's sftp-server behind an SSH server on loopback, which needs no account. One key serves both sides. */
@@ -68,8 +70,14 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return Math.round(performance.now() - began);
 }
 
+const best = (runs: readonly (number | undefined)[]): number | undefined =>
+  runs.filter((ms) => ms !== undefined).toSorted((a, b) => a - b)[0];
+
 /** The SFTP store beside scp, over a delayed link. Each figure is the best of three, including the login. */
-export async function benchSftp(megabytes: number): Promise<{ ok: boolean; upload: Row; download: Row }> {
+export async function benchSftp(
+  megabytes: number,
+  contest: Contest,
+): Promise<{ ok: boolean; upload: Row; download: Row }> {
   const folder = await mkdtemp(join(tmpdir(), 'understudy-sftp-'));
   const file = (name: string): string => join(folder, name);
   const server = await startServer(file('key'));
@@ -97,13 +105,17 @@ export async function benchSftp(megabytes: number): Promise<{ ok: boolean; uploa
       `-oUserKnownHostsFile=${file('known')}`,
     ];
     const remote = `${user}@${host}:${file('copy')}`;
-    const inTurn = async (own: (name: string) => Promise<void>, ...paths: string[]): Promise<Row> => {
-      let [ownMs, scpMs] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
+    const inTurn = async (transfer: (name: string) => Promise<void>, ...paths: string[]): Promise<Row> => {
+      const ownRuns: (number | undefined)[] = [];
+      const scpRuns: (number | undefined)[] = [];
       for (const name of ['first', 'second', 'third']) {
-        ownMs = Math.min(ownMs, await timed(() => own(name).finally(() => store.close())));
-        scpMs = Math.min(scpMs, await timed(() => run([...scp, ...paths])));
+        ownRuns.push(
+          await contest.attempt(own, () => timed(() => transfer(name).finally(() => store.close()))),
+        );
+        scpRuns.push(await contest.attempt('scp', () => timed(() => run([...scp, ...paths]))));
       }
-      return { ownMs, scpMs, ratio: Math.round((100 * ownMs) / scpMs) / 100 };
+      const [ownMs, scpMs] = [best(ownRuns), best(scpRuns)];
+      return { ownMs, scpMs, ratio: ratioOf(ownMs, scpMs) };
     };
     const upload = await inTurn(
       (name) => store.write(name, createReadStream(file('data'))),
@@ -119,9 +131,15 @@ export async function benchSftp(megabytes: number): Promise<{ ok: boolean; uploa
       assert.equal(at, data.length);
     };
     const download = await inTurn(readBack, remote, file('back'));
-    await store.remove('first');
-    assert.deepEqual((await store.names()).toSorted(), ['second', 'third']);
-    return { ok: Math.max(upload.ratio, download.ratio) <= mark, upload, download };
+    await contest.attempt(own, async () => {
+      await store.remove('first');
+      assert.deepEqual((await store.names()).toSorted(), ['second', 'third']);
+    });
+    return {
+      ok: [upload, download].every(({ ratio }) => ratio === undefined || ratio <= mark),
+      upload,
+      download,
+    };
   } finally {
     link.stop();
     server.close();

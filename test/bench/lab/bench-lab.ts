@@ -1,51 +1,50 @@
 import type { Lab } from '../../e2e/lab/lab.ts';
+import { type Contest, type Counted, own } from '../contest.ts';
 import { benchCrashedStandby, type CrashedStandbyFigures } from './crashed-standby.ts';
 import { benchCrashes, benchPowerLosses, type DeathFigures, type PowerLossFigures } from './deaths.ts';
 import { inLab } from './lab-stage.ts';
 import { benchPartitions, type PartitionResult, type PartitionTerms } from './partitions.ts';
-import { benchSwitchovers, type SwitchoverFigures, switchContenders } from './switchovers.ts';
+import { benchSwitchovers, type SwitchoverFigures } from './switchovers.ts';
 
 export interface LabResult {
   readonly bench: 'lab';
-  readonly contenders: Readonly<Record<string, SwitchoverFigures>>;
-  readonly crash: DeathFigures;
-  readonly crashedStandby: CrashedStandbyFigures;
-  readonly powerLoss: Readonly<Record<'withFence' | 'withLease', PowerLossFigures>>;
-  readonly partition: PartitionResult;
+  readonly contenders: Readonly<Record<string, Counted<SwitchoverFigures>>>;
+  // These are absent after a failure.
+  readonly crash: DeathFigures | undefined;
+  readonly crashedStandby: CrashedStandbyFigures | undefined;
+  readonly powerLoss: Readonly<Record<'withFence' | 'withLease', PowerLossFigures>> | undefined;
+  readonly partition: PartitionResult | undefined;
 }
 
 /** Real hosts: switchovers beside the runbook's own script, the deaths of Redis and of a machine, and partitions. */
-export async function benchLab(
-  { runs, cutSeconds }: PartitionTerms,
-  progress: (line: string) => void,
-): Promise<LabResult> {
+export async function benchLab({ runs, cutSeconds }: PartitionTerms, contest: Contest): Promise<LabResult> {
+  const { progress } = contest;
   return inLab(progress, async (lab) => {
-    const contenders: Record<string, SwitchoverFigures> = {};
-    for (const [name, contender] of Object.entries(switchContenders)) {
-      contenders[name] = await benchSwitchovers(lab, contender, runs);
+    const contenders: Record<string, Counted<SwitchoverFigures>> = {};
+    for (const name of [own, 'runbook-script'] as const) {
+      contenders[name] = await benchSwitchovers(lab, name, runs, contest);
       progress(`${name}: ${JSON.stringify(contenders[name])}`);
     }
-    const crash = await benchCrashes(lab, runs);
-    progress(`crash: ${JSON.stringify(crash)}`);
+    const part = <T>(what: string, work: () => Promise<T>) => contest.ownPart(what, runs, work);
     const losses = Math.min(runs, 2);
-    const crashedStandby = await benchCrashedStandby(lab, Math.min(runs, 3));
-    progress(`crashed standby: ${JSON.stringify(crashedStandby)}`);
-    const powerLoss = await powerLosses(lab, losses, progress);
-    const partition = await benchPartitions(lab, { runs: losses, cutSeconds });
+    const crash = await part('crash', () => benchCrashes(lab, runs));
+    const crashedStandby = await part('crashed standby', () => benchCrashedStandby(lab, Math.min(runs, 3)));
+    const powerLoss = await part('power loss', () => powerLosses(lab, losses, progress));
+    const partition = await part('partition', () => benchPartitions(lab, { runs: losses, cutSeconds }));
     return { bench: 'lab', contenders, crash, crashedStandby, powerLoss, partition };
   });
 }
 
 export function benchLabPartitions(
   terms: PartitionTerms,
-  progress: (line: string) => void,
+  { progress }: Contest,
 ): Promise<Pick<LabResult, 'bench' | 'partition'>> {
   return inLab(progress, async (lab) => ({ bench: 'lab', partition: await benchPartitions(lab, terms) }));
 }
 
 export function benchLabCrashedStandby(
   { runs }: PartitionTerms,
-  progress: (line: string) => void,
+  { progress }: Contest,
 ): Promise<Pick<LabResult, 'bench' | 'crashedStandby'>> {
   return inLab(progress, async (lab) => ({
     bench: 'lab',
@@ -55,7 +54,7 @@ export function benchLabCrashedStandby(
 
 export function benchLabPowerLosses(
   { runs }: PartitionTerms,
-  progress: (line: string) => void,
+  { progress }: Contest,
 ): Promise<Pick<LabResult, 'bench' | 'powerLoss'>> {
   return inLab(progress, async (lab) => ({
     bench: 'lab',

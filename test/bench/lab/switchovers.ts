@@ -7,6 +7,7 @@ import type { NodeName } from '../../e2e/scenarios/group-document.ts';
 import { otherThan, units } from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
 import { until } from '../../support/redis/until.ts';
+import { type Contest, type Counted, counted } from '../contest.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { arrivedGap, onStage, type Seen, tally } from './lab-stage.ts';
 
@@ -49,14 +50,14 @@ const byRunbook: Contender = {
   },
   move: async ({ lab }, from, to) => {
     const script = join(import.meta.dirname, 'runbook-switchover.sh');
-    const command = lab.enter([script, findNode(from).address, findNode(to).address]);
+    const command = lab.enter(['timeout', '60', script, findNode(from).address, findNode(to).address]);
     const { code, stderr } = await attempt(command, { env: { ...process.env, SSH_COMMAND: freshSsh(lab) } });
     if (code !== 0) throw new Error(`the runbook's script: exit ${code}: ${stderr}`);
   },
   settled: (stage, primary) => linked(stage, otherThan(primary)),
 };
 
-export const switchContenders = { understudy: byUnderstudy, 'runbook-script': byRunbook };
+const switchContenders = { understudy: byUnderstudy, 'runbook-script': byRunbook };
 
 async function linked({ lab }: Stage, replica: NodeName): Promise<void> {
   await until(`${replica} is in sync`, async () =>
@@ -64,31 +65,55 @@ async function linked({ lab }: Stage, replica: NodeName): Promise<void> {
   );
 }
 
-/** Switches back and forth `runs` times under writers, each time from rest. */
+interface Gaps {
+  readonly unitsGapMs: number;
+  readonly writeGapMs: number;
+}
+
+/** Switches back and forth `runs` times under writers, each time from rest. After a failure it goes on with fresh hosts. */
 export async function benchSwitchovers(
   lab: Lab,
-  { begin, move, settled }: Contender,
+  name: keyof typeof switchContenders,
   runs: number,
-): Promise<SwitchoverFigures> {
-  return onStage(lab, {}, async (stage) => {
-    await begin(stage);
-    await stage.startWriters();
-    const unitsGaps: number[] = [];
-    const writeGaps: number[] = [];
+  contest: Contest,
+): Promise<Counted<SwitchoverFigures>> {
+  const contender = switchContenders[name];
+  const gaps: Gaps[] = [];
+  let seen: Seen | undefined;
+  let begun = 0;
+  const series = async (stage: Stage): Promise<void> => {
     let primary: NodeName = 'ct100';
-    for (let run = 0; run < runs; run += 1) {
-      await stage.written();
-      const to = otherThan(primary);
-      const sinceMs = monotonicMs();
-      await move(stage, primary, to);
-      unitsGaps.push(await arrivedGap(lab, primary, to, sinceMs));
-      await stage.written();
-      const report = await stage.traffic?.report({ from: sinceMs });
-      writeGaps.push(report?.gap.gapMs ?? 0);
-      await settled(stage, to);
-      primary = to;
+    for (let isFirst = true; begun < runs; isFirst = false) {
+      begun += 1;
+      const from: NodeName = primary;
+      const measured = await contest.attempt(name, async () => {
+        if (isFirst) await contender.begin(stage).then(() => stage.startWriters());
+        return measure(stage, contender, from);
+      });
+      if (measured === undefined) return;
+      gaps.push(measured);
+      primary = otherThan(from);
     }
-    const seen = await tally(stage, primary);
-    return { runs, unitsGapMs: percentiles(unitsGaps), writeGapMs: percentiles(writeGaps), ...seen };
-  });
+    seen = await contest.attempt(name, () => tally(stage, primary));
+  };
+  while (begun < runs) await onStage(lab, {}, series);
+  return counted(runs, gaps, () => ({
+    runs,
+    unitsGapMs: percentiles(gaps.map(({ unitsGapMs }) => unitsGapMs)),
+    writeGapMs: percentiles(gaps.map(({ writeGapMs }) => writeGapMs)),
+    // Only a series that has reached its end has a known primary to compare the writes with.
+    ...seen,
+  }));
+}
+
+async function measure(stage: Stage, { move, settled }: Contender, primary: NodeName): Promise<Gaps> {
+  await stage.written();
+  const to = otherThan(primary);
+  const sinceMs = monotonicMs();
+  await move(stage, primary, to);
+  const unitsGapMs = await arrivedGap(stage.lab, primary, to, sinceMs);
+  await stage.written();
+  const report = await stage.traffic?.report({ from: sinceMs });
+  await settled(stage, to);
+  return { unitsGapMs, writeGapMs: report?.gap.gapMs ?? 0 };
 }

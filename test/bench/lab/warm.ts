@@ -3,6 +3,7 @@ import type { Lab } from '../../e2e/lab/lab.ts';
 import type { NodeName } from '../../e2e/scenarios/group-document.ts';
 import { otherThan, redisUnit } from '../../e2e/scenarios/group-document.ts';
 import type { Stage } from '../../e2e/scenarios/stage.ts';
+import type { Contest } from '../contest.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import { arrivedGap, inLab, onStage, type Seen, tally } from './lab-stage.ts';
 import { benchRollouts, type RolloutFigures } from './rollouts.ts';
@@ -19,22 +20,18 @@ interface WarmFigures extends Seen {
 export interface WarmResult {
   readonly bench: 'warm';
   readonly loadSeconds: number;
-  readonly contenders: Readonly<Record<'warm' | 'cold', WarmFigures> & { rollout: RolloutFigures }>;
+  readonly contenders: Readonly<
+    Record<'warm' | 'cold', WarmFigures | undefined> & { rollout: RolloutFigures | undefined }
+  >;
 }
 
 /** Programs that take long to load: how long they are gone, with and without a warm standby, and in a rollout. */
-export async function benchWarm(
-  runs: number,
-  loadSeconds: number,
-  progress: (line: string) => void,
-): Promise<WarmResult> {
-  return inLab(progress, async (lab) => {
-    const warm = await contend(lab, 'Warm', { runs, loadSeconds });
-    progress(`warm: ${JSON.stringify(warm)}`);
-    const cold = await contend(lab, 'Cold', { runs, loadSeconds });
-    progress(`cold: ${JSON.stringify(cold)}`);
-    const rollout = await benchRollouts(lab, { runs, loadSeconds });
-    progress(`rollout: ${JSON.stringify(rollout)}`);
+export async function benchWarm(runs: number, loadSeconds: number, contest: Contest): Promise<WarmResult> {
+  return inLab(contest.progress, async (lab) => {
+    const terms = { runs, loadSeconds };
+    const warm = await contest.ownPart('warm', runs, () => contend(lab, 'Warm', terms));
+    const cold = await contest.ownPart('cold', runs, () => contend(lab, 'Cold', terms));
+    const rollout = await contest.ownPart('rollout', runs, () => benchRollouts(lab, terms));
     return { bench: 'warm', loadSeconds, contenders: { warm, cold, rollout } };
   });
 }

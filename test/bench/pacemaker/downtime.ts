@@ -12,10 +12,11 @@ import { type NodeName, nodeNames, otherThan } from '../../e2e/scenarios/group-d
 import { missingKeys } from '../../e2e/scenarios/held-keys.ts';
 import { longestPauseMs } from '../../e2e/scenarios/longest-pause.ts';
 import { until } from '../../support/redis/until.ts';
+import { type Contest, type Counted, counted, within } from '../contest.ts';
 import { type Percentiles, percentiles } from '../percentile.ts';
 import type { Cluster } from './cluster.ts';
 import { sum } from './machine-cost.ts';
-import { forBoth, type System, sideBySide, systems } from './side-by-side.ts';
+import { bothHealthy, forBoth, type System, sideBySide, systems } from './side-by-side.ts';
 
 interface Downtime<Gap> {
   /** The longest gap between the acknowledged writes of a remote client. */
@@ -34,7 +35,7 @@ interface Downtime<Gap> {
 export interface DowntimeResult {
   readonly bench: 'pacemaker';
   readonly runs: number;
-  readonly events: Readonly<Record<string, Record<System, Downtime<Percentiles>>>>;
+  readonly events: Readonly<Record<string, Record<System, Counted<Downtime<Percentiles>>>>>;
 }
 
 type Cause = (cluster: Cluster, primary: NodeName) => Promise<unknown>;
@@ -57,25 +58,31 @@ async function cutPower(lab: Lab, node: NodeName): Promise<void> {
 /** The systems take turns at each event. The next event waits until both are healthy again. */
 export function benchPacemaker(
   { runs, only }: { readonly runs: number; readonly only?: readonly string[] },
-  progress: (line: string) => void,
+  contest: Contest,
 ): Promise<DowntimeResult> {
-  return sideBySide('failover', progress, async (clusters) => {
-    const events: Record<string, Record<System, Downtime<Percentiles>>> = {};
+  return sideBySide('failover', contest, async (clusters) => {
+    const events: Record<string, Record<System, Counted<Downtime<Percentiles>>>> = {};
     for (const [event, cause] of Object.entries(causes)) {
       if (only?.includes(event) === false) continue;
       const samples: Record<System, Downtime<number>[]> = { understudy: [], pacemaker: [] };
       for (let run = 1; run <= runs; run += 1) {
-        const primaries = await forBoth((system) => clusters[system].untilHealthy());
+        const healthy = await bothHealthy(contest, clusters);
         for (const system of run % 2 === 1 ? systems : systems.toReversed()) {
-          const sample = await measure(clusters[system], primaries[system], cause);
-          samples[system].push(sample);
-          progress(`${event} ${run}/${runs}, ${system}: ${JSON.stringify(sample)}`);
+          const start = healthy[system];
+          const sample =
+            start && (await contest.attempt(system, () => measure(start.cluster, start.primary, cause)));
+          if (sample !== undefined) samples[system].push(sample);
+          contest.progress(`${event} ${run}/${runs}, ${system}: ${JSON.stringify(sample) ?? 'failed'}`);
         }
-        if (event !== 'move') await forBoth((system) => repair(clusters[system], primaries[system]));
+        if (event !== 'move')
+          await forBoth(contest, healthy, (_, { cluster, primary }) => repair(cluster, primary));
       }
-      events[event] = { understudy: summarize(samples.understudy), pacemaker: summarize(samples.pacemaker) };
+      events[event] = {
+        understudy: counted(runs, samples.understudy, summarize),
+        pacemaker: counted(runs, samples.pacemaker, summarize),
+      };
     }
-    await forBoth((system) => clusters[system].untilHealthy());
+    await bothHealthy(contest, clusters);
     return { bench: 'pacemaker' as const, runs, events };
   });
 }
@@ -94,9 +101,9 @@ async function measure(cluster: Cluster, primary: NodeName, cause: Cause): Promi
     // The event falls anywhere in the second between two probes.
     await delay(500 + Math.random() * 1_000);
     const from = monotonicMs();
-    await cause(cluster, primary);
+    await within(120_000, cause(cluster, primary));
     await untilBotsWrite(cluster, successor);
-    await client.acked((await client.report()).ackedWrites + 50);
+    await within(60_000, client.acked((await client.report()).ackedWrites + 50));
     const window = { from, to: monotonicMs() };
     await client.stop();
     const records = readBotRecords(lab, nodeNames);

@@ -38,3 +38,7 @@ test('other numbers of groups, looked at more or less often, are not on record',
   assert.deepEqual(costAboveRecord({ ...dear, groups: groups * 10 }, probeMs), []);
   assert.deepEqual(costAboveRecord(dear, probeMs * 2), []);
 });
+
+test('a cost on record does not pass without the Sentinel to compare it with', () => {
+  assert.match(costAboveRecord({ ...good, timesSentinel: undefined }, probeMs).join(), /cannot be checked/);
+});

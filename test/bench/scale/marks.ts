@@ -11,7 +11,10 @@ const tolerance = 1.25;
 /** A message if these groups cost more at rest than recorded. The unit is their cost for a Sentinel in the same run. */
 export function costAboveRecord({ groups, timesSentinel }: ScaleStep, probeMs: number): string[] {
   const isOnRecord = groups === costOnRecord.groups && probeMs === costOnRecord.probeMs;
-  if (!isOnRecord || timesSentinel <= costOnRecord.timesSentinel * tolerance) return [];
+  if (!isOnRecord) return [];
+  if (timesSentinel === undefined)
+    return ['the cost at rest cannot be checked, because the Sentinel has failed'];
+  if (timesSentinel <= costOnRecord.timesSentinel * tolerance) return [];
   return [
     `${groups} groups at rest cost ${timesSentinel} times what they cost a Sentinel, more than a quarter above the ${costOnRecord.timesSentinel} on record (test/bench/scale/cost-on-record.ts)`,
   ];

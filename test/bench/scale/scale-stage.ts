@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { KubeAccess } from '../../../controller/stores/kubernetes/kube-access.ts';
 import type { ApiServer } from '../../e2e/kubernetes/api-server.ts';
 import { freePort } from '../../support/redis/free-port.ts';
+import type { Contest } from '../contest.ts';
 import { type ApiRates, apiRates, type Figures, figuresOf } from './api-rates.ts';
 import { type CostAtRest, costAtRest } from './cost-at-rest.ts';
 import { type Deaths, measureDeaths } from './deaths.ts';
@@ -39,6 +40,7 @@ export interface ScaleOptions {
   readonly rounds: number;
   /** No primary dies. */
   readonly atRest: boolean;
+  readonly contest: Contest;
   readonly progress: (line: string) => void;
   /** A folder for the log and the profiles of the controller: of its start, the steady state and the failures. */
   readonly profiles?: string;
@@ -173,14 +175,16 @@ export class ScaleStage {
   }
 
   async #steady(): Promise<AtRest> {
-    const sentinel = await ReferenceSentinel.watch(this.#ports, this.#password);
+    const sentinel = await this.#options.contest.attempt('sentinel', () =>
+      ReferenceSentinel.watch(this.#ports, this.#password),
+    );
     try {
       const before = await this.#figures();
       const { changes } = await this.#world.ask({ kind: 'count' }, 'counted');
       // What telling the figures costs is over before it is counted.
       await delay(200);
-      const processes = { controllers: this.#controllers.map(({ pid }) => pid), sentinel: sentinel.pid };
-      const cost = await costAtRest(processes, this.#options.seconds, this.#options.progress);
+      const processes = { controllers: this.#controllers.map(({ pid }) => pid), sentinel: sentinel?.pid };
+      const cost = await costAtRest(processes, this.#options.seconds, this.#options.contest);
       const after = await this.#figures();
       const counted = await this.#world.ask({ kind: 'count' }, 'counted');
       const seconds = (after.at - before.at) / 1_000;
@@ -194,7 +198,7 @@ export class ScaleStage {
       };
     } finally {
       // Before any primary dies: it would promote a replica, too.
-      await sentinel.stop();
+      await sentinel?.stop();
     }
   }
 }

@@ -7,16 +7,19 @@ import { Traffic } from '../../../controller/demo/traffic/traffic.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
+import { type Contest, own, ratioOf } from '../contest.ts';
 import { hundredths } from '../percentile.ts';
 import { peakMb } from '../process-cost.ts';
 import { type DataSet, writeDataSet } from './data-set.ts';
 import { copyAndLoad, patiently, plainResync, secondsOf } from './references.ts';
 
-type Ratios = Record<'protectedTimesResync' | 'restoreTimesLoad' | 'backupTimesRdb', number>;
+/** Absent after a failure. */
+type Figure = number | undefined;
+type Ratios = Record<'protectedTimesResync' | 'restoreTimesLoad' | 'backupTimesRdb', Figure>;
 type Work = 'protected' | 'resync' | 'restore' | 'load' | 'backup' | 'rdb';
 
-interface Row extends DataSet, Ratios, Record<`${Work}Seconds`, number> {
-  readonly controllerPeakMb: number;
+interface Row extends DataSet, Ratios, Record<`${Work}Seconds`, Figure> {
+  readonly controllerPeakMb: Figure;
 }
 
 interface Options {
@@ -24,14 +27,12 @@ interface Options {
   readonly shape: readonly DataSet['shape'][];
 }
 
-type Tell = (line: string) => void;
-
 const unit = 'redis-server.service';
 
 /** Small keys are measured at the largest size only. The ratios are those of that size, for the shape that does worse. */
 export async function benchSizes(
   options: Options,
-  tell: Tell,
+  contest: Contest,
 ): Promise<Ratios & { bench: 'sizes'; rows: Row[] }> {
   putRedisOnPath();
   const largest = Math.max(...options.megabytes);
@@ -39,12 +40,13 @@ export async function benchSizes(
   for (const shape of options.shape)
     for (const megabytes of shape === 'values' ? options.megabytes : [largest]) {
       const stage = new RedisStage({ redisUnit: { name: unit, settings: [] } });
-      const step: Tell = (line) => tell(`${megabytes} MB of ${shape}: ${line}`);
-      rows.push(await measure(stage, { shape, megabytes }, step).finally(() => stage.stop()));
-      tell(JSON.stringify(rows.at(-1)));
+      rows.push(await measure(stage, { shape, megabytes }, contest).finally(() => stage.stop()));
+      contest.progress(JSON.stringify(rows.at(-1)));
     }
-  const worst = (ratio: keyof Ratios): number =>
-    Math.max(...rows.filter(({ megabytes }) => megabytes === largest).map((row) => row[ratio]));
+  const worst = (ratio: keyof Ratios): Figure => {
+    const figures = rows.filter(({ megabytes }) => megabytes === largest).map((row) => row[ratio]);
+    return figures.every((figure) => figure !== undefined) ? Math.max(...figures) : undefined;
+  };
   return {
     bench: 'sizes',
     protectedTimesResync: worst('protectedTimesResync'),
@@ -54,7 +56,12 @@ export async function benchSizes(
   };
 }
 
-async function measure(stage: RedisStage, data: DataSet, tell: Tell): Promise<Row> {
+async function measure(stage: RedisStage, data: DataSet, contest: Contest): Promise<Row> {
+  const tell = (line: string): void => contest.progress(`${data.megabytes} MB of ${data.shape}: ${line}`);
+  const step = <T>(contender: string, what: string, work: () => Promise<T>): Promise<T | undefined> => {
+    tell(what);
+    return contest.attempt(contender, work, 2 * patiently.timeoutMs);
+  };
   await stage.startServers({ inSync: true });
   const { a, b } = stage;
   tell('writing the data');
@@ -63,23 +70,24 @@ async function measure(stage: RedisStage, data: DataSet, tell: Tell): Promise<Ro
   const writer = { writers: 1, restMs: 2, client: { backoffMs: [25] } };
   const traffic = await Traffic.start({ ...writer, endpoints: [a, b], password: a.password });
   try {
-    tell('Redis alone');
-    const resyncSeconds = await plainResync(stage);
-    const { rdbSeconds, loadSeconds } = await copyAndLoad(b);
-    const pid = await manage(stage);
-    tell('a backup');
-    const backupSeconds = await secondsOf(() => backUp(stage));
-    tell('a restore');
-    const restoreSeconds = await restore(stage, traffic);
-    tell('a crash');
-    const protectedSeconds = await crash(stage);
+    const resyncSeconds = await step('redis', 'a resync by Redis alone', () => plainResync(stage));
+    const { rdbSeconds, loadSeconds } =
+      (await step('redis', 'a copy by Redis alone', () => copyAndLoad(b))) ?? {};
+    const pid = await step(own, 'the controller starts', () => manage(stage));
+    const managed = async (what: string, work: () => Promise<number>): Promise<Figure> =>
+      pid === undefined ? undefined : step(own, what, work);
+    const backupSeconds = await managed('a backup', () => secondsOf(() => backUp(stage)));
+    const restoreSeconds = await managed('a restore', () => restore(stage, traffic));
+    // The crash is that of the primary that the restore has made.
+    const protectedSeconds =
+      restoreSeconds === undefined ? undefined : await managed('a crash', () => crash(stage));
     return {
       ...data,
       ...{ protectedSeconds, resyncSeconds, restoreSeconds, loadSeconds, backupSeconds, rdbSeconds },
-      protectedTimesResync: hundredths(protectedSeconds / resyncSeconds),
-      restoreTimesLoad: hundredths(restoreSeconds / loadSeconds),
-      backupTimesRdb: hundredths(backupSeconds / rdbSeconds),
-      controllerPeakMb: peakMb(pid),
+      protectedTimesResync: ratioOf(protectedSeconds, resyncSeconds),
+      restoreTimesLoad: ratioOf(restoreSeconds, loadSeconds),
+      backupTimesRdb: ratioOf(backupSeconds, rdbSeconds),
+      controllerPeakMb: pid && (await contest.attempt(own, async () => peakMb(pid))),
     };
   } finally {
     await traffic.close();
