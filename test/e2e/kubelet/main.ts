@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Command, Option } from 'commander';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
+import { latestRelease } from '../../support/releases.ts';
 import { repository } from '../../support/tiers/tiers.ts';
 import { otherPod, others, type PodEvent, table } from './events.ts';
 import { addVolume, logs, startCluster } from './one-node.ts';
@@ -19,7 +20,6 @@ const flags = new Command('test:statefulset')
   .opts<{ json?: boolean; runs: number; only: string[] }>();
 
 const longestPlannedStallMs = 2_000;
-const released = '57238ae3';
 const example = 'deploy/kubernetes/statefulset';
 const controllerLog = join(logs, 'controller.log');
 
@@ -58,10 +58,10 @@ async function play(name: string, event: PodEvent, group: PodGroup, neighbour = 
   console.error(JSON.stringify(result));
 }
 
-/** Installs the controller and the kustomize example of a release, and replaces both. */
+/** Installs the controller and the kustomize example of the latest release, and replaces both. */
 async function playUpgrade(): Promise<void> {
   const old = '/run/released';
-  const unpack = `mkdir ${old} && git archive ${released} | tar -xC ${old} && ln -s "$PWD/node_modules" ${old}`;
+  const unpack = `mkdir ${old} && git archive ${latestRelease} | tar -xC ${old} && ln -s "$PWD/node_modules" ${old}`;
   await run('sh', ['-c', unpack], { cwd: repository });
   const group = await PodGroup.prepare(server, 'redis');
   const installController = async (checkout: string) => {

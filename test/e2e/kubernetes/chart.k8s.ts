@@ -1,17 +1,17 @@
 /** The chart as Git has it, installed by Helm. test/e2e/package/release.test.ts compares it with the overlays. */
 import assert from 'node:assert/strict';
-import { cpSync, lstatSync } from 'node:fs';
+import { cpSync, lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { V1PodTemplateSpec } from '@kubernetes/client-node';
 import { parse } from 'yaml';
 import { repository, run, source, write } from '../../../deploy/release/project.ts';
 import { manifestsOf } from '../../deploy/manifests.ts';
+import { latestRelease } from '../../support/releases.ts';
 import { may } from './access-review.ts';
 import { ApiServer } from './api-server.ts';
 
 const chartPath = 'deploy/helm/understudy';
-const releasedCommit = '4fc10a3';
 const matchLabels = { 'app.kubernetes.io/name': 'understudy', 'app.kubernetes.io/component': 'controller' };
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const besideOthers = { scope: 'namespace', crds: { enabled: false } };
@@ -66,11 +66,18 @@ test('the rendered chart passes a client-side apply, as Argo CD makes it', async
   assert.match(applied, /failovergroups\.understudy\.dev.*deployment\.apps/s);
 });
 
-test('an upgrade from the released chart with --reuse-values keeps the settings and the passwords', async () => {
-  const released = join(server.folder, chartPath);
-  run('sh', ['-c', 'git archive "$1" deploy | tar -xC "$2"', 'sh', releasedCommit, server.folder]);
-  cpSync(join(server.folder, 'deploy/kubernetes'), join(released, 'manifests'), { recursive: true });
+/** Returns the release's `deploy` folder. */
+function unpack(release: string): string {
+  const folder = join(server.folder, release);
+  mkdirSync(folder);
+  run('sh', ['-c', 'git archive "$1" deploy | tar -xC "$2"', 'sh', release, folder]);
+  return join(folder, 'deploy');
+}
+
+/** Upgrades with --reuse-values, checks what lies outside the pod, and uninstalls. Returns the pod before and after. */
+async function upgradeFrom(released: string): Promise<Record<'previous' | 'upgraded', V1PodTemplateSpec>> {
   const values = {
+    image: { tag: 'pinned' },
     sentinel: { enabled: true, passwordSecret: 'clients' },
     backups: { enabled: true, accessMode: 'ReadWriteOnce' },
     podAnnotations: { team: 'data' },
@@ -85,13 +92,30 @@ test('an upgrade from the released chart with --reuse-values keeps the settings 
   helm(['upgrade', 'understudy', chart, '-n', namespace, '--reuse-values']);
 
   const upgraded = await podIn(namespace);
+  assert.deepEqual((await get(namespace, secret)).data, data);
+  assert.equal((await get(namespace, 'serviceaccount,poddisruptionbudget')).items.length, 2);
+  await assertMayControl(namespace, 'understudy-controller');
+  run('.cache/conda/helm/bin/helm', ['uninstall', 'understudy', '-n', namespace], {
+    KUBECONFIG: server.kubeconfig,
+  });
+  await server.kubectl(['delete', 'crd', '--all']);
+  return { previous, upgraded };
+}
+
+test('an upgrade from the latest release keeps the settings and the passwords', async () => {
+  const { previous, upgraded } = await upgradeFrom(join(unpack(latestRelease), 'helm/understudy'));
+  assert.deepEqual(upgraded, previous);
+});
+
+test('an upgrade from the first chart keeps them too, and adds a startup probe', async () => {
+  const deploy = unpack('4fc10a3b');
+  const released = join(deploy, 'helm/understudy');
+  cpSync(join(deploy, 'kubernetes'), join(released, 'manifests'), { recursive: true });
+  const { previous, upgraded } = await upgradeFrom(released);
   assert.equal(upgraded.spec?.containers[0]?.startupProbe?.httpGet?.path, '/healthz');
   delete upgraded.spec?.containers[0]?.startupProbe;
   delete previous.spec?.containers[0]?.livenessProbe?.initialDelaySeconds;
   assert.deepEqual(upgraded, previous);
-  assert.deepEqual((await get(namespace, secret)).data, data);
-  assert.equal((await get(namespace, 'serviceaccount,poddisruptionbudget')).items.length, 2);
-  await assertMayControl(namespace, 'understudy-controller');
 });
 
 test('platform settings reach the pod, and keep the defaults that they do not name', async () => {

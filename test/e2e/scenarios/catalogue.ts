@@ -1,3 +1,4 @@
+import { packagedReleases } from '../../support/releases.ts';
 import * as address from './cases/address.ts';
 import * as changes from './cases/changed-installation.ts';
 import * as controller from './cases/controller.ts';
@@ -25,6 +26,7 @@ import * as startHook from './cases/start-hook.ts';
 import { manualTakeOver } from './cases/take-over.ts';
 import { timer } from './cases/timers.ts';
 import * as store from './cases/two-machines.ts';
+import * as upgrades from './cases/upgrades.ts';
 import * as warm from './cases/warm-programs.ts';
 import { recyclingWorkers } from './cases/workers.ts';
 import type { Scenario, ShippedWay, Way } from './scenario.ts';
@@ -117,10 +119,11 @@ export const catalogue: readonly Row[] = [
   [lifeCycle.rebuiltController, ...short],
   [store.moveToFileAndBack],
   [lifeCycle.removal, ...short],
-  [lifeCycle.packageUpgrade],
-  [lifeCycle.upgradeAndDowngrade('57238ae3')],
-  [lifeCycle.upgradeAndDowngrade('4fc10a3b')],
-  [lifeCycle.upgrade, 'gate deb', 'gate helm'],
+  [upgrades.packageUpgrade],
+  // The gate plays the latest as a stage of its own.
+  ...packagedReleases.map((release): Row => [upgrades.upgradeAndDowngrade(release)]),
+  [upgrades.chartUpgrade, 'gate helm'],
+  [upgrades.upgrade],
 
   [reboots.rollingReboot],
   [drills.drills, 'variant'],

@@ -30,6 +30,8 @@ export interface Scenario<W extends Way = 'checkout'> {
   readonly on?: readonly W[];
   /** In a series, that case must come before this one. */
   readonly follows?: Scenario<Way>;
+  /** It installs a release, so it needs neither the installation nor what it `follows`, unless another case does. */
+  readonly canComeFirst?: boolean;
   /** Throws if a check fails. Without an ending, the group must be Ready with either node as primary. */
   run(stage: W extends 'checkout' ? Stage : Site, start: Start): Promise<Ending> | Promise<void>;
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { releases } from '../../compat/releases.ts';
+import { packagedReleases } from '../../support/releases.ts';
 import { catalogue } from './catalogue.ts';
 import type { Way } from './scenario.ts';
 import { type Selection, select } from './selection.ts';
@@ -30,6 +32,23 @@ test('a series begins with the installation, and has the removal before the upgr
   const only = ['upgrade from c86ff7c', 'crash'];
   assert.deepEqual(names('deb', { only }), ['installation', 'every feature', 'crash', 'removal', only[0]]);
   assert.deepEqual(names('two-machines', { only }), ['installation', 'every feature', 'crash']);
+});
+
+test('the upgrade from the latest release is a series of its own, apart from the other cases of the gate', () => {
+  assert.deepEqual(names('deb', { gate: true, only: ['latest release'] }), ['latest release']);
+  assert.deepEqual(
+    select('deb', { gate: true }).filter(({ follows }) => follows),
+    [],
+  );
+  const only = ['crash', 'latest release'];
+  assert.deepEqual(names('deb', { only }), ['installation', 'every feature', 'crash', 'removal', only[1]]);
+});
+
+test('every release that test/compat has recorded is upgraded from, if it has a package', () => {
+  const withoutPackage = ['c86ff7c', 'c05b4ec'];
+  const known = [...packagedReleases, ...withoutPackage];
+  const missing = releases.filter((release) => !known.some((commit) => commit.startsWith(release)));
+  assert.deepEqual(missing, [], 'put it first in test/support/releases.ts');
 });
 
 test('a repetition installs once, and then plays four cases in each round', () => {

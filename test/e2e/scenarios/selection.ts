@@ -48,12 +48,13 @@ export function select(way: Way, selection: Selection): Selected[] {
     .filter(([one, ...marks]) => (only ? askedAs(one) !== undefined : isSelected(marks, way, selection)))
     .map(([one]) => one);
   if (way === 'checkout') return chosen;
-  const needed = [...chosen, ...chosen.map(({ follows }) => follows)];
+  const needsInstallation = chosen.length === 0 || !chosen.every(({ canComeFirst }) => canComeFirst);
+  const isPreparation = ([one, ...marks]: (typeof rows)[number]): boolean =>
+    marks.includes('always') || chosen.some(({ follows }) => follows === one);
   return rows
-    .filter(([one, ...marks]) => needed.includes(one) || marks.includes('always'))
-    .map(([one, ...marks]) => ({
-      ...one,
-      name: askedAs(one) ?? one.shippedName ?? one.name,
-      isPlayedOnce: marks.includes('always') || chosen.some(({ follows }) => follows === one),
-    }));
+    .filter((row) => chosen.includes(row[0]) || (needsInstallation && isPreparation(row)))
+    .map((row) => {
+      const [one] = row;
+      return { ...one, name: askedAs(one) ?? one.shippedName ?? one.name, isPlayedOnce: isPreparation(row) };
+    });
 }

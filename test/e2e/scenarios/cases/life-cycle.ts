@@ -1,19 +1,16 @@
 /** The life of a shipped installation. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
 import { blocksOf, guide } from '../../lab/page-blocks.ts';
 import { nodeNames } from '../group-document.ts';
 import { areTrue } from '../installation.ts';
 import { type Scenario, type ShippedWay, shippedWays } from '../scenario.ts';
 import { botUnits } from '../shipped/bots.ts';
 import { allFeatures } from '../shipped/features.ts';
-import { releaseCheckout } from '../shipped/release-checkout.ts';
 import type { Site } from '../shipped/site.ts';
-import { crash } from './redis.ts';
 
 /** Lets the controller's key run the guide's fence script on the hypervisor. */
-async function authorizeFence(site: Site): Promise<void> {
+export async function authorizeFence(site: Site): Promise<void> {
   const [script] = blocksOf(guide('two-hosts'), 'Power fencing');
   assert.ok(script);
   await site.on('hypervisor', script.script);
@@ -91,114 +88,6 @@ export const removal: Scenario<ShippedWay> = {
       await site.replicates(standby);
     });
     return { primary, isUnmanaged: true };
-  },
-};
-
-/** It ends with a removal of its own, so that the next upgrade finds the same hosts. */
-export const packageUpgrade: Scenario<'deb'> = {
-  name: 'upgrade from 57238ae3',
-  about: 'The package of that release is upgraded, and the primary crashes before and after `setup`.',
-  on: ['deb'],
-  follows: removal,
-  async run(site, start) {
-    const { primary, standby, check } = start;
-    const { target } = site;
-    assert.ok(target.installReleasedPackage && target.upgradePackage);
-    for (const node of nodeNames) await site.configFiles.watch(node);
-    await target.installReleasedPackage(await releaseCheckout('57238ae3'));
-    await everyFeature.run(site, start);
-    await site.undisturbed(primary, async () => {
-      await target.upgradePackage?.();
-      await site.settled(primary);
-    });
-    await check({ primary });
-    await crash.run(site, start);
-    await site.undisturbed(standby, async () => {
-      await target.updateNodes();
-      await site.settled(standby);
-    });
-    await crash.run(site, { primary: standby, standby: primary, check });
-    await check({ primary, mayLose: true });
-    await removal.run(site, start);
-    // The count of what the crashes lost has gone with the status.
-    return { primary, isUnmanaged: true, mayLose: 'uncounted' };
-  },
-};
-
-const nodeScripts = (site: Site): Promise<string[]> =>
-  Promise.all(nodeNames.map((node) => site.on(node, 'sha256sum /usr/local/lib/understudy/understudy-node')));
-
-const needsSetup = /another\s+version.*understudy setup/s;
-
-/** Nothing crashes here, so every acknowledged write must be kept. */
-export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
-  name: `from ${release} and back`,
-  about: 'The package of that release is upgraded and downgraded, without a restart or a lost write.',
-  on: ['deb'],
-  follows: removal,
-  async run(site, start) {
-    const { primary, standby, check } = start;
-    const { target } = site;
-    assert.ok(target.installReleasedPackage && target.upgradePackage && target.downgradePackage);
-    const checkout = await releaseCheckout(release);
-    await target.installReleasedPackage(checkout);
-    await everyFeature.run(site, start);
-    const releasedScripts = await nodeScripts(site);
-    const upgradeByPage = (): Promise<void> =>
-      site.undisturbed(primary, async () => {
-        await target.upgradePackage?.();
-        await site.settled(primary);
-        assert.match(await site.understudy('status'), needsSetup);
-        await target.updateNodes();
-        await site.settled(primary);
-        assert.doesNotMatch(await site.understudy('status'), needsSetup);
-      });
-
-    await upgradeByPage();
-    for (const script of await nodeScripts(site)) assert.ok(!releasedScripts.includes(script));
-    await site.switchOver(standby);
-    await check({ primary: standby });
-
-    await site.undisturbed(standby, async () => {
-      await target.downgradePackage?.(checkout);
-      await site.settled(standby);
-    });
-    assert.deepEqual(await nodeScripts(site), releasedScripts);
-    await site.switchOver(primary);
-    // A start record that was left behind would start this node as a primary.
-    await site.on(standby, 'systemctl restart redis-server');
-    assert.match(await site.lab.redis(standby, 'ROLE'), /^slave/);
-    await site.settled(primary);
-    await check({ primary });
-
-    await upgradeByPage();
-    for (const node of nodeNames) await site.configFiles.watch(node);
-    await removal.run(site, start);
-    return { primary, isUnmanaged: true };
-  },
-});
-
-/** The removal leaves hosts that a release can adopt. No release has the store of two machines. */
-export const upgrade: Scenario<ShippedWay> = {
-  name: 'upgrade from c86ff7c',
-  about: 'The previous release is installed by hand, and upgraded without restarting anything.',
-  on: ['deb', 'helm'],
-  follows: removal,
-  async run(site, { primary, standby }) {
-    const checkout = await releaseCheckout('c86ff7c');
-    await site.undisturbed(primary, async () => {
-      await site.target.installRelease(checkout, allFeatures(site.target, site.timings));
-      await authorizeFence(site);
-      await site.until('the release manages the group', (status) =>
-        areTrue(status, 'Ready', 'ProgramsAlive'),
-      );
-      await site.bots.untilWaiting(standby);
-      await site.target.upgrade();
-      await site.settled(primary);
-      // WatchdogSec= must not abort bots that were started before the upgrade either.
-      await site.undisturbed(standby, () => delay(site.timings.watchdog * 1_000));
-    });
-    await site.switchOver(standby);
   },
 };
 

@@ -11,7 +11,7 @@ import type { Lab } from '../../lab/lab.ts';
 import { installManually } from '../../lab/manual-installation.ts';
 import { blocksOf, guide, unattended } from '../../lab/page-blocks.ts';
 import { prepareController, shell } from '../../lab/shell.ts';
-import { buildPackage, upload } from './debian-package.ts';
+import { buildPackage, releasedPackage, upload } from './debian-package.ts';
 import { type Features, type SpecFields, type Target, type TargetKind, withFields } from './target.ts';
 
 const controller = 'ct102';
@@ -23,8 +23,7 @@ const upgradeCommand = 'apt install ./understudy_*_$(dpkg --print-architecture).
 class DebTarget implements Target {
   readonly backupStore = { directory: '/var/lib/understudy-controller/backups' };
   readonly #lab: Lab;
-  /** By checkout. */
-  readonly #packages = new Map<string, string>();
+  #built: Promise<string> | undefined;
 
   constructor(lab: Lab) {
     this.#lab = lab;
@@ -162,9 +161,12 @@ class DebTarget implements Target {
     assert.notEqual(await pid(), before, 'the package has not restarted the controller');
   }
 
-  async downgradePackage(checkout: string): Promise<void> {
+  async downgradePackage(checkout: string, rewritesConfig: boolean): Promise<void> {
     await this.#uploadPackage(checkout);
-    await this.#follow('upgrading', 'Downgrade');
+    const [validate, stop, install, rewrite, ...rest] = blocksOf(guide('upgrading'), 'Downgrade');
+    assert.ok(validate && stop && install && rewrite && rest.length === 0);
+    for (const { script } of [validate, stop, ...(rewritesConfig ? [rewrite] : []), install])
+      await this.#on(unattended(script));
   }
 
   log(): Promise<string> {
@@ -202,10 +204,14 @@ class DebTarget implements Target {
     await this.#prepareMachine();
   }
 
+  #ownPackage(): Promise<string> {
+    this.#built ??= buildPackage(this.#lab);
+    return this.#built;
+  }
+
   /** The guides name the package with a wildcard, so it has to be the only one. */
   async #uploadPackage(checkout: string): Promise<void> {
-    const file = this.#packages.get(checkout) ?? (await buildPackage(this.#lab, checkout));
-    this.#packages.set(checkout, file);
+    const file = await (checkout === repository ? this.#ownPackage() : releasedPackage(this.#lab, checkout));
     await this.#on('rm -f understudy_*.deb');
     await upload(this.#lab, controller, file);
   }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { copyFileSync, globSync, renameSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { repository } from '../../../support/tiers/tiers.ts';
 import { run } from '../../lab/command.ts';
@@ -17,6 +18,17 @@ export async function buildPackage(lab: Lab, checkout: string = repository): Pro
   const [file] =
     /^.*\.deb$/m.exec(await run(['npm', '--prefix', checkout, 'run', '-s', ...release], { env })) ?? [];
   assert.ok(file);
+  return file;
+}
+
+/** A release never changes, so its package is built once and kept in its checkout. */
+export async function releasedPackage(lab: Lab, checkout: string): Promise<string> {
+  const [cached] = globSync('*.deb', { cwd: checkout });
+  if (cached !== undefined) return join(checkout, cached);
+  const built = await buildPackage(lab, checkout);
+  const file = join(checkout, basename(built));
+  copyFileSync(built, `${file}.${process.pid}`);
+  renameSync(`${file}.${process.pid}`, file);
   return file;
 }
 

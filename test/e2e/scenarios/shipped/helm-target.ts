@@ -35,6 +35,7 @@ class HelmTarget implements Target {
   readonly #folder: string;
   readonly #pod: Pod;
   readonly #env: NodeJS.ProcessEnv;
+  #isFromKustomize = false;
 
   constructor(lab: Lab, server: ApiServer, door: LoopbackDoor, folder: string) {
     this.#lab = lab;
@@ -74,7 +75,7 @@ class HelmTarget implements Target {
   }
 
   async enable({ secrets, spec }: Features): Promise<void> {
-    await this.#installChart(...everyValue);
+    await this.#installChart(everyValue);
     await this.#applySecret('features', secrets);
     await this.editSpec(spec);
     await this.#installNodes();
@@ -144,7 +145,7 @@ class HelmTarget implements Target {
       'jsonpath={..deletionTimestamp}',
     );
     assert.equal(deleted, '');
-    await this.#installChart(...everyValue);
+    await this.#installChart(everyValue);
   }
 
   async remove(): Promise<void> {
@@ -164,15 +165,20 @@ class HelmTarget implements Target {
     assert.doesNotMatch(left, /understudy/);
   }
 
+  /** By its chart, or by kustomize if it has none. */
   async installRelease(checkout: string, { spec }: Features): Promise<void> {
     const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
     this.#pod.images.set(
       `${image}:${version}`,
-      await buildImage(checkout, join(this.#folder, 'previous-image')),
+      await buildImage(checkout, join(this.#folder, `image-${version}`)),
     );
-    await this.#run('kubectl', 'apply', '-k', join(checkout, 'deploy/kubernetes/overlays/cluster'));
-    await this.#server.established(crd);
-    await this.#pod.replace();
+    const chart = join(checkout, 'deploy/helm/understudy');
+    this.#isFromKustomize = !existsSync(chart);
+    if (this.#isFromKustomize) {
+      await this.#run('kubectl', 'apply', '-k', join(checkout, 'deploy/kubernetes/overlays/cluster'));
+      await this.#server.established(crd);
+      await this.#pod.replace();
+    } else await this.#installChart(everyValue, chart);
     const primary = (await this.#lab.redis('ct100', 'ROLE')).startsWith('master') ? 'ct100' : 'ct101';
     await this.#createGroup({ ...spec, primary });
     await this.#installNodes([join(checkout, 'deploy/understudy'), '--group', group]);
@@ -182,7 +188,8 @@ class HelmTarget implements Target {
   async upgrade(): Promise<void> {
     // The overlay's namespace enforces a Pod Security level that forbids host ports.
     const values = [...everyValue, '--set', 'restore.hostPort=0'];
-    await this.#installChart(...values, '--take-ownership', '--force-conflicts');
+    const takeOver = [...values, '--take-ownership', '--force-conflicts'];
+    await this.#installChart(this.#isFromKustomize ? takeOver : everyValue);
     await this.#installNodes();
   }
 
@@ -208,8 +215,10 @@ class HelmTarget implements Target {
     this.#pod.images.set(`${image}:${manifest.version}`, await buildImage(repository, join(folder, 'image')));
   }
 
-  async #installChart(...options: string[]): Promise<void> {
-    const chart = join(this.#folder, `understudy-${manifest.version}.tgz`);
+  async #installChart(
+    options: readonly string[] = [],
+    chart = join(this.#folder, `understudy-${manifest.version}.tgz`),
+  ): Promise<void> {
     await this.#run(
       'helm',
       'upgrade',

@@ -68,8 +68,8 @@ export interface Target {
   installReleasedPackage?(checkout: string): Promise<void>;
   /** Replaces that package with the artifact. The nodes keep their scripts until `updateNodes`. */
   upgradePackage?(): Promise<void>;
-  /** Goes back to the package of the release in that folder, on the nodes too. */
-  downgradePackage?(checkout: string): Promise<void>;
+  /** Goes back to the package of the release in that folder, on the nodes too. `rewritesConfig` adds the guide's step for releases that rely on `redis.conf`. */
+  downgradePackage?(checkout: string, rewritesConfig: boolean): Promise<void>;
   /** The controller's log. */
   log(): Promise<string>;
   /** Stops what the target has started outside the lab's hosts. */

@@ -1,0 +1,170 @@
+/** Upgrades from releases, and downgrades to them. */
+import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
+import { until } from '../../../support/redis/until.ts';
+import { latestRelease } from '../../../support/releases.ts';
+import { nodeNames } from '../group-document.ts';
+import { areTrue } from '../installation.ts';
+import type { Scenario, ShippedWay, Start } from '../scenario.ts';
+import { allFeatures } from '../shipped/features.ts';
+import { releaseCheckout } from '../shipped/release-checkout.ts';
+import type { Site } from '../shipped/site.ts';
+import { authorizeFence, everyFeature, removal } from './life-cycle.ts';
+import { crash } from './redis.ts';
+
+/** It ends with a removal of its own, so that the next upgrade finds the same hosts. */
+export const packageUpgrade: Scenario<'deb'> = {
+  name: 'upgrade from 57238ae3',
+  about: 'The package of that release is upgraded, and the primary crashes before and after `setup`.',
+  on: ['deb'],
+  follows: removal,
+  canComeFirst: true,
+  async run(site, start) {
+    const { primary, standby, check } = start;
+    const { target } = site;
+    assert.ok(target.installReleasedPackage && target.upgradePackage);
+    for (const node of nodeNames) await site.configFiles.watch(node);
+    await target.installReleasedPackage(await releaseCheckout('57238ae3'));
+    await everyFeature.run(site, start);
+    await site.undisturbed(primary, async () => {
+      await target.upgradePackage?.();
+      await site.settled(primary);
+    });
+    await check({ primary });
+    await crash.run(site, start);
+    await site.undisturbed(standby, async () => {
+      await target.updateNodes();
+      await site.settled(standby);
+    });
+    await crash.run(site, { primary: standby, standby: primary, check });
+    await check({ primary, mayLose: true });
+    await removal.run(site, start);
+    // The count of what the crashes lost has gone with the status.
+    return { primary, isUnmanaged: true, mayLose: 'uncounted' };
+  },
+};
+
+const nodeScripts = (site: Site): Promise<string[]> =>
+  Promise.all(nodeNames.map((node) => site.on(node, 'sha256sum /usr/local/lib/understudy/understudy-node')));
+
+const needsSetup = /another\s+version.*understudy setup/s;
+
+/** Releases up to 0.3.0 have a watchdog that cannot wake a dormant fence. */
+const withoutDormantFence: readonly string[] = ['11bb65b6', '57238ae3', '4fc10a3b'];
+/** These read the role and the password from `redis.conf`, and write it. */
+const rewritingConfig: readonly string[] = ['4fc10a3b'];
+
+async function fenceOf(site: Site, node: string): Promise<'lifted' | 'dormant' | 'awake'> {
+  const isZero = async (name: string): Promise<boolean> =>
+    (await site.lab.redis(node, 'CONFIG', 'GET', name)).endsWith('\n0');
+  if (await isZero('min-replicas-to-write')) return 'lifted';
+  return (await isZero('min-replicas-max-lag')) ? 'dormant' : 'awake';
+}
+
+const untilFence = (site: Site, node: string, state: 'dormant' | 'awake'): Promise<unknown> =>
+  until(`the write fence of ${node} is ${state}`, async () => (await fenceOf(site, node)) === state, {
+    timeoutMs: 60_000,
+    everyMs: 250,
+  });
+
+/** Nothing crashes here, so every acknowledged write must be kept. */
+export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
+  name: `from ${release} and back`,
+  aliases: release === latestRelease ? ['latest release'] : [],
+  about: 'The package of that release is upgraded and downgraded, without a restart or a lost write.',
+  on: ['deb'],
+  follows: removal,
+  canComeFirst: true,
+  async run(site, start) {
+    const { primary, standby, check } = start;
+    const { target } = site;
+    assert.ok(target.installReleasedPackage && target.upgradePackage && target.downgradePackage);
+    const watchConfigFiles = () => Promise.all(nodeNames.map((node) => site.configFiles.watch(node)));
+    const rewritesConfig = rewritingConfig.includes(release);
+    const releasedFence = withoutDormantFence.includes(release) ? 'awake' : 'dormant';
+    const checkout = await releaseCheckout(release);
+    if (!rewritesConfig) await watchConfigFiles();
+    await target.installReleasedPackage(checkout);
+    await everyFeature.run(site, start);
+    const releasedScripts = await nodeScripts(site);
+    const upgradeByPage = (): Promise<void> =>
+      site.undisturbed(primary, async () => {
+        await target.upgradePackage?.();
+        await site.settled(primary);
+        assert.match(await site.understudy('status'), needsSetup);
+        await untilFence(site, primary, releasedFence);
+        await target.updateNodes();
+        await site.settled(primary);
+        assert.doesNotMatch(await site.understudy('status'), needsSetup);
+        await untilFence(site, primary, 'dormant');
+      });
+
+    await upgradeByPage();
+    for (const script of await nodeScripts(site)) assert.ok(!releasedScripts.includes(script));
+    await site.switchOver(standby);
+    await untilFence(site, standby, 'dormant');
+    await check({ primary: standby });
+
+    const { epoch, groupId } = await target.status();
+    await site.undisturbed(standby, async () => {
+      await target.downgradePackage?.(checkout, rewritesConfig);
+      await site.settled(standby);
+    });
+    assert.deepEqual(await nodeScripts(site), releasedScripts);
+    // A release that could not open the status would have adopted the group anew.
+    assert.partialDeepStrictEqual(await target.status(), rewritesConfig ? { epoch } : { epoch, groupId });
+    await untilFence(site, standby, releasedFence);
+    await site.switchOver(primary);
+    await untilFence(site, primary, releasedFence);
+    // A start record that was left behind would start this node as a primary.
+    await site.on(standby, 'systemctl restart redis-server');
+    assert.match(await site.lab.redis(standby, 'ROLE'), /^slave/);
+    await site.settled(primary);
+    await check({ primary });
+
+    await upgradeByPage();
+    if (rewritesConfig) await watchConfigFiles();
+    await removal.run(site, start);
+    return { primary, isUnmanaged: true };
+  },
+});
+
+async function installAndUpgrade(site: Site, release: string, { primary, standby }: Start): Promise<void> {
+  const checkout = await releaseCheckout(release);
+  await site.undisturbed(primary, async () => {
+    await site.target.installRelease(checkout, allFeatures(site.target, site.timings));
+    await authorizeFence(site);
+    await site.until('the release manages the group', (status) => areTrue(status, 'Ready', 'ProgramsAlive'));
+    await site.bots.untilWaiting(standby);
+    await site.target.upgrade();
+    await site.settled(primary);
+    // WatchdogSec= must not abort bots that were started before the upgrade either.
+    await site.undisturbed(standby, () => delay(site.timings.watchdog * 1_000));
+  });
+  await site.switchOver(standby);
+}
+
+export const chartUpgrade: Scenario<'helm'> = {
+  name: `chart of ${latestRelease}`,
+  aliases: ['latest chart'],
+  about: 'The chart of the latest release is upgraded, without restarting anything.',
+  on: ['helm'],
+  follows: removal,
+  async run(site, start) {
+    const { primary, standby, check } = start;
+    for (const node of nodeNames) await site.configFiles.watch(node);
+    await installAndUpgrade(site, latestRelease, start);
+    await check({ primary: standby });
+    await removal.run(site, { primary: standby, standby: primary, check });
+    return { primary: standby, isUnmanaged: true };
+  },
+};
+
+/** The removal leaves hosts that a release can adopt. That release lacks the store of two machines. */
+export const upgrade: Scenario<ShippedWay> = {
+  name: 'upgrade from c86ff7c',
+  about: 'That release is installed by hand, and upgraded without restarting anything.',
+  on: ['deb', 'helm'],
+  follows: removal,
+  run: (site, start) => installAndUpgrade(site, 'c86ff7c', start),
+};
