@@ -63,7 +63,9 @@ function urlProblem(text: string, options: GitOptions): string | undefined {
   const isHttp = /^https?$/.test(transport);
   if (/^$|^-|\p{Cc}/u.test(text) || !(isHttp ? url : ['ssh', 'git', 'file', 'path'].includes(transport)))
     return '--git must be a path, or a URL such as git@example.org:ops/redis.git or https://example.org/redis.git.';
-  if (url?.password || (isHttp && (url?.search || (url?.username && options.gitTokenFrom === undefined))))
+  // With a / or # in a password, `URL` finds none, and git would quote its parts as a host or a port.
+  const hasPassword = url?.password || /^\w+:\/\/[^/:[]*:(?!\d{1,5}\/).*@/.test(text);
+  if (hasPassword || (isHttp && (url?.search || (url?.username && options.gitTokenFrom === undefined))))
     return '--git must hold no password or token, since every user of the machine can see it. Put that into a file, and name it with --git-token-from.';
   const needless = (
     [

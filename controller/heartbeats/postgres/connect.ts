@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client, ClientConfig } from 'pg';
+import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { clientClassFor } from './checked-login.ts';
-import { invalidString, parseConnectionString, tlsAttempts } from './connection-string.ts';
+import { invalidString, mayBeMisread, parseConnectionString, tlsAttempts } from './connection-string.ts';
 import { type ConnectionParameters, requestedSslMode } from './protection.ts';
 
 interface Connection {
@@ -48,7 +49,14 @@ export async function connectPostgres(
   limitMs: number,
   purpose: Purpose = {},
 ): Promise<Connection> {
-  return connect(parseConnectionString(connectionString), limitMs, purpose);
+  return connect(parseConnectionString(connectionString), limitMs, purpose).catch((cause: unknown) => {
+    if (cause instanceof UnderstudyError || !mayBeMisread(connectionString)) throw cause;
+    // The errors of Node.js and of the server name the host, the port or the database.
+    const { code = 'no answer' } = cause as NodeJS.ErrnoException;
+    throw invalidString(
+      `leads to no connection (${code}). If its password contains /, ? or @, write those as %2F, %3F and %40.`,
+    );
+  });
 }
 
 /** Whether the string asks for TLS without full verification, although the server would pass it. */
@@ -129,7 +137,7 @@ function serversOf({
   const { PGHOST, PGPORT = '' } = process.env;
   const ports = (port ?? PGPORT).split(',').map((text) => Number(text || 5432));
   if (!ports.every((one) => Number.isInteger(one) && one > 0 && one < 65_536))
-    throw invalidString('has an invalid port. If its password contains a /, write that as %2F.');
+    throw invalidString('has an invalid port. If its password contains / or ?, write those as %2F and %3F.');
   return (host ?? hostaddr ?? PGHOST ?? 'localhost,/var/run/postgresql').split(',').map((name, at) => ({
     name,
     host: hostaddr?.split(',')[at] || name,

@@ -29,13 +29,30 @@ export const connectionWarning = (written: string): string | undefined =>
       .join(' '),
   ) || undefined;
 
+const uriStart = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i;
+
+/** A password that nobody has escaped may reach to the last @ of a URI, or from `password=` to the end. */
+function secretPartOf(text: string): string {
+  const plain = decoded(text);
+  return [/:\/\/[^:]*:(.*)@/s, /(?:password|passwd|pwd)\s*=(.*)/is]
+    .map((form) => form.exec(plain)?.[1])
+    .join(' ');
+}
+
+/** Whether the host, port or database of a URI may really be parts of its password, since an @ follows them. */
+export function mayBeMisread(written: string): boolean {
+  const text = written.trim();
+  const afterLogin = uriForm.exec(text)?.slice(3).join('') ?? '';
+  return uriStart.test(text) && /:\/\/[^/?]*:/.test(text) && afterLogin.includes('@');
+}
+
 function read(written: string): { parameters: ConnectionParameters; warnings: readonly string[] } {
   const text = written.trim();
   if (text.startsWith('/')) {
     const [host, dbname] = text.split(' ');
     return { parameters: { host, dbname }, warnings: [] };
   }
-  const isUri = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i.test(text);
+  const isUri = uriStart.test(text);
   const entries = [
     ...Object.entries(variables)
       .map(([keyword, name]): Entry => [keyword, process.env[name] ?? ''])
@@ -44,7 +61,7 @@ function read(written: string): { parameters: ConnectionParameters; warnings: re
   ];
   const parameters = Object.fromEntries(entries.filter(hasValue));
   const warnings = [...new Map(entries)].flatMap(([keyword, value]) => {
-    const flaw = flawOf(keyword, value, parameters);
+    const flaw = flawOf(keyword, value, parameters, secretPartOf(text));
     if (flaw === undefined) return [];
     if (flaw.isFatal) throw invalidString(`has ${flaw.what}. ${flaw.remedy}`);
     const added = protectionOf(keyword, value, parameters);
@@ -78,9 +95,10 @@ function fromKeywords(text: string): readonly Entry[] {
 }
 
 /** `URL` cannot do this: it rejects several hosts, and ends a password at # or ?. */
+const uriForm = /^([^:]+):(?:\/\/)?(?:(?![^/@]*\?\w+=)([^/]*)@)?([^/?]*)([^?]*)\??(.*)$/s;
+
 function fromUri(text: string): readonly Entry[] {
-  const [, scheme, login = '', authority = '', path = '', query = ''] =
-    /^([^:]+):(?:\/\/)?(?:(?![^/@]*\?\w+=)([^/]*)@)?([^/?]*)([^?]*)\??(.*)$/s.exec(text) ?? [];
+  const [, scheme, login = '', authority = '', path = '', query = ''] = uriForm.exec(text) ?? [];
   const [user, password] = splitAt(login, ':');
   const servers = authority.split(',').map((server) => {
     const [, address, port = ''] = /^\[([^\]]*)\](?::(.*))?$/.exec(server) ?? [];

@@ -70,7 +70,13 @@ const rules: Readonly<Record<string, Rule>> = {
   schema: matching(/^public$/, "the role's search_path"),
 };
 
-export function flawOf(keyword: string, value: string, all: ConnectionParameters): Flaw | undefined {
+/** `secret`: the part of the string that may belong to a password. */
+export function flawOf(
+  keyword: string,
+  value: string,
+  all: ConnectionParameters,
+  secret: string,
+): Flaw | undefined {
   if (Object.hasOwn(rules, keyword)) {
     const remedy = rules[keyword]?.(value, all);
     const what = `a value for ${keyword} that is invalid or not supported`;
@@ -78,8 +84,8 @@ export function flawOf(keyword: string, value: string, all: ConnectionParameters
       ? undefined
       : { what, remedy, isFatal: keyword === 'service' && value !== '' };
   }
-  // Anything but a word may be the rest of a password.
-  const what = /^[A-Za-z_.-]{1,40}$/.test(keyword) ? `the unknown keyword ${keyword}` : 'an unknown keyword';
+  const name = /^[A-Za-z_.-]{1,40}$/.test(keyword) ? `the unknown keyword ${keyword}` : 'an unknown keyword';
+  const what = secret.includes(keyword) ? 'an unknown keyword in or after its password' : name;
   const hasNoServer = (all.host ?? all.hostaddr) === undefined;
   if (hasNoServer && /^"?([\w+:]+:\/\/|host=)/.test(value))
     return { what, remedy: 'Keep only what follows the =, without quotes.', isFatal: true };

@@ -183,7 +183,7 @@ const withoutProtection = `sslaccept=accept_invalid_certs socket_timeout=10 sche
 for (const [text = '', keyword = '', outcome = ''] of [
   ...withoutProtection.split(/\s+/).map((pair) => [`${plain}?${pair}`, pair.split('=')[0], '^plain']),
   ['postgres:///postgres?socket_timeout=10', 'socket_timeout', '^plain'],
-  [`host=127.0.0.1 ${keywords} prot=PORT`, 'prot', '^encrypted'],
+  [`host=127.0.0.1 prot=PORT ${keywords}`, 'prot', '^encrypted'],
   [`host=127.0.0.1 ${keywords} port=PORT,PORT`, 'port', '^encrypted'],
   ['host=127.0.0.1 sslmode= password=hunter2', 'sslmode', 'certificate'],
   [`${clear}?sslmode=REQUIRED`, 'sslmode', '^encrypted'],
