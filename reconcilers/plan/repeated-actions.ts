@@ -35,7 +35,9 @@ export function withoutWaiting<One extends Action>(
   for (let [next, ...rest] = planned; next !== undefined; [next, ...rest] = rest)
     if (ids.length > 0 && ids.includes(identityOf(next))) rest = withoutDependents(rest, [next]);
     else actions.push(next);
-  return actions;
+  // The address is held ready for a handover. While that waits, every pass would repeat the step.
+  const handsOver = actions.some(({ kind }) => kind === 'handOver');
+  return actions.filter(({ kind }) => handsOver || kind !== 'expectAddress');
 }
 
 /** What the action is for, in the manual's words. Values of settings may be secret. */

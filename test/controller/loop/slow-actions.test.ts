@@ -38,6 +38,20 @@ test('a switchover whose host needs 3 s for every stop completes, and no stop is
   assert.equal(loop.group.status.failedAttempt, undefined);
 });
 
+test('the virtual IP is not held ready again and again while the stop of a switchover is suspended', async () => {
+  const loop = await RunningLoop.start();
+  loop.group.addAddress();
+  await loop.run(5_000);
+  const host = loop.host('a');
+  const stop = host.stopUnits.bind(host);
+  host.stopUnits = (units, epoch) => loop.sleep(8_000).then(() => stop(units, epoch));
+  loop.group.edit({ primary: 'b' });
+  await loop.run(7_000);
+  assert.equal(loop.count('expectAddress'), 1);
+  await loop.run(15_000);
+  assert.equal(programsOn(loop, 'b'), 3);
+});
+
 test("a failover stays open while its stop is suspended, and records the programs' downtime", async () => {
   const loop = await RunningLoop.start();
   const units = [...loop.group.world.host('a').units.values()];
