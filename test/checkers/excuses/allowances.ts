@@ -12,8 +12,8 @@ export const allowances = {
   // A requested move closes the connection of a client of HAProxy this often, a subscriber's too: by the handover, by its
   // last kill, and while HAProxy has no server. A READONLY before HAProxy's next poll counts as one of these.
   'proxy-closes-sessions': { row: 'A proxy learns of a move late', times: 3 },
-  // A new controller on a distant link gets this long after its first probe before the standby stops.
-  'distant-controller-start': { row: 'No controller is at work', boundMs: 5_000 },
+  // A new controller on a distant link gets at most this long, from the kill of the previous one, before the standby stops.
+  'distant-controller-start': { row: 'No controller is at work', boundMs: 15_000 },
   // A reply takes this much longer than the twin's slowest.
   'slower-reply': { row: 'The checks have blind spots', boundMs: 5_000 },
 } as const satisfies Record<string, Allowance>;

@@ -54,6 +54,13 @@ export async function restartController(
   await delay(3_000);
 }
 
+/** Ends after the new controller's first passes, which are over 2.5 s apart on a slow link. */
+async function replaceController(scene: Scene): Promise<void> {
+  await restartController(scene, 'SIGKILL', 0);
+  await untilManaged(scene);
+  await delay(5_000);
+}
+
 /** A setting drifts, and the controller has lost the permission to set it back. */
 const whileActionFails: During = (scene, work) => {
   const permit = (rule: string): Promise<unknown> =>
@@ -108,9 +115,7 @@ export const controllerAnnoyances: readonly Annoyance[] = [
     losesStandby: true,
     play: (scene) =>
       whileDistant(scene, async () => {
-        await restartController(scene, 'SIGKILL', 0);
-        await untilManaged(scene);
-        await delay(allowances['distant-controller-start'].boundMs);
+        await Promise.race([replaceController(scene), delay(allowances['distant-controller-start'].boundMs)]);
         await whileStandbyIsStopped(scene, () => outlastLease(scene));
       }),
   },
