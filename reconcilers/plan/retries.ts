@@ -54,6 +54,7 @@ function couldSaveNow({ data, host }: NodeFacts): boolean {
   if (data?.diskFailing !== true || data.isSaving === true || host.state !== 'answers') return false;
   const { deniedCommands = [], renamedCommands = [], usedMemoryBytes } = data;
   const isAllowed = ![...deniedCommands, ...renamedCommands].includes('bgsave');
+  // safeguard: retry-save
   return isAllowed && host.freeDiskBytes !== undefined && host.freeDiskBytes >= usedMemoryBytes;
 }
 

@@ -33,8 +33,10 @@ export function differences(context: FaultContext): Readonly<Record<DifferenceKi
       server.config['replica-read-only'] = 'no';
       server.changedAt = context.stage.now;
     },
-    failedSave: differs('failed to save its data', (server, on) => {
-      server.isDiskFailing = on;
+    failedSave: differs('cannot save its data', (server, on) => {
+      server.savesFail = on;
+      // The controller retries only where it sees the disk. Elsewhere, a save point is due at once.
+      if (on || context.store.spec.nodes.every(({ ssh }) => ssh === undefined)) server.isDiskFailing = on;
     }),
     byHand: differs('was started by hand, and its unit is stopped', (server, on) => {
       server.isOutsideUnit = on;

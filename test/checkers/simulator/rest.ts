@@ -70,6 +70,7 @@ function unrestAt(stage: Stage, name: string, leads: boolean, primary: string | 
   if (server.process !== 'running') wrong.push(`${name} is ${server.process}`);
   if ((server.role === 'primary') !== leads) wrong.push(`${name} is ${server.role}`);
   if (!leads && (server.of !== primary || server.link !== 'up')) wrong.push(`${name} is no replica in sync`);
+  if (server.isDiskFailing) wrong.push(`the last save of ${name} failed`);
   if (server.pausedUntil > stage.now) wrong.push(`${name} is paused`);
   const { role, of } = server.savedRole;
   if (role !== server.role || of !== server.of)

@@ -163,6 +163,13 @@ export const scenarios: readonly Scenario[] = [
     events: [{ at: 30, fault: 'script', node: 'a', lasts: 100_000 }],
   },
   {
+    name: 'the standby cannot save for a minute, and the controller repeats the save',
+    setting: two,
+    minutes: 3,
+    foundAs: 'notConverged',
+    events: [{ at: 30, fault: 'failedSave', node: 'b', lasts: 60 }],
+  },
+  {
     name: 'the primary dies, and the last snapshot of its standby failed',
     setting: two,
     minutes: 60,

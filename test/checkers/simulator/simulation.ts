@@ -273,6 +273,7 @@ export class Simulation {
       const { action, outcome } = event;
       if (action.kind === 'startUnits' || action.kind === 'stopUnits') this.#ordered();
       if (outcome.kind === 'done' && action.kind === 'record') this.#isUnrecorded = false;
+      if (outcome.kind === 'done' && action.kind === 'saveSnapshot') this.#judge.tally.retriedSaves += 1;
       if (outcome.kind === 'done') return;
       this.#stirs();
       const at = 'node' in action ? ` ${action.node}` : '';

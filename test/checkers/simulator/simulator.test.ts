@@ -31,6 +31,7 @@ test('twenty seeds of a day each: no rule broken, and all at rest once the fault
   assert.ok(sum(({ tally }) => tally.switchovers) > 20, 'hardly a switchover');
   assert.ok(sum(({ tally }) => tally.failovers) > 50, 'hardly a failover');
   assert.ok(sum(({ tally }) => tally.copies) > 20, 'hardly any diverged data');
+  assert.ok(sum(({ tally }) => tally.retriedSaves) > 0, 'no failed save was retried');
   const promotions = sum(({ tally }) => tally.promotions);
   assert.ok(promotions > 100, 'hardly a promotion');
   // Controllers without a record ask more often: what an operator accepts is no decision of theirs to be judged.

@@ -11,6 +11,8 @@ export interface Tally {
   effects: number;
   statusWrites: number;
   copies: number;
+  /** Saves that a controller started because the last one had failed. */
+  retriedSaves: number;
   lostBytes: number;
   overlapMs: number;
   /** While an old primary that came back by itself took writes beside the new one. */
@@ -45,6 +47,7 @@ export const freshTally = (): Tally => ({
   effects: 0,
   statusWrites: 0,
   copies: 0,
+  retriedSaves: 0,
   lostBytes: 0,
   overlapMs: 0,
   cameBackOverlapMs: 0,

@@ -9,6 +9,10 @@ export interface Undone extends Omit<Break, 'name' | 'foundAs'> {
 
 export const undone: readonly Undone[] = [
   {
+    scenario: 'the standby cannot save for a minute, and the controller repeats the save',
+    mutation: { 'retry-save': 'false' },
+  },
+  {
     scenario: 'a standby returns with the only data, after its primary has restarted empty',
     mutation: shared.noSnapshotBeforeResync,
   },

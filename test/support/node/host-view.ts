@@ -20,8 +20,7 @@ export function hostView(stage: Stage, node: string, asked?: readonly string[]):
     epoch: machine.epoch,
     ...hookView(stage.server(node)),
     lease: leaseView(stage.watched(node)),
-    // With room on a failing disk the controller would retry saves, whose failure the server does not model.
-    ...(stage.server(node).isDiskFailing ? {} : { freeDiskBytes: 1e12 }),
+    freeDiskBytes: 1e12,
     ...(machine.copies.length === 0 ? {} : { copies: machine.copies.map(({ file }) => file) }),
     ...(machine.copying === undefined ? {} : { copying: { state: 'running' } }),
     ...(machine.leaving === undefined ? {} : { leaving: machine.leaving }),

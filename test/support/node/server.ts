@@ -233,10 +233,11 @@ export function demote(server: Server, of: string): void {
   server.acknowledgedAt.clear();
 }
 
-/** The file takes the place of the one before when it is whole. */
+/** The file replaces the previous one when it is whole. Redis reports a failure until a save succeeds. */
 export function endSave(server: Server, now: number): void {
   if (server.saving === undefined || now < server.saving.doneAt) return;
-  server.snapshot = server.saving.data;
+  if (!server.savesFail) server.snapshot = server.saving.data;
+  server.isDiskFailing = server.savesFail;
   server.saving = undefined;
 }
 
@@ -312,6 +313,7 @@ export function startProcess(server: Server, now: number): void {
   if (isThere(server)) return;
   server.incarnation += 1;
   resetCounters(server);
+  server.isDiskFailing &&= server.savesFail;
   server.process = server.loadMs > 0 ? 'loading' : 'running';
   server.loadedAt = now + server.loadMs;
   server.runsSince = server.loadedAt;
