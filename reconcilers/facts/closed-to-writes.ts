@@ -15,6 +15,7 @@ export const awakeFence = { 'min-replicas-max-lag': String(maxLagSeconds) } as c
 export const closedToWrites = { 'min-replicas-to-write': '1001', ...awakeFence } as const;
 
 /** Only a start sets this value, so a server that has it has accepted no write since then (deploy/node/start/hooks.sh). */
+// safeguard: closed-start
 export const closedAtStart = { 'min-replicas-to-write': '1002' } as const;
 
 type Configured = Pick<ServerView, 'config'>;

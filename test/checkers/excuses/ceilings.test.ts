@@ -40,6 +40,11 @@ test('a frequent excuse may grow by a quarter, but not by a third', () => {
   assert.ok(ceiling >= 1_500 && ceiling < 1_600);
 });
 
+test('a count from a shorter run is scaled by the length of that run', () => {
+  assert.ok(ceilingAfter({ count: 10, cluster: 1, length: 20 }) > 100);
+  assert.ok(ceilingAfter({ count: 10, cluster: 1 }) < 30);
+});
+
 test('one seed may have all the incidents that one measured seed had', () => {
   assert.ok(ceilingAfter({ count: 30, cluster: 30 }, { length: 1 }) >= 30);
   assert.ok(ceilingAfter({ count: 30, cluster: 1 }, { length: 1 }) < 10);

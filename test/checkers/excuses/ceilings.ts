@@ -17,8 +17,8 @@ const unknownCluster = 6;
 
 /** The measured count, scaled to the run, plus three standard deviations, one cluster, and room for what was not measured. */
 export function ceilingFrom(measurement: Measurement, id: ExcuseId, run: Run): number {
-  const { count, cluster } = measurement.incidents[id] ?? { count: 0, cluster: 1 };
-  const scale = run.length / measurement.length;
+  const { count = 0, cluster = 1, length = measurement.length } = measurement.incidents[id] ?? {};
+  const scale = run.length / length;
   const expected = count * scale;
   // Both the run and the measurement scatter.
   const deviation = Math.sqrt(cluster * expected * (1 + scale));

@@ -4,6 +4,8 @@ export interface Incidents {
   readonly count: number;
   /** How many incidents share the seed of an average one, rounded up. A seed's setting makes the same limit recur. */
   readonly cluster: number;
+  /** It was counted in a run of this length, instead of the measurement's. */
+  readonly length?: number;
 }
 
 export interface Measurement {
@@ -36,6 +38,7 @@ export const measured: Readonly<Record<RunKind, Measurement>> = {
       'manual-change-loss': { count: 94, cluster: 4 },
       'manual-promotion': { count: 388, cluster: 6 },
       'no-controller': { count: 56, cluster: 2 },
+      'opened-after-start': { count: 0, cluster: 1, length: 20 },
       'operator-needed': { count: 4, cluster: 1 },
       'primary-back-too-late': { count: 25, cluster: 2 },
       'rescue-skips-replica': { count: 1, cluster: 1 },
@@ -49,6 +52,7 @@ export const measured: Readonly<Record<RunKind, Measurement>> = {
       'stopped-primary': { count: 6, cluster: 3 },
       'undecided-split-brain': { count: 43, cluster: 2 },
       'unguarded-resync': { count: 47, cluster: 4 },
+      'unguarded-start': { count: 1, cluster: 1, length: 20 },
       'unobserved-lag': { count: 32, cluster: 2 },
       'unseen-promotion-resync': { count: 4, cluster: 1 },
       'untraceable-loss': { count: 1, cluster: 1 },

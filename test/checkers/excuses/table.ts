@@ -69,7 +69,8 @@ export const excuses = {
   // A primary is stopped or replaced at most 2 s before its outage has lasted for the timeout.
   'early-timeout': { row: 'A timeout is a guess', checkers: ['simulator'] },
 
-  // A server that started as a primary overlaps with another for at most 10 s (chaos: 5 s).
+  // A server that started as a primary overlaps with another for at most 10 s (chaos: 5 s). Simulator: no start
+  // hook has run there.
   'restarted-primary': { row: 'Redis starts from its own files', checkers: ['simulator', 'chaos'] },
   // Two nodes overlap while the recorded primary, a third, is down, hung or loading, for at most 10 s.
   'split-brain-while-primary-down': { row: 'Redis starts from its own files', checkers: ['simulator'] },
@@ -77,6 +78,9 @@ export const excuses = {
   // succeeded and 16 met an unwritable file.
   'config-rewrite-retries': { row: 'Redis starts from its own files', checkers: ['simulator'] },
 
+  // As restarted-primary, with the start hook and the resync guard. It started closed, and its host or a
+  // controller has opened it.
+  'opened-after-start': { row: 'The old primary cannot be reached', checkers: ['simulator'] },
   // A primary was replaced while it hung and its host was unreachable. It overlaps for at most 1.6 s, or 10 s if
   // commands got lost.
   'resumed-primary': { row: 'The old primary cannot be reached', checkers: ['simulator'] },
@@ -99,6 +103,8 @@ export const excuses = {
   // An unguarded replica resyncs and drops the only copy of writes. Not if the guard of a paused group was turned
   // off before any controller exited.
   'unguarded-resync': { row: 'The resync guard is off', checkers: ['simulator'] },
+  // As restarted-primary, with the start hook but without the resync guard.
+  'unguarded-start': { row: 'The resync guard is off', checkers: ['simulator'] },
 
   // A rescue passes over a replica with over maxLagBytes more, which is not running, is unreachable or was not
   // seen with that surplus.

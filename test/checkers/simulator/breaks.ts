@@ -69,6 +69,11 @@ export const breaks: readonly Break[] = [
     foundAs: ['overlap'],
   },
   {
+    name: 'the start hook starts a primary open to writes',
+    mutation: { 'closed-start': '{}' },
+    foundAs: ['overlap'],
+  },
+  {
     name: 'a loss is told as none',
     mutation: {
       'counted-loss': '{ $lost: $bytes, $exact: $isExact } -> { $lost: 0, $exact: true }',

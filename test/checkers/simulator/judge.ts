@@ -206,6 +206,7 @@ export class Judge implements StageWatcher, CommandWatcher, MachineWatcher {
     const { now, servers } = this.#stage;
     for (const { data } of servers.values()) this.sights.knows(data.segment);
     this.#promotions.settled();
+    this.#overlaps.settled();
     this.#reigns.settled();
     this.confirmed.settled();
     this.#standstills.settled();

@@ -12,6 +12,9 @@ const demotionMs = 10_000;
 /** A command that is lost or delayed can hold up a controller for this long (ms). */
 const lostCommandMs = 20_000;
 
+/** The start hook leaves a primary closed for this long (ms) after it has loaded its data. */
+const closedMs = 2_000;
+
 /** An excuse for an overlap that is no longer than this (ms) in all. */
 interface Allowance {
   readonly excuse: SimulatorExcuse;
@@ -50,6 +53,8 @@ export class Overlaps {
   readonly #witnesses: () => Witnesses;
   /** By the node that was promoted. */
   readonly #replaced = new Map<string, Replaced>();
+  /** By node: the last process whose start was checked. */
+  readonly #started = new Map<string, number>();
   #allowance = brief;
   #wasRestored = false;
   #episode: Episode | undefined;
@@ -63,6 +68,21 @@ export class Overlaps {
   restored(): void {
     this.#allowance = restored;
     this.#wasRestored = true;
+  }
+
+  /** Checks each process as soon as it runs, before a command can reach it. Later, something may have opened it. */
+  settled(): void {
+    const { stage, accuse } = this.#bench;
+    for (const server of stage.servers.values()) {
+      const { name, process, incarnation, loadedAt } = server;
+      if (process !== 'running' || this.#started.get(name) === incarnation) continue;
+      this.#started.set(name, incarnation);
+      const mustBeClosed = originOf(server) === 'opened-after-start' && stage.now - loadedAt < closedMs;
+      // The write fence alone is not enough: a replica may connect at any moment.
+      const withReplica = { ...server, acknowledgedAt: new Map([['replica', stage.now]]) };
+      if (mustBeClosed && takesWrites(withReplica, stage.now))
+        accuse('overlap', `${name} has the start hook, but started open to writes`);
+    }
   }
 
   promoting(server: Server, by: string, late: boolean): void {
@@ -84,7 +104,7 @@ export class Overlaps {
   #whyUnfenced(old: Server, server: Server, by: string): SimulatorExcuse | undefined {
     const { stage, store, sights, operator } = this.#bench;
     if (operator.isUnfenced(stage.now)) return 'best-effort-fencing';
-    if (sights.incarnationOf(old.name) !== old.incarnation) return 'restarted-primary';
+    if (sights.incarnationOf(old.name) !== old.incarnation) return startOf(old);
     // No watchdog runs there: no controller has reached its host since it booted.
     const isUnwatched = stage.machine(old.name).leaseUntil === undefined;
     if (isUnwatched && operator.isAccepted(server.name, store.status)) return 'accepted-unfenced';
@@ -194,7 +214,13 @@ export class Overlaps {
 /** How a server became a primary. */
 function originOf(server: Server): SimulatorExcuse {
   if (server.raisedBy === 'controller') return 'former-primary';
-  return isPromotedByHand(server) ? 'manual-promotion' : 'restarted-primary';
+  return isPromotedByHand(server) ? 'manual-promotion' : startOf(server);
+}
+
+/** Why a server that started as a primary accepts writes. The start hook closes it only with the resync guard on. */
+function startOf({ hook, guard }: Server): SimulatorExcuse {
+  if (hook === undefined || hook.journal.length === 0) return 'restarted-primary';
+  return guard?.isOn === true ? 'opened-after-start' : 'unguarded-start';
 }
 
 /** It has something that the new primary lacks, or its append-only file does not show that it has not. */
