@@ -41,7 +41,7 @@ export interface Candidacy extends Succession {
  * How long (s) the old primary may have accepted writes that no node received, in addition to the waits in the policy. It
  * covers the time that a takeover by another controller and a fence need.
  */
-const longestUnreplicatedSeconds = 30;
+export const longestUnreplicatedSeconds = 30;
 
 /** The candidate lacks at most maxLagBytes of the data that the old primary was seen with. */
 export const isCloseBehind: Check<Candidacy> = (candidacy) => {

@@ -8,12 +8,10 @@ import type { Unjudged } from './tally.ts';
 
 /** How long a replica must have heard its primary without a break before silence cannot have looked like a death (ms). */
 export const certainMs = 8_000;
-/**
- * How long (ms) the old primary may have accepted writes that no other node received, in addition to the waits in the policy.
- * Includes the time between a look and its order: INFO's whole seconds, a look's deadline, and the way to the node.
- */
-const unheardMs = 30_000;
-const slackMs = 6_000;
+/** How far (s) the controller's estimate of a span can fall short: INFO's whole seconds, and the age of the probe. */
+export const estimateErrorSeconds = 6;
+/** How long (s) the old primary may have accepted writes that no other node received, beyond the waits in the policy. */
+export const unreplicatedSeconds = 36;
 
 /**
  * Checks which node may be promoted: S4 and S5. It may lack at most maxLagBytes of the data that its controller saw on the old
@@ -156,7 +154,7 @@ export class Promotions {
     const from = Math.max(held, known);
     // The bound is on the time in which it took writes. While it hung, it took none.
     const unseenMs = log.spanAfter(past, from) - log.breakAt(past, from, old.hung.since);
-    if (unseenMs <= unheardMs + slackMs + (unreachableAfterSeconds + leaseSeconds) * 1000)
+    if (unseenMs <= (unreplicatedSeconds + unreachableAfterSeconds + leaseSeconds) * 1000)
       return 'unobserved-lag';
     if (log.writtenAt(past) <= this.#restoredAt) return 'promotion-without-status';
     // It hung meanwhile, so Redis says that its link was lost just now, and who promotes it never saw the old primary.
