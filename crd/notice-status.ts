@@ -68,7 +68,11 @@ const incidentSchema = z
     sinks: z
       .array(
         z
-          .strictObject({ name: sinkName, kind, sent: z.int().min(0).describe('Notifications so far') })
+          .strictObject({
+            name: sinkName,
+            kind,
+            sent: z.int().min(0).describe('Notifications so far. Not counted for a webhook'),
+          })
           .describe('A sink'),
       )
       .describe('The sinks that get its summary'),
@@ -93,7 +97,10 @@ export const noticesSchema = z
   .strictObject({
     last: z.int().min(0).describe('ID of the newest notification'),
     outbox: z.array(noticeSchema).optional().describe('Notifications not yet delivered to every sink'),
-    troubles: z.array(troubleSchema).optional().describe('Active problems'),
+    troubles: z
+      .array(troubleSchema)
+      .optional()
+      .describe('Active problems. Webhooks have entries of their own'),
     incident: incidentSchema.optional(),
     failing: z.array(failingSinkSchema).optional().describe('Sinks whose deliveries fail'),
   })

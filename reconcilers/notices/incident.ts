@@ -1,18 +1,17 @@
 /** A failure is one story: its beginning, what people must know meanwhile, and a summary (docs/design/status.md#incidents). */
-import type { Incident, Trouble } from '../../crd/notice-status.ts';
+import type { Incident } from '../../crd/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isoTime } from '../facts/iso-time.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { outageDowntime, sentences } from '../report/change-lines.ts';
 import type { News } from '../report/occurrences.ts';
+import { type Alerts, forPeople, joined, webhookAlerts } from './audiences.ts';
 import { summaryOf } from './incident-summary.ts';
 import { type Context, calmMs, type Draft, troublesAfter } from './trouble-record.ts';
 import { isAftermath, isDisruption, troublesIn } from './troubles.ts';
 
-interface Notified {
+interface Notified extends Alerts {
   readonly incident: Incident | undefined;
-  readonly troubles: readonly Trouble[];
-  readonly drafts: readonly Draft[];
 }
 
 const mostListed = 5;
@@ -22,6 +21,8 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   const { status, recipients, now } = context;
   let incident = status.notices?.incident;
   const drafts: Draft[] = [];
+  const people = forPeople(context);
+  const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);
   for (const { part, ...one } of news) {
     const wanting = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
     const draft: Draft = { ...one, state: 'news', to: wanting };
@@ -35,22 +36,26 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     }
     const { wellSince: _disturbed, ...open } =
       incident ?? begun(context, part === 'recovery' ? status.outage?.startTime : undefined);
-    const to = wanting.filter((name) => isSent({ ...one, part }, name, open, status));
+    const to = wanting.filter((name) => !isPerson(name) || isSent({ ...one, part }, name, open, status));
     const isEvent = part === 'change' || part === 'fault' || part === 'consequence';
-    incident = noted(open, draft, to, isEvent ? one.title : undefined, now);
+    incident = noted(open, draft, to.filter(isPerson), isEvent ? one.title : undefined, now);
     drafts.push({ ...draft, to });
   }
   incident &&= followed(incident, context);
   if (incident !== undefined && isOver(incident, context)) return closed(incident, drafts, context);
-  const { troubles, drafts: alerts } = troublesAfter({ ...context, incident });
+  const { troubles, drafts: alerts } = joined(
+    troublesAfter({ ...people, incident }),
+    webhookAlerts(context),
+    context,
+  );
   for (const alert of alerts) {
-    const trouble = troubles.find(({ subject }) => subject === alert.subject);
+    const trouble = troubles.find(({ subject, as }) => subject === alert.subject && as !== undefined);
     const [cause] = (troublesIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
     if (trouble === undefined || cause === undefined) continue;
     // An outage names its own cause.
     const isStory = incident === undefined && !hasOutage(status);
     const event = isStory ? `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})` : undefined;
-    incident = noted(incident ?? begun(context, trouble.since), alert, alert.to, event, now);
+    incident = noted(incident ?? begun(context, trouble.since), alert, alert.to.filter(isPerson), event, now);
   }
   return { incident, troubles, drafts: [...drafts, ...alerts] };
 }
@@ -98,7 +103,7 @@ function isSent({ part, title }: News, name: string, incident: Incident, status:
   return isUnderWay(status, incident) && (sent === 0 || (status.outage?.startTime ?? '') > incident.lastTime);
 }
 
-/** Every recipient of the draft gets the summary. Those in `sentTo` get the draft too. */
+/** Every recipient of the draft gets the summary. `sentTo`: the people who get the draft too. */
 function noted(
   incident: Incident,
   { kind, to }: Draft,
@@ -128,18 +133,24 @@ function followed({ wellSince, ...incident }: Incident, { status, now }: Context
   };
 }
 
-/** The summary resolves a sink's alert, if it has one. */
+/** For people, the summary resolves the sink's alert, if it has one. For a webhook it is an event of its own. */
 function closed(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
-  const { status, recipients } = context;
-  const { troubles, drafts } = troublesAfter({ ...context, status: withSummarised(incident, context) });
+  const people = forPeople(context);
+  const { troubles, drafts } = troublesAfter({ ...people, status: withSummarised(incident, people) });
   const { title, text, severity } = summaryOf(incident, context);
   const isLast = ({ state, subject }: Draft): boolean =>
     state === 'resolved' &&
-    status.notices?.troubles?.some((one) => one.subject === subject && one.ofIncident) === true;
-  const sinks = incident.sinks.filter(({ name }) => recipients.some((one) => one.name === name));
+    people.status.notices?.troubles?.some((one) => one.subject === subject && one.ofIncident) === true;
+  const sinks = incident.sinks.flatMap(({ name, kind }) =>
+    context.recipients.filter((one) => one.name === name).map((one) => ({ ...one, kind })),
+  );
   const unalerted = sinks.filter(
     ({ name }) => !drafts.some((draft) => isLast(draft) && draft.to.includes(name)),
   );
+  // What one webhook gets, every other gets too, unless it filters that kind out.
+  const webhooks = sinks.filter(({ isWebhook }) => isWebhook);
+  const sharing = (kind: Draft['kind']) =>
+    webhooks.some((one) => one.kind === kind) ? webhooks.filter(({ kinds }) => kinds.includes(kind)) : [];
   const subject = `outage-${incident.outages.at(-1)?.startTime ?? incident.since}`;
   const news = [...Map.groupBy(unalerted, ({ kind }) => kind)].map(
     ([kind, all]): Draft => ({
@@ -149,18 +160,12 @@ function closed(incident: Incident, earlier: readonly Draft[], context: Context)
       severity,
       title,
       text,
-      to: all.map(({ name }) => name),
+      to: [...new Set([...all, ...sharing(kind)])].map(({ name }) => name),
     }),
   );
-  return {
-    incident: undefined,
-    troubles,
-    drafts: [
-      ...earlier,
-      ...drafts.map((draft) => (isLast(draft) ? { ...draft, title, text } : draft)),
-      ...news,
-    ],
-  };
+  const summarised = drafts.map((draft) => (isLast(draft) ? { ...draft, title, text } : draft));
+  const alerts = joined({ troubles, drafts: summarised }, webhookAlerts(context), context);
+  return { incident: undefined, troubles: alerts.troubles, drafts: [...earlier, ...alerts.drafts, ...news] };
 }
 
 /** The summary names what is left to do, so those findings need no notification of their own. */

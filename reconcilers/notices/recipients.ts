@@ -9,6 +9,8 @@ export interface Recipient {
   readonly afterMs: number;
   /** It shows people only the alerts that are open. */
   readonly keepsAlerts: boolean;
+  /** A program reads it, so it gets each event. Only people's notifications are merged. */
+  readonly isWebhook: boolean;
 }
 
 const defaultAfterSeconds = 60;
@@ -25,6 +27,7 @@ export function recipientsOf(sinks: readonly SinkSpec[]): readonly Recipient[] {
         kinds: wantedKinds(sink),
         afterMs,
         keepsAlerts: kind === 'pagerduty' || kind === 'alertmanager',
+        isWebhook: kind === 'webhook',
       },
     ];
   });

@@ -46,10 +46,13 @@ interface Step {
 }
 
 /** The troubles after this pass, and the notifications that are due. */
-export function troublesAfter(context: Context): { troubles: Trouble[]; drafts: Draft[] } {
+export function troublesAfter(
+  context: Context,
+  grouped: (findings: readonly ReportedFinding[]) => Standing = troublesIn,
+): { troubles: Trouble[]; drafts: Draft[] } {
   const { findings = [], notices: { troubles: before = [] } = {} } = context.status;
   if (findings.length === 0 && before.length === 0) return { troubles: [], drafts: [] };
-  const standing = troublesIn(findings);
+  const standing = grouped(findings);
   const steps = [...new Set([...before.map(({ subject }) => subject), ...standing.keys()])].map((subject) => {
     const known = before.find((trouble) => trouble.subject === subject);
     const [cause, ...others] = standing.get(subject) ?? [];

@@ -207,9 +207,18 @@ export const isDisruption = (finding: ReportedFinding): boolean =>
 export const isAftermath = ({ reason }: Pick<ReportedFinding, 'reason'>): boolean =>
   reason === Reason.DataPreserved || reason === Reason.DataDiscarded;
 
+type Troubles = Map<string, ReportedFinding[]>;
+
 /** The findings of each trouble that stands, by its subject. The cause comes first, and its consequences last. */
-export function troublesIn(findings: readonly ReportedFinding[]): Map<string, ReportedFinding[]> {
-  const troubles = new Map<string, ReportedFinding[]>();
+export const troublesIn = (findings: readonly ReportedFinding[]): Troubles =>
+  grouped(findings, troubleOfCause);
+
+/** The same, and a finding that is listed under its cause is also the trouble that it would be alone. */
+export const separateTroublesIn = (findings: readonly ReportedFinding[]): Troubles =>
+  new Map([...grouped(findings), ...troublesIn(findings)]);
+
+function grouped(findings: readonly ReportedFinding[], placeOf?: typeof troubleOfCause): Troubles {
+  const troubles: Troubles = new Map();
   // A restore stops programs and replication on purpose. Its finding turns critical if it fails or is stuck.
   if (findings.some((one) => one.reason === Reason.RestoreInProgress && !isAlarming(one))) return troubles;
   const alarming = findings
@@ -218,7 +227,7 @@ export function troublesIn(findings: readonly ReportedFinding[]): Map<string, Re
   for (const topic of [...topics, otherTopic]) {
     const parent = topic.partOf?.find((subject) => troubles.has(subject));
     for (const finding of alarming.filter((one) => topicOf(one) === topic)) {
-      const subject = parent ?? troubleOfCause(troubles, finding) ?? topic.subject ?? findingId(finding);
+      const subject = parent ?? placeOf?.(troubles, finding) ?? topic.subject ?? findingId(finding);
       troubles.set(subject, [...(troubles.get(subject) ?? []), finding]);
     }
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import type { ReportedFinding } from '../../crd/finding-status.ts';
 import type { Notice } from '../../crd/notice-status.ts';
-import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
+import { noticeKinds, type SinkSpec } from '../../crd/spec/notify-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isAftermath, isDisruption } from '../../reconcilers/notices/troubles.ts';
 import type { WorldEvent } from '../support/world/events.ts';
@@ -17,6 +17,7 @@ const urlFrom = { env: 'URL' };
 const notify: SinkSpec[] = [
   { name: 'chat', slack: { urlFrom } },
   { name: 'night', on: ['ProtectionLost', 'ActionNeeded'], afterSeconds: 0, ntfy: { urlFrom } },
+  { name: 'hook', afterSeconds: 5, webhook: { urlFrom } },
 ];
 
 type Event = WorldEvent | { readonly kind: 'toggleSink'; readonly sink: 'chat' | 'night' };
@@ -134,10 +135,11 @@ type Episodes = typeof episodes extends fc.Arbitrary<infer All> ? All : never;
 async function watch(
   all: Episodes,
   check: (status: Status, now: number, fresh: readonly Notice[], sent: readonly Notice[]) => void,
+  sinks: SinkSpec[] = [{ afterSeconds: 5, slack: { urlFrom } }],
 ): Promise<void> {
   const group = new SimGroup(['a', 'b'], 15);
   new SimPostman(group);
-  group.edit({ notify: [{ afterSeconds: 5, slack: { urlFrom } }] });
+  group.edit({ notify: sinks });
   assert.ok(await group.settle());
   const sent: Notice[] = [];
   for (const { faults, healsFirst, seconds } of all) {
@@ -239,4 +241,22 @@ test('every warning or critical finding that lasts is notified', async () => {
     fewRuns(),
   );
   assert.ok(lasting > 0, 'no history had a lasting finding');
+});
+
+test('a webhook without a filter gets every event that a filtered one gets', async () => {
+  const hook = { afterSeconds: 5, webhook: { urlFrom } };
+  const filtered = noticeKinds.map((kind) => ({ ...hook, name: `only-${kind.toLowerCase()}`, on: [kind] }));
+  const sinks = [{ ...hook, name: 'all' }, ...filtered, { slack: { urlFrom } }];
+  let compared = 0;
+  const check = (_status: Status, _now: number, fresh: readonly Notice[]): void => {
+    for (const { to, title } of fresh.filter((one) => one.to.some((name) => name.startsWith('only-')))) {
+      compared += 1;
+      assert.ok(to.includes('all'), `"${title}" went only to ${to.join(', ')}`);
+    }
+  };
+  await fc.assert(
+    fc.asyncProperty(episodes, (all) => watch(all, check, sinks)),
+    fewRuns(),
+  );
+  assert.ok(compared > 0, 'no filtered webhook got anything');
 });

@@ -3455,7 +3455,7 @@ spec:
                               description: "Name of a sink: an entry of spec.notify"
                               type: string
                     troubles:
-                      description: Active problems
+                      description: Active problems. Webhooks have entries of their own
                       type: array
                       items:
                         description: An active problem. Sinks are notified if it persists
@@ -3608,7 +3608,7 @@ spec:
                                   - ProgramTrouble
                                   - ActionNeeded
                               sent:
-                                description: Notifications so far
+                                description: Notifications so far. Not counted for a webhook
                                 type: integer
                                 format: int64
                                 minimum: 0

@@ -1,4 +1,4 @@
-/** What a sink gets from one incident: at most three notifications, of which the last is a summary. */
+/** What people get from one incident: at most three notifications, of which the last is a summary. */
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { printed } from '../../../../reconcilers/facts/advice.ts';
@@ -6,14 +6,16 @@ import { nodeNames, redisUnit } from '../group-document.ts';
 import type { Scenario, Start } from '../scenario.ts';
 import type { Site } from '../shipped/site.ts';
 
-/** Nothing more will be sent. A snapshot that a summary has named stays on record. */
+/** People will get nothing more. A snapshot that a summary has named stays on record. */
 const untilQuiet = (site: Site) =>
   site.until(
     'every notification is out',
     ({ notices: { incident, outbox, troubles = [] } = {} }) =>
       !incident &&
       !outbox &&
-      troubles.every(({ summarised, wellSince, told }) => summarised || (wellSince && !told)),
+      troubles
+        .filter(({ told }) => told === undefined || told.includes('ntfy'))
+        .every(({ summarised, wellSince, told }) => summarised || (wellSince && !told)),
     300_000,
   );
 
@@ -33,11 +35,11 @@ const incident = ({ name, about, cause, counts, story, mayLose }: Incident): Sce
   on: ['deb'],
   async run(site, start) {
     const { epoch = 0 } = await untilQuiet(site);
-    const earlier = site.notifications.length;
+    const earlier = site.messages.length;
     await cause(site, start);
     await site.until('the incident is on record', ({ notices }) => notices?.incident !== undefined);
     const { findings = [], history = [], currentPrimary: primary = '' } = await untilQuiet(site);
-    const sent = site.notifications.slice(earlier);
+    const sent = site.messages.slice(earlier);
     const all = JSON.stringify(sent, undefined, 1);
     assert.ok(counts.includes(sent.length), all);
     const { title, text } = sent.at(-1) ?? assert.fail();

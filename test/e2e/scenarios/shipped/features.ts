@@ -48,6 +48,7 @@ export function allFeatures(target: Target, timings: Timings): Features {
       switchover: { trialSeconds: timings.trial },
       notify: [
         { webhook: { urlFrom: target.secretSource('webhook-url') }, afterSeconds: 30 },
+        { ntfy: { urlFrom: target.secretSource('webhook-url') }, afterSeconds: 30 },
         { postgres: { connectionFrom, statement } },
       ],
       backup: backupSpec(target, false),

@@ -17,10 +17,14 @@ export interface Notification {
   readonly text: string;
 }
 
-/** The bots' database and a webhook receiver, reachable from every machine of the lab. */
+/** What people get through ntfy. */
+export type Message = Pick<Notification, 'title' | 'text'>;
+
+/** The bots' database and a receiver for the webhook and ntfy, reachable from every machine of the lab. */
 export interface Services {
   readonly database: PostgresServer;
   readonly notifications: readonly Notification[];
+  readonly messages: readonly Message[];
   close(): Promise<void>;
 }
 
@@ -29,10 +33,13 @@ export async function startServices(lab: Lab, bots: readonly string[]): Promise<
   await database.query(`CREATE TABLE bot_status (bot_name text UNIQUE, status text, last_heartbeat timestamp(3), updated_at timestamp(3));
     INSERT INTO bot_status VALUES ${bots.map((bot) => `('quantshift-${bot}', 'STANDBY')`).join()}`);
   const notifications: Notification[] = [];
+  const messages: Message[] = [];
   const webhook = createServer((request, response) => {
     json(request).then(
-      (event) => {
-        notifications.push((event as { data: Notification }).data);
+      (body) => {
+        const { data, title, message } = body as { data?: Notification; title: string; message: string };
+        if (data === undefined) messages.push({ title: title.replace(/^\S+: /, ''), text: message });
+        else notifications.push(data);
         response.end();
       },
       () => response.writeHead(400).end(),
@@ -48,5 +55,5 @@ export async function startServices(lab: Lab, bots: readonly string[]): Promise<
     webhook.close();
     await database.stop();
   };
-  return { database, notifications, close };
+  return { database, notifications, messages, close };
 }

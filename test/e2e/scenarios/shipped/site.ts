@@ -43,6 +43,10 @@ export class Site extends Installation {
     return this.#services.notifications;
   }
 
+  get messages(): Services['messages'] {
+    return this.#services.messages;
+  }
+
   on(node: string, script: string, input = ''): Promise<string> {
     return shell(this.lab, node, script, input);
   }
@@ -118,7 +122,7 @@ export class Site extends Installation {
       );
   }
 
-  /** Also checks that clients follow, and that both sinks hear of it. */
+  /** Also checks that clients follow, and that the webhook and the table hear of it. */
   override async moves(to: string, cause: () => Promise<unknown>, kind?: 'Failover'): Promise<Status> {
     const { database } = this.#services;
     await database.query("UPDATE bot_status SET status = 'STANDBY'");
