@@ -111,6 +111,7 @@ export const catalogue: readonly Row[] = [
   [changes.rebuiltNode],
   [changes.removedNode],
   [heldPorts, 'gate deb'],
+  [upgrades.bareDowngrade],
   [lifeCycle.passwordChange, ...short, ...shortOnTwo],
   [data.restore, ...short, 'variant'],
   [manualTakeOver, 'gate deb'],

@@ -1,11 +1,13 @@
 /** Upgrades from releases, and downgrades to them. */
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../support/redis/until.ts';
 import { latestRelease } from '../../../support/releases.ts';
 import { nodeNames } from '../group-document.ts';
 import { areTrue } from '../installation.ts';
 import type { Scenario, ShippedWay, Start } from '../scenario.ts';
+import { releasedPackage, upload } from '../shipped/debian-package.ts';
 import { allFeatures } from '../shipped/features.ts';
 import { releaseCheckout } from '../shipped/release-checkout.ts';
 import type { Site } from '../shipped/site.ts';
@@ -49,8 +51,12 @@ const nodeScripts = (site: Site): Promise<string[]> =>
 
 const needsSetup = /another\s+version.*understudy setup/s;
 
+const heldPortCount = (site: Site): Promise<string> =>
+  site.on('ct102', 'systemctl show -P NFileDescriptorStore understudy');
+
 /** Releases up to 0.3.0 have a watchdog that cannot wake a dormant fence. */
-const withoutDormantFence: readonly string[] = ['11bb65b6', '57238ae3', '4fc10a3b'];
+const fenceUnder = (release: string): 'awake' | 'dormant' =>
+  ['11bb65b6', '57238ae3', '4fc10a3b'].includes(release) ? 'awake' : 'dormant';
 /** These read the role and the password from `redis.conf`, and write it. */
 const rewritingConfig: readonly string[] = ['4fc10a3b'];
 
@@ -81,7 +87,7 @@ export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
     assert.ok(target.installReleasedPackage && target.upgradePackage && target.downgradePackage);
     const watchConfigFiles = () => Promise.all(nodeNames.map((node) => site.configFiles.watch(node)));
     const rewritesConfig = rewritingConfig.includes(release);
-    const releasedFence = withoutDormantFence.includes(release) ? 'awake' : 'dormant';
+    const releasedFence = fenceUnder(release);
     const checkout = await releaseCheckout(release);
     if (!rewritesConfig) await watchConfigFiles();
     await target.installReleasedPackage(checkout);
@@ -91,6 +97,7 @@ export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
       site.undisturbed(primary, async () => {
         await target.upgradePackage?.();
         await site.settled(primary);
+        assert.equal(await heldPortCount(site), '2');
         assert.match(await site.understudy('status'), needsSetup);
         await untilFence(site, primary, releasedFence);
         await target.updateNodes();
@@ -128,6 +135,31 @@ export const upgradeAndDowngrade = (release: string): Scenario<'deb'> => ({
     return { primary, isUnmanaged: true };
   },
 });
+
+export const bareDowngrade: Scenario<'deb'> = {
+  name: 'downgrade by apt alone',
+  about:
+    'The latest release replaces a running controller, and still gets its ports and a working write fence.',
+  on: ['deb'],
+  async run(site, { primary, standby }) {
+    const file = await releasedPackage(site.lab, await releaseCheckout(latestRelease));
+    const install = 'apt install --yes --allow-downgrades -o Dpkg::Options::=--force-confold';
+    await untilFence(site, primary, 'dormant');
+    await site.undisturbed(primary, async () => {
+      assert.equal(await heldPortCount(site), '2');
+      await upload(site.lab, 'ct102', file);
+      await site.on('ct102', `mv ${basename(file)} /tmp/older.deb; ${install} /tmp/older.deb`);
+      await site.settled(primary);
+      await site.target.updateNodes();
+      await site.settled(primary);
+      await untilFence(site, primary, fenceUnder(latestRelease));
+      await site.target.upgradePackage?.();
+      await site.target.updateNodes();
+      await site.settled(primary);
+    });
+    await site.switchOver(standby);
+  },
+};
 
 async function installAndUpgrade(site: Site, release: string, { primary, standby }: Start): Promise<void> {
   const checkout = await releaseCheckout(release);
