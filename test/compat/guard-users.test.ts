@@ -3,7 +3,9 @@ import { hash } from 'node:crypto';
 import { cp, readFile, rm } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import { Secret } from '../../controller/ports/secret.ts';
 import { GuardState } from '../../controller/redis/guard/guard-state.ts';
+import { Membership } from '../../controller/redis/membership/membership.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { info } from '../support/redis/info.ts';
@@ -52,8 +54,13 @@ async function migrated(group: Deployment, node: 'a' | 'b'): Promise<string> {
     return own && theirs;
   });
   const user = `user understudy-replica-${peer} `;
-  return (await read(group.path(`${node}.acl`))).replace(user, `${user}#${hash('sha256', masterauth)} `);
+  const [recorded, marked] = [await read(group.path(`${node}.acl`)), hash('sha256', masterauth)];
+  return recorded.includes(marked) ? recorded : recorded.replace(user, `${user}#${marked} `);
 }
+
+/** Absent in the recording of a release that had no mark. */
+const recordedMark = async (group: Deployment, node: string): Promise<string | undefined> =>
+  /^masterauth "(understudy-group-.*)"/m.exec(await read(group.path(`${node}.conf`)))?.[1];
 
 async function assertGuardIsAsRecorded(group: Deployment): Promise<void> {
   for (const node of nodes) {
@@ -61,6 +68,10 @@ async function assertGuardIsAsRecorded(group: Deployment): Promise<void> {
     const expected = await migrated(group, node);
     const users = (await (await server.admin()).acl('LIST')) as string[];
     assert.deepEqual(guardLines(node, users.join('\n')), guardLines(node, expected));
+    const mark = await recordedMark(group, node);
+    if (mark === undefined) continue;
+    assert.deepEqual(await server.call('CONFIG', 'GET', 'masterauth'), ['masterauth', mark]);
+    assert.equal((await group.stage.status()).groupId, mark.split('-')[2]);
   }
 }
 
@@ -73,20 +84,29 @@ for (const release of releasesWith('guard'))
       const primary = await group.servers.a.admin();
       await advanceOffset(primary);
       await installFiles(group, recording);
+      const password = new Secret(group.servers.a.password);
+      const membership = new Membership(group.stage.nodeSpecs, await group.stage.status());
       for (const node of nodes) {
         const admin = await group.servers[node].admin();
         const users = (await read(group.path(`${node}.acl`))).trim().split('\n');
         for (const line of users) await admin.call('ACL', 'SETUSER', ...line.split(' ').slice(1));
         const masteruser = /^masteruser "?([\w-]+)/m.exec(await read(group.path(`${node}.conf`)))?.[1] ?? '';
         await admin.config('SET', 'masteruser', masteruser);
+        const masterauth = (await recordedMark(group, node)) ?? '';
+        if (masterauth !== '') await admin.config('SET', 'masterauth', masterauth);
         const guard = new GuardState(
-          { node, peers: nodes.filter((peer) => peer !== node), username: undefined },
+          {
+            node,
+            peers: nodes.filter((peer) => peer !== node),
+            username: undefined,
+            ...(masterauth !== '' && { membership, password }),
+          },
           {
             info: { value: await admin.info() },
             counts: undefined,
             users: { value: users },
             masteruser,
-            masterauth: '',
+            masterauth,
             isConnecting: false,
           },
         );

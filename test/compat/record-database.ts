@@ -7,6 +7,12 @@ import { Deployment } from './deployment.ts';
 import { originOf, saveFiles } from './recording.ts';
 import { releaseFile } from './releases.ts';
 
+export function dumpOf({ url }: PostgresServer): string {
+  const dump = execFileSync('pg_dump', ['--column-inserts', '--no-owner', url], { encoding: 'utf8' });
+  // Comments, session settings and psql's own commands depend on the version of pg_dump.
+  return dump.replaceAll(/^(--|\\|SET |SELECT pg_catalog|$).*\n/gm, '');
+}
+
 /** Has the release in `root` switch over and back with its state in PostgreSQL, crash with the lease, and request a drain. */
 export async function recordDatabase(root: string, release: string): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
@@ -31,11 +37,7 @@ export async function recordDatabase(root: string, release: string): Promise<voi
   await group.killController();
   await succeed('drain', 'a');
 
-  const dump = execFileSync('pg_dump', ['--column-inserts', '--no-owner', postgres.url], {
-    encoding: 'utf8',
-  });
-  // Comments, session settings and psql's own commands depend on the version of pg_dump.
-  await writeFile(group.path('dump.sql'), dump.replaceAll(/^(--|\\|SET |SELECT pg_catalog|$).*\n/gm, ''));
+  await writeFile(group.path('dump.sql'), dumpOf(postgres));
   // The name of the copy depends on the path of the connection string. default-locations.ts covers it.
   const copy = (await readdir(group.path('state'))).find((name) => /^database-\w+\.json$/.test(name));
   await rename(group.path(`state/${copy}`), group.path('copy.json'));

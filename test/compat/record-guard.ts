@@ -1,4 +1,6 @@
-import { cp, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { cp, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { until } from '../support/redis/until.ts';
 import { Deployment } from './deployment.ts';
@@ -22,6 +24,11 @@ export async function recordGuard(root: string, release: string): Promise<void> 
     (status) => isTrue(status, 'ResyncGuarded') && !status.configNotSaved?.length,
   );
   await untilStandbyAdmits(group);
+  if (existsSync(join(root, 'controller/redis/membership/group-mark.ts')))
+    for (const { configFile } of Object.values(group.servers))
+      await until('the mark to be saved', async () =>
+        /^masterauth "understudy-group-/m.test(await readFile(configFile, 'utf8')),
+      );
   await group.killController();
   for (const [node, server] of Object.entries(group.servers)) {
     await cp(server.configFile, group.path(`${node}.conf`));

@@ -6,9 +6,10 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'n
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { repository } from '../docs/reference/extract/source-tree.ts';
 import { declaredSurface } from './declared-surface.ts';
+import { recordMeaning } from './meaning/record-meaning.ts';
 import { observedSurface } from './observed-surface.ts';
 import { recordDatabase } from './record-database.ts';
 import { recordGroups } from './record-groups.ts';
@@ -17,13 +18,27 @@ import { recordNode } from './record-node.ts';
 import { recordRequests, recordStateDirectory } from './record-state.ts';
 import { releaseFile, surfaceDigest } from './releases.ts';
 import { recordGit } from './stored/record-git.ts';
+import { recordJournal } from './stored/record-journal.ts';
+import { recordParts } from './stored/record-parts.ts';
 import { recordRepair } from './stored/record-repair.ts';
+import { recordSnapshots } from './stored/record-snapshots.ts';
 import { recordStart } from './stored/record-start.ts';
 import { growSurfaceList, readSurfaceList, unreleased } from './surface-list.ts';
 import { seal } from './version/sealed-versions.ts';
 
 const git = (...args: readonly string[]): string =>
   execFileSync('git', args, { cwd: repository, encoding: 'utf8' }).trim();
+
+async function recordSurface(root: string, release: string): Promise<void> {
+  await growSurfaceList([...(await declaredSurface(root)), ...(await observedSurface(root))], release);
+  const list = await readSurfaceList();
+  await writeFile(releaseFile(release, 'surface.sha256'), surfaceDigest(list, release));
+  const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
+  await seal(
+    version,
+    [...list.keys()].filter((entry) => list.get(entry) !== unreleased),
+  );
+}
 
 /** Each format, with a source file that shows whether a release has it. */
 const formats = [
@@ -36,6 +51,11 @@ const formats = [
   ['start records', 'deploy/node/start', recordStart],
   ['the ledger, repairs and events', 'crd/spec/repair-spec.ts', recordRepair],
   ['Git state', 'controller/git', recordGit],
+  ['the assignment and the journal', 'deploy/node/start/journal.sh', recordJournal],
+  ['stored snapshots', 'controller/connect-snapshots.ts', recordSnapshots],
+  ['a backup in two parts', 'controller/backup/join-parts.ts', recordParts],
+  ['meaning', 'reconcilers/notices/trouble-record.ts', recordMeaning],
+  ['the public surface', 'package.json', recordSurface],
 ] as const;
 
 async function assertAnonymous(release: string): Promise<void> {
@@ -52,35 +72,36 @@ async function assertAnonymous(release: string): Promise<void> {
   }
 }
 
-async function record(commit: string): Promise<void> {
+async function record(commit: string, { only }: { only?: readonly string[] }): Promise<void> {
   const release = git('rev-parse', '--verify', '--short=7', `${commit}^{commit}`);
   const root = await mkdtemp(join(tmpdir(), 'understudy-release-'));
   try {
     git('archive', '--output', join(root, 'release.tar'), release);
     execFileSync('tar', ['-xf', 'release.tar'], { cwd: root });
     await symlink(join(repository, 'node_modules'), join(root, 'node_modules'));
-    await rm(releaseFile(release), { recursive: true, force: true });
-    await mkdir(releaseFile(release));
+    process.env.NODE_COMPILE_CACHE = join(root, '.cache');
+    if (only === undefined) await rm(releaseFile(release), { recursive: true, force: true });
+    await mkdir(releaseFile(release), { recursive: true });
 
     await cp(join(root, 'crd/examples'), releaseFile(release, 'examples'), { recursive: true });
     for (const [name, source, recordFormat] of formats) {
+      if (only?.includes(name) === false) continue;
       const isPresent = existsSync(join(root, source));
       console.error(`${release}: ${isPresent ? 'recording' : 'predates'} ${name}`);
       if (isPresent) await recordFormat(root, release);
     }
     await assertAnonymous(release);
-    console.error(`${release}: recording the public surface`);
-    await growSurfaceList([...(await declaredSurface(root)), ...(await observedSurface(root))], release);
-    const list = await readSurfaceList();
-    await writeFile(releaseFile(release, 'surface.sha256'), surfaceDigest(list, release));
-    const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
-    await seal(
-      version,
-      [...list.keys()].filter((entry) => list.get(entry) !== unreleased),
-    );
   } finally {
-    await rm(root, { recursive: true });
+    await rm(root, { recursive: true, maxRetries: 5 });
   }
 }
 
-await new Command('record.ts').argument('<commit>', 'the released commit or tag').action(record).parseAsync();
+await new Command('record.ts')
+  .argument('<commit>', 'the released commit or tag')
+  .addOption(
+    new Option('--only <format...>', 'add these to an existing recording').choices(
+      formats.map(([name]) => name),
+    ),
+  )
+  .action(record)
+  .parseAsync();

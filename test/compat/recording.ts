@@ -1,5 +1,5 @@
 // Moves files between a running group and a recording. Only what identifies the servers and the moment is replaced.
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { connectAdmin } from '../../controller/demo/admin-connection.ts';
@@ -12,20 +12,35 @@ interface Origin {
   readonly time: number;
   /** Ports, run IDs and the replication ID, by role. */
   readonly identifiers: Readonly<Record<string, string>>;
+  /** Of the mark in `masterauth`. */
+  readonly groupId?: string | undefined;
 }
 
 const passwordOf = async (group: Deployment): Promise<string> =>
   (await readFile(group.path('password'), 'utf8')).trim();
 
+const sha256 = (text: string): string => hash('sha256', text);
+
 /** Each path and secret of a group, with the text that stands for it in a recording. */
-async function standIns(group: Deployment): Promise<(readonly [string, string])[]> {
+async function standIns(group: Deployment, groupId?: string): Promise<(readonly [string, string])[]> {
   const password = await passwordOf(group);
+  // The mark is spelled out here, so that a change of its form in the product fails the tests.
+  const marks = Object.entries(groupId === undefined ? {} : group.servers).flatMap(
+    ([node, { host, port }]) => {
+      const mark = `understudy-group-${groupId}-${sha256(`${host}:${port}`).slice(0, 8)}:`;
+      return [
+        [mark, `understudy-group-${groupId}-TAG-OF-${node}:`],
+        [sha256(mark + password), `SHA256-OF-THE-MASTERAUTH-OF-${node}`],
+      ] as const;
+    },
+  );
   return [
+    ...marks,
     [group.servers.a.directory, '/var/lib/redis-a'],
     [group.servers.b.directory, '/var/lib/redis-b'],
     [group.stage.folder, '/etc/understudy'],
     [password, 'REDIS-PASSWORD'],
-    [createHash('sha256').update(password).digest('hex'), 'SHA256-OF-THE-PASSWORD'],
+    [sha256(password), 'SHA256-OF-THE-PASSWORD'],
   ];
 }
 
@@ -33,14 +48,16 @@ async function standIns(group: Deployment): Promise<(readonly [string, string])[
 export async function originOf(group: Deployment): Promise<Origin> {
   const identifiers: Record<string, string> = {};
   const password = await passwordOf(group);
+  let groupId: string | undefined;
   for (const [node, server] of Object.entries(group.servers)) {
     const admin = await connectAdmin({ ...server.address, password });
     identifiers[`${node}.port`] = String(server.port);
     identifiers[`${node}.runId`] = (await info(admin, 'server')).run_id ?? '';
     identifiers[`${node}.replicationId`] = (await info(admin, 'replication')).master_replid ?? '';
+    groupId ??= /understudy-group-(\w+)-/.exec(String(await admin.config('GET', 'masterauth')))?.[1];
     admin.disconnect();
   }
-  return { time: Date.now(), identifiers };
+  return { time: Date.now(), identifiers, groupId };
 }
 
 /** The files below a folder, as relative paths. */
@@ -64,7 +81,7 @@ export async function saveFiles(
   names: readonly string[],
   origin?: Origin,
 ): Promise<void> {
-  const pairs = await standIns(group);
+  const pairs = await standIns(group, origin?.groupId);
   const anonymize = (text: string): string =>
     pairs.reduce((result, [real, standIn]) => result.replaceAll(real, standIn), text);
   for (const name of names) await copy(group.path(name), join(recording, name), anonymize);
@@ -92,7 +109,7 @@ export async function installFiles(
   const identifiers = new Map(
     Object.entries(then.identifiers).map(([role, id]) => [id, now.identifiers[role]]),
   );
-  const pairs = await standIns(group);
+  const pairs = await standIns(group, then.groupId);
   const relocate = (text: string): string =>
     pairs.reduce(
       (result, [real, standIn]) => result.replaceAll(standIn, real),

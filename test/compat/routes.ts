@@ -51,7 +51,7 @@ export async function routeEntries(origin: string): Promise<string[]> {
 }
 
 /** HAProxy's agent check gets one word, not an HTTP response. */
-async function agentReply(origin: string, path: string): Promise<string> {
+export async function agentReply(origin: string, path: string): Promise<string> {
   const { hostname, port } = new URL(origin);
   const socket = connect(Number(port), hostname);
   socket.write(`GET ${path} HTTP/1.0\r\n\r\n`);

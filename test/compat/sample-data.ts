@@ -8,11 +8,11 @@ export const sampleData = {
   expiresAt: Date.UTC(2200, 0),
 };
 
-export async function writeSampleData(redis: Redis): Promise<void> {
+export async function writeSampleData(redis: Redis, replicas = 1): Promise<void> {
   await redis.set('order', sampleData.order, 'PXAT', sampleData.expiresAt);
   await redis.hset('positions', sampleData.positions);
   await redis.rpush('queue', ...sampleData.queue);
-  await redis.wait(1, 0);
+  await redis.wait(replicas, 0);
 }
 
 export async function readSampleData(redis: Redis): Promise<object> {

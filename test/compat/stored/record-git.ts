@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFile, rm, symlink } from 'node:fs/promises';
 import type { Status } from '../../../crd/status.ts';
 import { Origin } from '../../controller/git/origin.ts';
+import type { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { isReady } from '../../support/redis/redis-stage.ts';
 import { Deployment, type Printed } from '../deployment.ts';
 import { filesIn, originOf, saveFiles } from '../recording.ts';
@@ -34,8 +35,8 @@ export class GitDeployment {
     return this.origin.commit({ 'stage.yaml': await readFile(this.group.stage.file) }, subject);
   }
 
-  startController(): void {
-    this.group.startController(
+  startController(): ControllerProcess {
+    return this.group.startController(
       '--git',
       this.group.path('repository'),
       '--state-dir',
@@ -81,11 +82,17 @@ export async function recordGit(root: string, release: string): Promise<void> {
   // It names the repository's path, and every fetch replaces it.
   await rm(group.path(`${clone}/FETCH_HEAD`), { force: true });
   git.origin.git('bundle', 'create', group.path('history.bundle'), 'main');
-  execFileSync('tar', ['-czf', 'git.tar.gz', '--owner=0', '--group=0', clone, 'history.bundle'], {
-    cwd: group.stage.folder,
-  });
+  // This one names that path too, so it is saved as text.
+  const followed = `${clone}/followed.json`;
+  execFileSync(
+    'tar',
+    ['-czf', 'git.tar.gz', `--exclude=${followed}`, '--owner=0', '--group=0', clone, 'history.bundle'],
+    {
+      cwd: group.stage.folder,
+    },
+  );
   const state = (await filesIn(group.path('state')))
     .map((name) => `state/${name}`)
-    .filter((name) => !name.startsWith(`${clone}/`) && !/\.(spare|tmp)$/.test(name));
+    .filter((name) => (name === followed || !name.startsWith(`${clone}/`)) && !/\.(spare|tmp)$/.test(name));
   await saveFiles(group, releaseFile(release, 'git'), ['git.tar.gz', ...state], await originOf(group));
 }

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { pairOf, type RedisPair } from '../../support/redis/redis-pair.ts';
 import { isReady, RedisStage, type RedisStageOptions } from '../../support/redis/redis-stage.ts';
 
-export interface StageOptions extends Pick<RedisStageOptions, 'redisUnit'> {
+export interface StageOptions extends Pick<RedisStageOptions, 'redisUnit' | 'server'> {
   /** Further lines of spec, two spaces deep. */
   readonly spec?: string;
   /** Whether a unit runs beside the primary. */
@@ -16,8 +16,13 @@ export interface StageOptions extends Pick<RedisStageOptions, 'redisUnit'> {
 /** A pair in sync, with a group file as a person writes it: commands must keep its comments and layout. */
 export class GroupStage extends RedisStage {
   static async start(options: StageOptions = {}): Promise<GroupStage> {
-    const { unit = false, program = '/bin/sleep 1000', redisUnit } = options;
-    const stage = new GroupStage({ hosts: unit, probeMs: 100, ...(redisUnit && { redisUnit }) });
+    const { unit = false, program = '/bin/sleep 1000', redisUnit, server } = options;
+    const stage = new GroupStage({
+      hosts: unit,
+      probeMs: 100,
+      ...(redisUnit && { redisUnit }),
+      ...(server && { server }),
+    });
     await stage.startServers({ inSync: true });
     if (unit) stage.addUnit('bot.service', () => program);
     await writeFile(stage.file, groupText(stage, options));

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { mkdir, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { TestContext } from 'node:test';
 import { type NodeLook, nodeLook } from '../../../controller/hosts/ssh/node-look.ts';
 import { group, NodeStage } from '../../deploy/node-script/node-stage.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
@@ -34,7 +33,11 @@ export class HookedNode {
     this.host = host;
   }
 
-  static async around(t: TestContext, redis: RedisServer, shell = ['dash']): Promise<HookedNode> {
+  static async around(
+    t: { after(end: () => Promise<void>): void },
+    redis: RedisServer,
+    shell = ['dash'],
+  ): Promise<HookedNode> {
     const host = await NodeStage.set(shell);
     t.after(() => host.strike());
     await host.useReal('redis-cli');
