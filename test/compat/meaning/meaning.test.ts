@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { repository } from '../../docs/reference/extract/source-tree.ts';
+import { contradictions, sinceLatest } from './differences.ts';
+import { brokenPromises, type Promised, promised } from './promised.ts';
+import { stories } from './stories.ts';
+
+/** Longer than any delay of a notification in these stories. It passes only when a test fails. */
+const patienceMs = 50_000;
+
+describe('a script sees what each release showed it', { concurrency: true }, () => {
+  for (const [story, play] of Object.entries(stories))
+    test(`with ${story}`, async () => {
+      const due = promised.filter(({ moment }) => moment.startsWith(`${story}: `));
+      assert.ok(due.length > 0, 'Record this story with: node test/compat/record.ts COMMIT --only meaning');
+      const seen: Record<string, Record<string, string>> = {};
+      const isAwaited = (name: string) => (one: Promised) =>
+        one.moment === `${story}: ${name}` && !one.fact.startsWith('exit code');
+      await play(repository, {
+        isComplete: (name, facts, quietMs) =>
+          quietMs >= patienceMs ||
+          brokenPromises(due.filter(isAwaited(name)), { [`${story}: ${name}`]: facts }).length === 0,
+        note: (name, facts) => {
+          seen[`${story}: ${name}`] = { ...seen[`${story}: ${name}`], ...facts };
+        },
+      });
+      assert.deepEqual(brokenPromises(due, seen), []);
+    });
+});
+
+test('docs/upgrading.md has a row for each difference, which says what to use instead', async () => {
+  const rows = (await readFile(join(repository, 'docs/upgrading.md'), 'utf8')).match(/^\|.*/gm) ?? [];
+  assert.deepEqual(
+    [...contradictions, ...sinceLatest]
+      .map(({ documented }) => documented)
+      .filter((words) => !rows.some((row) => words.every((word) => row.includes(word)))),
+    [],
+  );
+});
