@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Reads a table of stages and runs single ones, for .ci/proof and .ci/soak. A row is: NAME KIND MINUTES COMMAND.
 # MINUTES is the usual duration on two cores. A stage that takes three times as long, plus five minutes, has hung.
+# The indented lines below a row list its inputs, which test/support/gate reads.
 
 declare -a stages=()
 declare -A kind_of=() minutes_of=() command_of=()
@@ -17,23 +18,17 @@ read_stages() { # TABLE [NAME|KIND]...
   local table=$1 name kind minutes command known=''
   shift
   while read -r name kind minutes command; do
-    [[ -n $name && $name != '#'* ]] || continue
     known+=" $name"
     kind_of[$name]=$kind minutes_of[$name]=$minutes command_of[$name]=$command
     if [[ $# = 0 || " $* " = *" $name "* || " $* " = *" $kind "* ]]; then stages+=("$name"); fi
-  done <"$table"
+  done < <(grep '^[^#[:space:]]' "$table")
   for name in "$@"; do
     [[ "$known ${kind_of[*]} " = *" $name "* ]] ||
       usage_error "$table has no stage $name. Choose from:$known. Or name a kind: $(printf '%s\n' "${kind_of[@]}" | sort -u | xargs)."
   done
 }
 
-list_stages() {
-  local name
-  for name in "${stages[@]}"; do
-    printf '%-20s %-9s %3s min  %s\n' "$name" "${kind_of[$name]}" "${minutes_of[$name]}" "${command_of[$name]}"
-  done
-}
+list_stage() { printf '%-20s %-9s %3s min  %s\n' "$1" "${kind_of[$1]}" "${minutes_of[$1]}" "${command_of[$1]}"; }
 
 hung_after() { echo $(((${minutes_of[$1]} * 3 + 5) * 60)); }
 

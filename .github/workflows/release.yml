@@ -14,8 +14,8 @@ jobs:
   proof:
     uses: ./.github/workflows/checks.yml
     with:
-      command: .ci/proof
-      minutes: 120
+      command: .ci/proof --all
+      minutes: 180
       logs: proof
 
   release:

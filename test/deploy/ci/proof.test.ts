@@ -26,24 +26,11 @@ test('a third real stage waits until one of two has ended', (t) => {
   assert.deepEqual([status, ran.slice(2)], [0, ['ended', 'three']]);
 });
 
-test('a change of prose repeats nothing, of a block that tests run the real stages, and of source all', (t) => {
-  const { run, append } = scratchCheckout(t, 'proof', rows);
-  run();
-  append('docs/guide.md', 'More.\n```sh\nunderstudy status\n```\n');
-  append('README.md', 'More.\n');
-  const { status, ran } = run();
-  assert.deepEqual([status, ran], [0, []]);
-  append('docs/guide.md', '```sh\n# on the controller\nunderstudy setup\n```\n');
-  assert.deepEqual(run().ran, ['lab']);
-  append('controller/main.ts', '\n');
-  assert.deepEqual(run().ran.sort(), ['lab', 'model']);
-});
-
 test('a failed stage turns the gate red, stops no other, and is the only one to be repeated', (t) => {
   const { run } = scratchCheckout(t, 'proof', ['bad simulated 1 echo bad >>$RAN; false; true', ...rows]);
   const first = run();
   assert.deepEqual([first.status, first.ran.sort()], [1, ['bad', 'lab', 'model']]);
-  assert.match(first.stdout, /FAILED bad: see \.cache\/proof\/\w+\/bad\.log/);
+  assert.match(first.stdout, /FAILED bad: see \.cache\/proof\/bad\.log/);
   assert.deepEqual(run().ran, ['bad']);
 });
 

@@ -7,13 +7,14 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 
-/** A Git checkout with the scripts of .ci and other stages. A stage logs to `$RAN`, which `run` returns as `ran`. */
+/** A Git checkout without commits, with the scripts of .ci and other stages. A stage logs to `$RAN`, which `run` returns as `ran`. */
 export function scratchCheckout(t: TestContext, script: 'proof' | 'soak', rows: readonly string[]) {
   const root = mkdtempSync(join(tmpdir(), 'understudy-ci-'));
   t.after(() => rmSync(root, { recursive: true, force: true }));
@@ -25,8 +26,19 @@ export function scratchCheckout(t: TestContext, script: 'proof' | 'soak', rows: 
   writeFileSync(join(root, `.ci/${script}.stages`), `# NAME KIND MINUTES COMMAND\n\n${rows.join('\n')}\n`);
   append('deploy/bootstrap.sh', '');
   append('docs/guide.md', '# Guide\n');
+  append('package.json', '{ "scripts": { "model": "node test/model/main.ts" } }\n');
+  mkdirSync(join(root, 'test/support'), { recursive: true });
+  symlinkSync(join(import.meta.dirname, '../../support/gate'), join(root, 'test/support/gate'));
   append('.gitignore', '.cache/\n');
-  execFileSync('git', ['init', '--quiet'], { cwd: root });
+  const git = (...args: string[]): void =>
+    void execFileSync('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.org', ...args], {
+      cwd: root,
+    });
+  const commit = (): void => {
+    git('add', '--all');
+    git('commit', '--quiet', '--message=Change');
+  };
+  git('init', '--quiet');
   const log = join(root, '.cache/ran');
   const run = (...args: string[]) => {
     rmSync(log, { force: true });
@@ -39,5 +51,5 @@ export function scratchCheckout(t: TestContext, script: 'proof' | 'soak', rows: 
       ran: existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [],
     };
   };
-  return { append, run };
+  return { append, git, commit, run };
 }

@@ -2,19 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { parseStages } from '../../support/gate/stage-table.ts';
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
 const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
 
-const rowsOf = (table: string) =>
-  read(`.ci/${table}.stages`)
-    .split('\n')
-    .filter((line) => /^[^#]/.test(line))
-    .map((line) => {
-      const [, name = '', kind = '', minutes, command = ''] =
-        /^(\S+) +(\S+) +(\d+) +(.+)$/.exec(line) ?? assert.fail(`malformed row in ${table}: ${line}`);
-      return { name, kind, minutes: Number(minutes), command };
-    });
+const rowsOf = (table: string) => parseStages(read(`.ci/${table}.stages`));
 
 for (const [table, kinds] of [
   ['proof', read('.ci/proof').match(/(?<=^run_kinds .*)\w+/gm) ?? []],
@@ -53,4 +46,8 @@ test('CI, the gate and the soak together run every checker and suite, and only s
     [...called].filter((name) => !(name in scripts)),
     [],
   );
+});
+
+test('a release runs the whole gate', () => {
+  assert.match(read('.github/workflows/release.yml'), /command: \.ci\/proof --all$/m);
 });

@@ -28,6 +28,7 @@ await new Command('tiers')
   .addOption(
     new Option('--pace <pace>', 'run only the files of CI, or only those of the gate').choices(paces),
   )
+  .option('--under <folder...>', 'run only the files in these folders of test/')
   .allowUnknownOption()
   .action(async (tier: Tier, options: string[], flags: Selection & { list?: boolean }, command: Command) => {
     const files = selectedFiles(tier, flags);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { filesOf, paces, parts, repository, selectedFiles, tiers } from './tiers.ts';
+import { filesOf, filesRunBy, repository, tiers } from './tiers.ts';
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
 
@@ -22,17 +22,6 @@ test('npm test keeps the convergence property and the commands on real Redis', (
 test('every tier has its npm script, and CI and the gate together run each of its files once', () => {
   const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
   const commands = (read('.ci/run') + read('.ci/proof.stages')).replaceAll(/^\s*#.*/gm, '');
-  const called = [...commands.matchAll(/npm (?:run )?([\w:]+)([\w -]*)/g)];
-  for (const tier of tiers) {
-    assert.ok(scripts[tier]?.endsWith(`test/support/tiers/main.ts ${tier}`), tier);
-    const covered = called
-      .filter(([, name]) => name === tier)
-      .flatMap(([command]) =>
-        selectedFiles(tier, {
-          part: parts.find((part) => command.includes(`--part ${part}`)),
-          pace: paces.find((pace) => command.includes(`--pace ${pace}`)),
-        }),
-      );
-    assert.deepEqual(covered.sort(), filesOf(tier), tier);
-  }
+  for (const tier of tiers) assert.ok(scripts[tier]?.endsWith(`test/support/tiers/main.ts ${tier}`), tier);
+  assert.deepEqual(filesRunBy(commands).sort(), tiers.flatMap(filesOf).sort());
 });

@@ -83,10 +83,26 @@ const paceOf = (file: string): Pace => (slow.some((pattern) => matches(file, pat
 export interface Selection {
   readonly part?: Part | undefined;
   readonly pace?: Pace | undefined;
+  /** Folders below test/. */
+  readonly under?: readonly string[] | undefined;
 }
 
-export function selectedFiles(tier: Tier, { part, pace }: Selection): string[] {
+export function selectedFiles(tier: Tier, { part, pace, under }: Selection): string[] {
   return filesOf(tier)
+    .filter((file) => under?.some((folder) => file.startsWith(`test/${folder}/`)) ?? true)
     .filter((file) => part === undefined || partOf(file) === part)
     .filter((file) => pace === undefined || paceOf(file) === pace);
+}
+
+/** The test files that the npm scripts in this shell text run, each as often as it is run. */
+export function filesRunBy(commands: string): string[] {
+  return [...commands.matchAll(/npm (?:run )?([\w:]+)([\w /-]*)/g)].flatMap(([, name, flags = '']) => {
+    const tier = tiers.find((one) => one === name);
+    if (tier === undefined) return [];
+    return selectedFiles(tier, {
+      part: parts.find((part) => flags.includes(`--part ${part}`)),
+      pace: paces.find((pace) => flags.includes(`--pace ${pace}`)),
+      under: /--under((?: \w\S*)+)/.exec(flags)?.[1]?.trim().split(' '),
+    });
+  });
 }

@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { scratchCheckout } from './scratch-checkout.ts';
+
+const rows = [
+  'model simulated 1 echo model >>$RAN # npm run model',
+  '  imported',
+  'mutants simulated 1 echo mutants >>$RAN # npm run model',
+  'lab real 1 echo lab >>$RAN; [ ! -e .cache/broken ]',
+  '  reconcilers/{plan,fencing}',
+  '  docs',
+];
+
+function committedCheckout(t: TestContext) {
+  const checkout = scratchCheckout(t, 'proof', rows);
+  const { append, commit, run } = checkout;
+  append(
+    'test/model/main.ts',
+    "import '../../reconcilers/reconcile.ts';\nnew Worker(beside('worker.ts'));\n",
+  );
+  append(
+    'reconcilers/reconcile.ts',
+    "import type { Port } from './port.ts';\nawait import('./plan/plan.ts');\n",
+  );
+  for (const file of ['plan/plan.ts', 'plan/unused.ts', 'fencing/lease.ts', 'port.ts'])
+    append(`reconcilers/${file}`, '\n');
+  append('test/model/worker.ts', '\n');
+  commit();
+  return { ...checkout, ran: (...args: string[]) => run(...args).ran.sort() };
+}
+
+test('a change runs the stages that list or import the file, and a change to the checker its mutants too', (t) => {
+  const { append, ran } = committedCheckout(t);
+  for (const [file, expected] of [
+    ['reconcilers/port.ts', []],
+    ['reconcilers/plan/plan.ts', ['lab', 'model']],
+    ['reconcilers/reconcile.ts', ['model']],
+    ['reconcilers/fencing/new.ts', ['lab']],
+    ['test/model/worker.ts', ['model', 'mutants']],
+    ['package.json', ['lab', 'model', 'mutants']],
+  ] as const) {
+    append(file, '\n');
+    assert.deepEqual(ran(), expected, file);
+  }
+});
+
+test('a deleted file, and an edited command, each run their stage', (t) => {
+  const { append, git, ran } = committedCheckout(t);
+  git('rm', '--quiet', 'reconcilers/plan/unused.ts');
+  append('.ci/proof.stages', 'added real 1 echo added >>$RAN\n');
+  assert.deepEqual(ran(), ['added', 'lab']);
+});
+
+test('prose runs nothing, and a block that tests run only the stages that list its page', (t) => {
+  const { append, ran } = committedCheckout(t);
+  append('docs/guide.md', 'More.\n```sh\nunderstudy status\n```\n');
+  append('README.md', 'More.\n');
+  assert.deepEqual(ran(), []);
+  append('docs/guide.md', '```sh\n# on the controller\nunderstudy setup\n```\n');
+  assert.deepEqual(ran(), ['lab']);
+});
+
+test('commits count from the upstream branch, or from --since', (t) => {
+  const { append, git, commit, run, ran } = committedCheckout(t);
+  git('branch', 'landed');
+  append('reconcilers/fencing/lease.ts', '\n');
+  commit();
+  assert.match(
+    run('--list', '--since', 'landed').stdout,
+    /^lab .*\n {2}due: reconcilers\/fencing\/lease\.ts$/m,
+  );
+  git('branch', '--quiet', '--set-upstream-to=landed');
+  assert.deepEqual(ran(), ['lab']);
+});
+
+test('--all runs every stage, and takes an earlier result only from the same source', (t) => {
+  const { append, ran } = committedCheckout(t);
+  assert.deepEqual(ran('--all'), ['lab', 'model', 'mutants']);
+  append('README.md', 'More.\n');
+  assert.deepEqual(ran('--all'), []);
+  append('controller/unlisted.ts', '\n');
+  assert.deepEqual([ran(), ran('--all')], [[], ['lab', 'model', 'mutants']]);
+});
+
+test('a stage that has failed stays due, although its inputs are unchanged', (t) => {
+  const { append, run } = committedCheckout(t);
+  append('.cache/broken', '');
+  run('lab');
+  const { status, ran } = run();
+  assert.deepEqual([status, ran], [1, ['lab']]);
+});
+
+test('an input that does not exist, or a wrong --since, runs nothing', (t) => {
+  const { append, run } = committedCheckout(t);
+  const refusal = (...args: string[]): string => {
+    const { status, ran, stderr } = run(...args);
+    assert.deepEqual([status, ran], [2, []]);
+    return stderr;
+  };
+  assert.match(refusal('--since', 'nowhere'), /needs a commit, not 'nowhere'/);
+  assert.match(refusal('--since', 'HEAD', '--all'), /cannot go with --all/);
+  append('.ci/proof.stages', '  reconcilers/{plan,moved}\n');
+  assert.match(refusal(), /The stage lab lists reconcilers\/moved, which does not exist/);
+});

@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { table } from '../../support/gate/fingerprints.ts';
+import { StageInputs } from '../../support/gate/stage-inputs.ts';
+import { parseStages } from '../../support/gate/stage-table.ts';
+import { repository } from '../../support/tiers/tiers.ts';
+
+const tracked = execFileSync('git', ['ls-files'], { cwd: repository, encoding: 'utf8' }).trim().split('\n');
+const inputs = new StageInputs(repository, tracked);
+const stages = parseStages(readFileSync(join(repository, table), 'utf8')).map((stage) => ({
+  ...stage,
+  dependsOn: inputs.of(stage),
+}));
+
+function stagesFor(file: string): string[] {
+  assert.ok(tracked.includes(file), file);
+  return stages.filter(({ dependsOn }) => dependsOn(file)).map(({ name }) => name);
+}
+
+test('no tracked source file is left without a stage', () => {
+  const isNoSource = /^(test|docs|\.ci|\.github)\/|\.md$|^(\.gitignore|(biome|knip|tsconfig)\.json)$/;
+  const source = tracked.filter((file) => !isNoSource.test(file));
+  assert.ok(source.length > 1_000, `only ${source.length} files`);
+  assert.deepEqual(
+    source.filter((file) => stagesFor(file).length === 0),
+    [],
+  );
+});
+
+test('every stage depends on its own test code', () => {
+  const testCode = tracked.filter((file) => file.startsWith('test/'));
+  for (const { name, dependsOn } of stages) assert.ok(testCode.some(dependsOn), name);
+});
+
+test('a change to the planner is simulated and played on hosts, and hunts no mutants', () => {
+  const chosen = stagesFor('reconcilers/plan/switchover.ts');
+  for (const name of ['model', 'simulator', 'properties', 'lab', 'server-tests'])
+    assert.ok(chosen.includes(name), name);
+  for (const name of ['mutants', 'breaks', 'harmless-breaks']) assert.ok(!chosen.includes(name), name);
+});
+
+test('a change to a checker hunts its mutants', () => {
+  for (const [file, name] of [
+    ['test/checkers/model/judge-effect.ts', 'mutants'],
+    ['test/support/node/sim-guard.ts', 'mutants'],
+    ['test/checkers/simulator/breaks.ts', 'breaks'],
+    ['test/checkers/excuses/table.ts', 'breaks'],
+    ['test/checkers/chaos/harmless/oracle.ts', 'harmless-breaks'],
+  ] as const)
+    assert.ok(stagesFor(file).includes(name), `${file}: ${name}`);
+});
+
+test('a change to a command or a chart runs only the stages that use it', () => {
+  assert.deepEqual(stagesFor('controller/cli/hold/hold-command.ts'), ['cluster', 'command-tests', 'package']);
+  assert.deepEqual(stagesFor('deploy/helm/understudy/values.yaml'), ['helm', 'manifests']);
+  assert.deepEqual(stagesFor('deploy/helm/understudy-redis/values.yaml'), ['statefulset']);
+});

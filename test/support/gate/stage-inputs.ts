@@ -1,0 +1,77 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { filesRunBy } from '../tiers/tiers.ts';
+import type { Stage } from './stage-table.ts';
+
+/** They decide which programs every stage runs, and in which versions. */
+const tools: readonly string[] = ['.npmrc', 'package.json', 'package-lock.json', 'deploy/bootstrap.sh'];
+
+/** In place of a folder: all the source that the stage's test code imports. */
+export const imported = 'imported';
+
+const isTestCode = (path: string): boolean => path.startsWith('test/');
+const isIn = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
+
+/** Tells which files of a checkout each stage depends on. */
+export class StageInputs {
+  readonly #root: string;
+  readonly #files: ReadonlySet<string>;
+  readonly #scripts: Readonly<Record<string, string>>;
+  readonly #named = new Map<string, readonly string[]>();
+
+  constructor(root: string, files: Iterable<string>) {
+    this.#root = root;
+    this.#files = new Set([...files].filter((file) => existsSync(join(root, file))));
+    this.#scripts = JSON.parse(this.#read('package.json')).scripts;
+  }
+
+  /** Answers for deleted files too, by their folder. */
+  of(stage: Stage): (path: string) => boolean {
+    const listed = [...tools, ...stage.inputs.flatMap((word) => this.#expand(stage, word))];
+    const isListed = (path: string): boolean => listed.some((folder) => isIn(path, folder));
+    const reached = new Set([
+      ...this.#startedBy(stage.command),
+      ...[...this.#files].filter((file) => isTestCode(file) && isListed(file)),
+    ]);
+    const followsSource = stage.inputs.includes(imported);
+    for (const file of reached)
+      for (const named of this.#namedIn(file)) if (followsSource || isTestCode(named)) reached.add(named);
+    return (path) => reached.has(path) || isListed(path);
+  }
+
+  #expand({ name }: Stage, word: string): string[] {
+    if (word === imported) return [];
+    // Braces are opened first, so that each of their names has to exist.
+    const [, before = word, names = '', after = ''] = /^([^{]*)\{(.*)\}(.*)$/.exec(word) ?? [];
+    return names.split(',').flatMap((one) => {
+      const found = globSync(before + one + after, { cwd: this.#root });
+      if (found.length === 0)
+        throw new Error(`The stage ${name} lists ${before + one + after}, which does not exist.`);
+      return found;
+    });
+  }
+
+  #startedBy(command: string): string[] {
+    const script = this.#scripts[/npm run (\S+)/.exec(command)?.[1] ?? ''] ?? '';
+    const words = `${command} ${script}`.split(' ');
+    return [...words.filter((word) => isTestCode(word) && this.#files.has(word)), ...filesRunBy(command)];
+  }
+
+  /** In test code every quoted path counts, which finds workers, child programs and data beside the imports. */
+  #namedIn(file: string): readonly string[] {
+    const known = this.#named.get(file);
+    if (known !== undefined) return known;
+    const code = this.#read(file).replaceAll(/^(?:import|export) type [^;]*;/gm, '');
+    const named = [
+      ...code.matchAll(isTestCode(file) ? /'([\w./-]+\.\w+)'/g : /(?:from |import\(?\s*)'(.+?)'/g),
+    ]
+      .map(([, path = '']) => join(dirname(file), path))
+      .filter((path) => this.#files.has(path));
+    this.#named.set(file, named);
+    return named;
+  }
+
+  #read(file: string): string {
+    return readFileSync(join(this.#root, file), 'utf8');
+  }
+}
