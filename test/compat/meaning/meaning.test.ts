@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { repository } from '../../docs/reference/extract/source-tree.ts';
+import { repository } from '../../support/repository.ts';
 import { contradictions, sinceLatest } from './differences.ts';
 import { brokenPromises, type Promised, promised } from './promised.ts';
 import { stories } from './stories.ts';

@@ -17,7 +17,7 @@ import type { Status } from '../../../crd/status.ts';
 import { withNotices } from '../../../reconcilers/notices/with-notices.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { until } from '../../support/redis/until.ts';
-import { repository } from '../../support/tiers/tiers.ts';
+import { repository } from '../../support/repository.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 
 interface Alert {

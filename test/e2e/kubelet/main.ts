@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Command, Option } from 'commander';
 import { ControllerProcess } from '../../support/controller/controller-process.ts';
 import { latestRelease } from '../../support/releases.ts';
-import { repository } from '../../support/tiers/tiers.ts';
+import { repository } from '../../support/repository.ts';
 import { otherPod, others, type PodEvent, table } from './events.ts';
 import { addVolume, logs, startCluster } from './one-node.ts';
 import { PodGroup, run, startWriter, withClient } from './pod-group.ts';

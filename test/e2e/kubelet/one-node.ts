@@ -5,7 +5,7 @@ import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { until } from '../../support/redis/until.ts';
-import { repository } from '../../support/tiers/tiers.ts';
+import { repository } from '../../support/repository.ts';
 import { ApiServer } from '../kubernetes/api-server.ts';
 import { redisImage } from './redis-image.ts';
 

@@ -8,7 +8,7 @@ import type { Status } from '../../../crd/status.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { runCommand } from '../../support/controller/controller-process.ts';
 import { until } from '../../support/redis/until.ts';
-import { repository } from '../../support/tiers/tiers.ts';
+import { repository } from '../../support/repository.ts';
 import type { ApiServer } from '../kubernetes/api-server.ts';
 import { ctr } from './one-node.ts';
 

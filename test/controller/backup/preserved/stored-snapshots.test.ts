@@ -19,7 +19,7 @@ import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { redisBinary } from '../../../support/redis/redis-binary.ts';
 import { until } from '../../../support/redis/until.ts';
-import { repository } from '../../../support/tiers/tiers.ts';
+import { repository } from '../../../support/repository.ts';
 import { DatabaseStage, postgresForFile } from '../../stores/postgres/database-stage.ts';
 
 const servers = postgresForFile('directly');

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { reapOnExit } from '../../../../controller/demo/reap-on-exit.ts';
 import { until } from '../../../support/redis/until.ts';
-import { repository } from '../../../support/tiers/tiers.ts';
+import { repository } from '../../../support/repository.ts';
 import { run } from '../../lab/command.ts';
 import { controllerAddress } from '../../lab/lab-nodes.ts';
 import { guide } from '../../lab/page-blocks.ts';

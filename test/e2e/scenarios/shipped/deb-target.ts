@@ -5,7 +5,7 @@ import { parseDocument } from 'yaml';
 import type { Status } from '../../../../crd/status.ts';
 import { lanFailover } from '../../../../reconcilers/adopt/group-draft.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
-import { repository } from '../../../support/tiers/tiers.ts';
+import { repository } from '../../../support/repository.ts';
 import type { CommandResult } from '../../lab/command.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { installManually } from '../../lab/manual-installation.ts';

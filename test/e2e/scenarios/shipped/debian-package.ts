@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, globSync, renameSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { repository } from '../../../support/tiers/tiers.ts';
+import { repository } from '../../../support/repository.ts';
 import { run } from '../../lab/command.ts';
 import type { Lab } from '../../lab/lab.ts';
 

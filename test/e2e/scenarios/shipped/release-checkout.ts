@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { repository } from '../../../support/tiers/tiers.ts';
+import { repository } from '../../../support/repository.ts';
 import { run } from '../../lab/command.ts';
 
 const extract = `git -C "$1" cat-file -e "$2" || { echo "this clone lacks $2: run git fetch --unshallow" >&2; exit 1; }
