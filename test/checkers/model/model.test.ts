@@ -3,8 +3,6 @@ import { test } from 'node:test';
 import { simAddressUnit } from '../../support/node/held-address.ts';
 import { checkWorld } from './check-world.ts';
 import type { ModelScope } from './model-state.ts';
-import { huntMutant } from './mutants/hunt-mutant.ts';
-import { mutants } from './mutants/mutants.ts';
 import { replay } from './replay.ts';
 import { rootsOf } from './roots.ts';
 import { mutantWorld, reducedWorlds } from './worlds.ts';
@@ -47,23 +45,6 @@ test('after a primary has died in a planned move, the next host waits until the 
     [],
   );
 });
-
-/** The quickest of each kind; `npm run model` hunts them all. */
-const few = [
-  'promotes before it demotes',
-  'drops the rollback',
-  'reads an unknown outcome as done',
-  'promotes without a fence',
-  'records after it acted',
-];
-
-for (const name of few)
-  test(`a planner that ${name} is caught`, async () => {
-    const mutant = mutants.find((known) => known.name === name);
-    assert.ok(mutant !== undefined);
-    const { caught } = await huntMutant(mutant);
-    assert.ok(caught !== undefined, 'the checker does not see it');
-  });
 
 test('a standby that is promoted by hand between two distant looks starts no program before the lease has ended', async () => {
   const scope: ModelScope = {

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { breaks } from './breaks.ts';
+import { type Break, breaks } from './breaks.ts';
 import { rules } from './judge.ts';
+import { nodeBreaks } from './node-breaks.ts';
+import { nodeScenarios } from './node-scenarios.ts';
 import { runSeeds } from './run-seeds.ts';
+import { scenarios } from './scenarios.ts';
 import type { RunResult } from './simulation.ts';
+import { undone } from './undone.ts';
 
 const day = 24;
 
@@ -25,3 +29,28 @@ for (const sabotage of breaks) {
     assert.ok(found, 'no seed found it');
   });
 }
+
+const scenarioNamed = (name: string) =>
+  [...scenarios, ...nodeScenarios].find((one) => one.name === name) ?? assert.fail(name);
+
+async function findingsIn(scenario: string, sabotage: Pick<Break, 'mutation'>): Promise<string[]> {
+  const found: string[] = [];
+  await runSeeds(
+    { first: 1, count: 1, hours: scenarioNamed(scenario).minutes / 60, scenario, sabotage },
+    ({ rule, verdict }) => {
+      found.push(rule ?? verdict);
+      return 'enough';
+    },
+  );
+  return found;
+}
+
+for (const { scenario, ...sabotage } of undone)
+  test(`found when it is undone: ${scenario}`, async () => {
+    assert.deepEqual(await findingsIn(scenario, sabotage), [scenarioNamed(scenario).foundAs]);
+  });
+
+for (const { name, scenario, foundAs, ...sabotage } of nodeBreaks)
+  test(`the rule ${foundAs} finds that ${name}`, async () => {
+    assert.deepEqual(await findingsIn(scenario, sabotage), [foundAs]);
+  });

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeBreaks } from './node-breaks.ts';
 import { nodeScenarios } from './node-scenarios.ts';
-import { runSeeds } from './run-seeds.ts';
 import type { RunResult } from './simulation.ts';
 import { Simulation } from './simulation.ts';
 
@@ -14,20 +12,6 @@ for (const scenario of nodeScenarios)
       scenario,
     }).run();
     assert.equal(verdict, 'ok', [...recent, why].join('\n'));
-  });
-
-for (const { name, scenario, foundAs, ...sabotage } of nodeBreaks)
-  test(`the rule ${foundAs} finds that ${name}`, async () => {
-    const { minutes } = nodeScenarios.find((one) => one.name === scenario) ?? assert.fail(scenario);
-    const results: RunResult[] = [];
-    await runSeeds({ first: 1, count: 1, hours: minutes / 60, scenario, sabotage }, (result) => {
-      results.push(result);
-      return 'enough';
-    });
-    assert.deepEqual(
-      results.map(({ rule }) => rule),
-      [foundAs],
-    );
   });
 
 test('random faults with controllers on the nodes break no rule, and the seed replays exactly', async () => {

@@ -4,6 +4,7 @@ import { runSeeds } from './run-seeds.ts';
 import { scenarios } from './scenarios.ts';
 import type { RunResult } from './simulation.ts';
 import { Simulation } from './simulation.ts';
+import { Summary } from './summary.ts';
 
 const day = 24;
 
@@ -25,6 +26,9 @@ test('twenty seeds of a day each: no rule broken, and all at rest once the fault
     failed.map(({ seed, verdict, why, recent }) => ({ seed, verdict, why, recent })),
     [],
   );
+  const summary = new Summary(day, 'apart');
+  for (const result of results) summary.add(result);
+  assert.deepEqual(summary.aboveCeiling, []);
   const sum = (figure: (result: RunResult) => number): number =>
     results.reduce((total, result) => total + figure(result), 0);
   assert.ok(sum(({ faults }) => faults) > 1_000, 'hardly anything befell them');

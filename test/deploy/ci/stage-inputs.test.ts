@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { table } from '../../support/gate/fingerprints.ts';
 import { StageInputs } from '../../support/gate/stage-inputs.ts';
 import { parseStages } from '../../support/gate/stage-table.ts';
-import { repository } from '../../support/tiers/tiers.ts';
+import { repository } from '../../support/repository.ts';
 
 const tracked = execFileSync('git', ['ls-files'], { cwd: repository, encoding: 'utf8' }).trim().split('\n');
 const inputs = new StageInputs(repository, tracked);
@@ -37,7 +37,7 @@ test('every stage depends on its own test code', () => {
 
 test('a change to the planner is simulated and played on hosts, and hunts no mutants', () => {
   const chosen = stagesFor('reconcilers/plan/switchover.ts');
-  for (const name of ['model', 'simulator', 'properties', 'lab', 'server-tests'])
+  for (const name of ['model', 'simulator-tests', 'properties', 'lab', 'server-tests'])
     assert.ok(chosen.includes(name), name);
   for (const name of ['mutants', 'breaks', 'harmless-breaks']) assert.ok(!chosen.includes(name), name);
 });
@@ -47,7 +47,7 @@ test('a change to a checker hunts its mutants', () => {
     ['test/checkers/model/judge-effect.ts', 'mutants'],
     ['test/support/node/sim-guard.ts', 'mutants'],
     ['test/checkers/simulator/breaks.ts', 'breaks'],
-    ['test/checkers/excuses/table.ts', 'breaks'],
+    ['test/checkers/excuses/ledger.ts', 'breaks'],
     ['test/checkers/chaos/harmless/oracle.ts', 'harmless-breaks'],
   ] as const)
     assert.ok(stagesFor(file).includes(name), `${file}: ${name}`);

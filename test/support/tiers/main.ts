@@ -5,8 +5,9 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, Command, Option } from 'commander';
 import { compileCache } from '../controller/controller-process.ts';
+import { repository } from '../repository.ts';
 import { entryPoints } from './shared-processes.ts';
-import { paces, parts, repository, type Selection, selectedFiles, type Tier, tiers } from './tiers.ts';
+import { paces, parts, type Selection, selectedFiles, type Tier, tiers } from './tiers.ts';
 
 async function runFiles(files: readonly string[], options: readonly string[]): Promise<number> {
   const env = { UNDERSTUDY_PROPERTY_RUNS: '500', ...compileCache, ...process.env };

@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { repository } from '../repository.ts';
 import { entryPoints, sharesProcess } from './shared-processes.ts';
-import { filesOf, repository, tiers } from './tiers.ts';
+import { filesOf, tiers } from './tiers.ts';
 
 const files = tiers.flatMap(filesOf).sort();
 

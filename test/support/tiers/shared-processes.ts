@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { matches, repository } from './tiers.ts';
+import { repository } from '../repository.ts';
+import { matches } from './tiers.ts';
 
 /**
  * The files of a row run in one process, because loading and warming up the planner costs more than most of their tests.

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { filesOf, filesRunBy, repository, tiers } from './tiers.ts';
+import { repository } from '../repository.ts';
+import { filesOf, filesRunBy, tiers } from './tiers.ts';
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8');
 

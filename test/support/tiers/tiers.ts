@@ -1,5 +1,6 @@
 import { globSync } from 'node:fs';
-import { join, matchesGlob } from 'node:path';
+import { matchesGlob } from 'node:path';
+import { repository } from '../repository.ts';
 
 /** Each tier is named after the npm script that runs it. */
 export const tiers = ['test', 'test:all', 'test:compat', 'test:package'] as const;
@@ -45,8 +46,6 @@ function tierOf(file: string): Tier {
   return rules.find(([, pattern]) => matches(file, pattern))?.[0] ?? 'test:all';
 }
 
-export const repository: string = join(import.meta.dirname, '../../..');
-
 /** Paths relative to the repository. */
 export function filesOf(tier: Tier): string[] {
   return globSync('test/**/*.test.ts', { cwd: repository })
@@ -68,13 +67,15 @@ type Pace = (typeof paces)[number];
 /** No test that reads the docs belongs here: the gate repeats nothing after a change of prose. */
 const slow: readonly string[] = [
   'checkers/{fields/fields,model/model,simulator/{node-scenarios,requests,simulator}}',
-  'properties/{failover-ready,killed-anywhere,notices,ordinary-days,skipped-passes,views}',
+  'properties/{failover-ready,notices,ordinary-days,skipped-passes,views}',
   'checkers/{advice/on-redis,crash-points/crash-points}',
-  'controller/{access/postgres-commands,git/run-git,serve/page/page,tasks/other-user,traffic/traffic}',
-  'controller/cli/{doctor-backups,drain,hung-program,rehearse,rollout}',
-  'controller/restore/{follow-restore,killed,private-store}',
-  'controller/stores/{kubernetes/rotated-authority,postgres/two-controllers}',
-  'deploy/{image,node-script/{address,broken-commands,install}}',
+  'controller/{access/postgres-commands,git/{follower,run-git},serve/page/page,tasks/other-user,traffic/traffic}',
+  'controller/{backup/{join-parts,keys},conformance/postgres,daemon/{file-faults,held-ports,setting-findings}}',
+  'controller/cli/{absent-controller,backup,clients-follow,disconnected-clients,dismiss,doctor-backups,drain}',
+  'controller/cli/{findings,hold,hung-program,mistaken-start,node-command,preview,rehearse,rollout,rotate-password,usage}',
+  'controller/restore/{follow-restore,killed,private-store,restore-command}',
+  'controller/stores/{kubernetes/rotated-authority,postgres/{preserved-data,two-controllers}}',
+  'deploy/{image,node-script/{address,broken-commands,config-file,copy,gates,install,start-hook,unchanged,watch}}',
   'e2e/servers/!(documented-acl|resync-guard|returning-standby|start-hook)',
 ];
 
