@@ -35,6 +35,7 @@ keep_fence_waker() {
 #
 # Redis refuses writes once every lag is above 3 s, so a lag above 2 s leaves time to wake the fence. It takes two replies
 # to show that: after a slow command, Redis may answer before it has read the acknowledgements.
+# Redis computes the lag from two clocks, so it can be -1 as a second begins.
 run_fence_waker() { # SECONDS COMMAND...
   shift
   # shellcheck disable=SC2016
@@ -50,7 +51,7 @@ run_fence_waker() { # SECONDS COMMAND...
       while read -r line <&3 || exit $status; do
         case $line in
           role:master?) is_alone=0 ;;
-          slave*,state=online,*,lag=[0-2][!0-9]*) is_alone=1 ;;
+          slave*,state=online,*,lag=[0-2][!0-9]* | slave*,state=online,*,lag=-*) is_alone=1 ;;
           OK) return $is_alone ;;
           "" | *[[:cntrl:]]) ;;
           *) exit 1 ;;

@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { until } from '../../support/redis/until.ts';
-import { shells } from './node-stage.ts';
+import { type NodeStage, shells } from './node-stage.ts';
 import { patiently, restingNode, run, uptime } from './resting-node.ts';
 
 type Client = { call(command: string, ...words: string[]): Promise<unknown> };
 
 /** A primary with a dormant write fence and a replica, beside a watchdog whose waker is connected. */
-async function dormantNode(t: TestContext, shell: readonly string[] = ['dash']) {
-  const node = await restingNode(t, shell);
+async function dormantNode(
+  t: TestContext,
+  shell: readonly string[] = ['dash'],
+  prepare?: (stage: NodeStage) => unknown,
+) {
+  const node = await restingNode(t, shell, prepare);
   const { stage, primary } = node;
   await primary.call('CONFIG', 'SET', 'min-replicas-max-lag', '0');
   await primary.call('CONFIG', 'SET', 'min-replicas-to-write', '1');
@@ -46,6 +50,15 @@ describe('a dormant write fence', { concurrency: 5 }, () => {
     const { primary, checks } = await dormantNode(t);
     const spin = "local t = redis.call('TIME')[1] repeat until redis.call('TIME')[1] - t >= 4";
     await primary.withClient((client) => client.call('EVAL', spin, '0'));
+    await checks(3);
+    assert.match(String(await primary.call('CONFIG', 'GET', 'min-replicas-max-lag')), /,0$/);
+  });
+
+  it('stays dormant while the lag is negative, as it is just after a second has begun', async (t) => {
+    const { primary, checks } = await dormantNode(t, ['dash'], async (stage) => {
+      await stage.command('real-cli', (await stage.get('stubs/redis-cli')) ?? '');
+      await stage.command('redis-cli', `#!/bin/sh\nreal-cli "$@" | /bin/sed -u 's/lag=[0-9]*/lag=-1/'\n`);
+    });
     await checks(3);
     assert.match(String(await primary.call('CONFIG', 'GET', 'min-replicas-max-lag')), /,0$/);
   });
