@@ -51,13 +51,6 @@ const isRace = ({ moment, fact }: Promised): boolean =>
   /protection\/\d+$/.test(fact) ||
   (/(has returned|is decided)$/.test(moment) && /(firing|trigger) \S*protection$/.test(fact));
 
-/** The lost write moves no offset, so its snapshot is only a precaution if the controller has noticed the failure at once. */
-function withEitherSeverity(promise: Promised): Promised[] {
-  if (/ gets .*DataPreserved/.test(promise.fact)) return [];
-  const isOfSnapshot = /^finding DataPreserved | news \S+ with a snapshot$/.test(promise.fact);
-  return [isOfSnapshot ? { ...promise, value: 'info|warning' } : promise];
-}
-
 export const promised: readonly Promised[] = [...recordings]
   .flatMap(([release, meaning]) =>
     Object.entries(meaning).flatMap(([moment, facts]) =>
@@ -66,11 +59,10 @@ export const promised: readonly Promised[] = [...recordings]
   )
   .filter((one) => !isRace(one))
   .flatMap(afterContradictions)
-  .map(afterChanges)
-  .flatMap(withEitherSeverity);
+  .map(afterChanges);
 
 export function brokenPromises(due: readonly Promised[], seen: Meaning): string[] {
-  const broken = due.filter((one) => !one.value.split('|').includes(valueIn(seen, one)));
+  const broken = due.filter((one) => one.value !== valueIn(seen, one));
   return [
     ...new Set(
       broken.map(

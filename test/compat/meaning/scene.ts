@@ -53,11 +53,8 @@ export class Scene {
 
   /** Resolves when the group is at rest. */
   static async start(root: string, witness: Witness, options: SceneOptions = {}): Promise<Scene> {
-    const settings = { appendfsync: 'always', 'repl-diskless-sync-delay': '0' };
-    const scene = new Scene(
-      await Deployment.start(root, { server: { appendonly: true, settings } }),
-      witness,
-    );
+    const settings = { 'repl-diskless-sync-delay': '0' };
+    const scene = new Scene(await Deployment.start(root, { server: { save: '3600 1', settings } }), witness);
     await busyWork
       .add(() => scene.#begin(options))
       .then(() => scene.#settled(isAtRest))

@@ -37,8 +37,16 @@ export const stories: Readonly<Record<string, Story>> = {
     const { a } = group.servers;
     await group.untilPrimary('a', 'FailoverReady');
     await a.fill(10);
-    await a.call('EVAL', "redis.set_repl(redis.REPL_AOF) redis.call('SET', 'order', 'filled')", 0);
+    // Frozen, so that it does not admit the standby again before the crash.
+    const [controller] = group.stage.controllers;
+    controller?.signal('SIGSTOP');
+    await a.call('ACL', 'SETUSER', 'understudy-replica-b', 'off');
+    await a.call('CLIENT', 'KILL', 'TYPE', 'replica');
+    await a.call('CONFIG', 'SET', 'min-replicas-to-write', '0');
+    await a.call('SET', 'order', 'filled');
+    await a.call('SAVE');
     await a.kill();
+    controller?.signal('SIGCONT');
     await group.untilPrimary('b', 'UnitsPlaced');
     await scene.moment('the old primary is away');
     await a.start();
