@@ -94,8 +94,12 @@ function fromKeywords(text: string): readonly Entry[] {
   ]);
 }
 
-/** `URL` cannot do this: it rejects several hosts, and ends a password at # or ?. */
-const uriForm = /^([^:]+):(?:\/\/)?(?:(?![^/@]*\?\w+=)([^/]*)@)?([^/?]*)([^?]*)\??(.*)$/s;
+/**
+ * `URL` cannot do this: it rejects several hosts, and ends a password at # or ?.
+ * An @ ends the login, unless it stands in a query that follows hosts with valid ports.
+ */
+const uriForm =
+  /^([^:]+):(?:\/\/)?(?:(?!(?:\[[^\]]*\]|:\d*(?=[,?])|[^/@:?[])*\?\w+=)([^/]*)@)?([^/?]*)([^?]*)\??(.*)$/s;
 
 function fromUri(text: string): readonly Entry[] {
   const [, scheme, login = '', authority = '', path = '', query = ''] = uriForm.exec(text) ?? [];

@@ -64,6 +64,16 @@ test('an unknown keyword that cannot be part of the password is named', () => {
     assert.match(connectionWarning(text) ?? '', /unknown keyword colour/);
 });
 
+test('a password with ? and = is read whole, and an @ in a query ends no login', () => {
+  const read = (text: string) => {
+    const { host, user, password } = parseConnectionString(text);
+    return [host, user, password];
+  };
+  assert.deepEqual(read('postgres://bot:a?b=c@db.example:5432/app'), ['db.example', 'bot', 'a?b=c']);
+  for (const server of ['db.example', 'db.example:5432', '[::1]:5432,db.example:5433'])
+    assert.deepEqual(read(`postgres://${server}?user=bot@corp&password=a`).slice(1), ['bot@corp', 'a']);
+});
+
 test('a failed connection does not name a server that was read from the password', async () => {
   const port = await freePort();
   for (const login of [`127.0.0.1:${port}/qz`, `127.0.0.1:${port}?qz=`, `bot:qz@127.0.0.1:${port}/qz`])
