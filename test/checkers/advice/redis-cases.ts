@@ -173,7 +173,8 @@ export const redisCases: readonly RedisCase[] = [
   },
   {
     reason: 'CandidateDataIncomplete',
-    when: 'the standby lacks a key',
+    when: 'the standby lacks a key, and the controller may not resync it',
+    spec: () => ({ repair: { incompleteData: false } }),
     plant: ({ b }) =>
       b.withClient((client) =>
         client
