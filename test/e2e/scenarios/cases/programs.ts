@@ -77,8 +77,8 @@ export const unitStopsSlowly: Scenario = {
     const atHandover = stage
       .logged('the handover', ({ msg, action }) => msg === 'acted' && action === 'handOver')
       .then(() => stage.on('ct100', `systemctl is-active ${units[0]} || true`));
-    await stage.command('switchover', 'ct101');
-    assert.match(await atHandover, /^(inactive|failed)$/);
+    const [state] = await Promise.all([atHandover, stage.command('switchover', 'ct101')]);
+    assert.match(state, /^(inactive|failed)$/);
     await stage.settled('ct101');
   },
 };
