@@ -49,6 +49,8 @@ test('a deleted file, and an edited command, each run their stage', (t) => {
   git('rm', '--quiet', 'reconcilers/plan/unused.ts');
   append('.ci/proof.stages', 'added real 1 echo added >>$RAN\n');
   assert.deepEqual(ran(), ['added', 'lab']);
+  git('rm', '--quiet', 'test/model/worker.ts');
+  assert.deepEqual(ran(), ['model', 'mutants']);
 });
 
 test('prose runs nothing, and a block that tests run only the stages that list its page', (t) => {
@@ -58,9 +60,11 @@ test('prose runs nothing, and a block that tests run only the stages that list i
   assert.deepEqual(ran(), []);
   append('docs/guide.md', '```sh\n# on the controller\nunderstudy setup\n```\n');
   assert.deepEqual(ran(), ['lab']);
+  append('docs/guide.md', '## Another section\n');
+  assert.deepEqual(ran(), ['lab']);
 });
 
-test('commits count from the upstream branch, or from --since', (t) => {
+test('commits count from --since, from the upstream branch, or else from origin', (t) => {
   const { append, git, commit, run, ran } = committedCheckout(t);
   git('branch', 'landed');
   append('reconcilers/fencing/lease.ts', '\n');
@@ -70,6 +74,9 @@ test('commits count from the upstream branch, or from --since', (t) => {
     /^lab .*\n {2}due: reconcilers\/fencing\/lease\.ts$/m,
   );
   git('branch', '--quiet', '--set-upstream-to=landed');
+  assert.match(run('--list').stdout, /^1 of 3 stages are due/m);
+  git('update-ref', 'refs/remotes/origin/HEAD', 'landed');
+  git('checkout', '--quiet', '-b', 'unpushed');
   assert.deepEqual(ran(), ['lab']);
 });
 

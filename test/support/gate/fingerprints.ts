@@ -11,9 +11,9 @@ export const commandOf = (stage: string): string => `${table}:${stage}`;
 
 const git = (...args: readonly string[]): string => execFileSync('git', args, { encoding: 'utf8' });
 
-/** Tests run these blocks of the guides. The rest of the docs is prose. */
+/** Tests run these blocks of the guides, and find them by heading. The rest of the docs is prose. */
 const blocksIn = (page: string): string =>
-  page.match(/^```(?:yaml|haproxy|sh\n# on )[\s\S]*?^```/gm)?.join('\n') ?? '';
+  page.match(/^## .*|^```(?:yaml|haproxy|sh\n# on )[\s\S]*?^```/gm)?.join('\n') ?? '';
 
 export function fingerprintsOf(tree: string): Fingerprints {
   const prints = new Map<string, string>();

@@ -25,7 +25,7 @@ export class StageInputs {
     this.#scripts = JSON.parse(this.#read('package.json')).scripts;
   }
 
-  /** Answers for deleted files too, by their folder. */
+  /** Answers for deleted files too. */
   of(stage: Stage): (path: string) => boolean {
     const listed = [...tools, ...stage.inputs.flatMap((word) => this.#expand(stage, word))];
     const isListed = (path: string): boolean => listed.some((folder) => isIn(path, folder));
@@ -54,19 +54,18 @@ export class StageInputs {
   #startedBy(command: string): string[] {
     const script = this.#scripts[/npm run (\S+)/.exec(command)?.[1] ?? ''] ?? '';
     const words = `${command} ${script}`.split(' ');
-    return [...words.filter((word) => isTestCode(word) && this.#files.has(word)), ...filesRunBy(command)];
+    return [...words.filter(isTestCode), ...filesRunBy(command)];
   }
 
   /** In test code every quoted path counts, which finds workers, child programs and data beside the imports. */
   #namedIn(file: string): readonly string[] {
+    if (!this.#files.has(file)) return [];
     const known = this.#named.get(file);
     if (known !== undefined) return known;
     const code = this.#read(file).replaceAll(/^(?:import|export) type [^;]*;/gm, '');
     const named = [
       ...code.matchAll(isTestCode(file) ? /'([\w./-]+\.\w+)'/g : /(?:from |import\(?\s*)'(.+?)'/g),
-    ]
-      .map(([, path = '']) => join(dirname(file), path))
-      .filter((path) => this.#files.has(path));
+    ].map(([, path = '']) => join(dirname(file), path));
     this.#named.set(file, named);
     return named;
   }
