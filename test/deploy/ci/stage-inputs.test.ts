@@ -37,7 +37,7 @@ test('every stage depends on its own test code', () => {
 
 test('a change to the planner is simulated and played on hosts, and hunts no mutants', () => {
   const chosen = stagesFor('reconcilers/plan/switchover.ts');
-  for (const name of ['model', 'simulator-tests', 'properties', 'lab', 'server-tests'])
+  for (const name of ['model', 'simulator-tests', 'properties', 'lab', 'harmless'])
     assert.ok(chosen.includes(name), name);
   for (const name of ['mutants', 'breaks', 'harmless-breaks']) assert.ok(!chosen.includes(name), name);
 });
