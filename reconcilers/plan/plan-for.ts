@@ -25,7 +25,13 @@ import { withSafeResyncs } from './resync-gate.ts';
 import { closeRivals } from './rival-primaries.ts';
 import { unsavedWrites, withSharedRewrites } from './settings/config-files.ts';
 import { withBacklogFor } from './settings/raised-backlog.ts';
-import { dormancyChange, liftWriteFence, openReplicas, openToWrites } from './settings/write-fence.ts';
+import {
+  canLiftWait,
+  dormancyChange,
+  liftWriteFence,
+  openReplicas,
+  openToWrites,
+} from './settings/write-fence.ts';
 import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill } from './switched-off.ts';
 import { switchover } from './switchover.ts';
@@ -40,7 +46,10 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
     ...allowStop(group, verdict, plan.actions),
   ];
   const actions = [...withSharedRewrites(plan.actions), ...last];
-  return lift === undefined ? { ...plan, actions } : { ...plan, actions: [lift, ...actions], lift };
+  if (lift === undefined) return { ...plan, actions };
+  // Only the record tells the next controller that the config file lacks the lift.
+  const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
+  return { ...plan, actions: [lift, ...actions], ...(isUrgent && { lift }) };
 }
 
 /** Whether the plan leaves open which node is the primary, although the controller is in charge. */
@@ -50,7 +59,10 @@ function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict,
 }
 
 /** The write fence is ours, so it is lifted whatever else is going on, even beside another failover agent. */
-function fenceLift(group: GroupFacts, { current, settled, blocked }: PrimaryVerdict): Effect | undefined {
+function fenceLift(
+  group: GroupFacts,
+  { current, settled, blocked }: PrimaryVerdict,
+): EffectOf<'applyConfig'> | undefined {
   const isIdle = group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
   const primary = (isIdle ? startedAlone(group) : undefined) ?? (settled || isIdle ? current : undefined);
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));

@@ -6,7 +6,7 @@ import type { Finding } from '../reasons.ts';
 /** The fewest actions from the observed state to the wanted one, in order, and what blocks the others. */
 export interface Plan {
   readonly actions: readonly Effect[];
-  /** The first action, if it lifts the primary's write fence. */
+  /** The first action, if it lifts the primary's write fence and cannot wait for the record. */
   readonly lift?: Effect;
   /** The record that a change of primary begins with: it is durable before the first action is done. */
   readonly opened?: Status;

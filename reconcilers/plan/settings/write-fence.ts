@@ -43,11 +43,17 @@ export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFact
  * an action of its own, because clients wait for it. A primary that the controller or its watchdog has closed is opened
  * with its other settings.
  */
-export function liftWriteFence(group: Group, primary: NodeFacts): Effect | undefined {
+export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'applyConfig'> | undefined {
   const canRefuse = canBeReplaced(group, primary);
   const isFenced = ['1', closedAtStart[alone]].includes(primary.primary?.config[alone] ?? '');
   if (!isFenced || wantedAlone(primary, primary, canRefuse) !== '0') return undefined;
   return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
+}
+
+/** Whether the fence refuses no write now, and no standby is about to stop. Its lift can then wait for the record. */
+export function canLiftWait({ nodes }: Group, node: NodeFacts): boolean {
+  if (node.primary?.config[alone] !== '1') return false;
+  return shouldRefuseAlone(node, node.primary) && !nodes.some(({ isLeaving }) => isLeaving);
 }
 
 /**

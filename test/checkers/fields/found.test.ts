@@ -107,3 +107,14 @@ test('the watch of a node that is taken out goes, but not where units still run'
   await stage.step();
   assert.notEqual(stage.world.host('a').leaseUntil, undefined);
 });
+
+test('a fence that an edit lifts leaves the config file too, wherever the controller is killed', async () => {
+  const edits = [drop('nodes[0].ssh'), put('nodes[0].local.directory', '/etc/units')];
+  for (const effects of [1, 2, 3]) {
+    const stage = await settled();
+    stage.take(edits);
+    await stage.runUntilKilled(effects);
+    assert.ok(await stage.settle());
+    assert.equal(stage.world.get('a').savedConfig['min-replicas-to-write'], '0', `after ${effects}`);
+  }
+});
