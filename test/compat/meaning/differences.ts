@@ -69,4 +69,12 @@ export const sinceLatest: readonly (Documented & { readonly now: Meaning })[] = 
       },
     },
   },
+  {
+    documented: ['webhook', 'snapshot', 'severity', 'warning'],
+    now: {
+      'a failover with a lost write: it has returned': {
+        'webhook gets dev.understudy.primary.changed news epoch-2 with a snapshot': 'warning',
+      },
+    },
+  },
 ];
